@@ -6,6 +6,7 @@
 Two files share a group only if neither adds a meaning to a name that the other declares or uses at namespace scope.
 This relies on clang-format: declarations in a namespace start in the first column, and a comment marks the namespace's end.
 """
+
 import functools
 import os
 import re
@@ -15,7 +16,7 @@ from typing import NamedTuple
 # Larger groups gain little, and slow down the first edit of a file. A limit in bytes would regroup after an edit.
 MAX_FILES = 36
 
-DROPPED = re.compile(r'''//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\[^'\n]+|[^'\\\n])\'''', re.DOTALL)
+DROPPED = re.compile(r"""//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\[^'\n]+|[^'\\\n])\'""", re.DOTALL)
 NAMESPACE = re.compile(r"(?:inline )?namespace ?([\w:]*) \{")
 NAMESPACE_END = re.compile(r"^\}  // namespace.*", re.MULTILINE)
 # clang-format adds no comment to the end of a namespace with one line.

@@ -2,6 +2,7 @@
 """Breaks and repairs real etcd, Redis and PostgreSQL clusters. A real Alertmanager must page for each, with the shipped rules and routes.
 
 The servers run on loopback, so the test needs no privileges."""
+
 import json
 import subprocess
 import unittest
@@ -22,21 +23,52 @@ class Smoke(Pasting):
         ports = self.lab("show")["ports"]
         alertmanager = f"{monitor}:{ports['9093']}"
         # A long election timeout keeps a busy machine from causing elections.
-        self.members = {"etcd": self.servers("etcd", "--pre-vote", "--election-timeout", "3000"),
-                        "redis": self.servers("redis", "--replicas", "1", "--sentinels", "0"),
-                        "postgres": self.servers("postgres", "--standbys", "1")}
+        self.members = {
+            "etcd": self.servers("etcd", "--pre-vote", "--election-timeout", "3000"),
+            "redis": self.servers("redis", "--replicas", "1", "--sentinels", "0"),
+            "postgres": self.servers("postgres", "--standbys", "1"),
+        }
         self.pager = self.enterContext(Pager())
         self.write("alertmanager.yml", self.pager.routes())
-        self.lab("run", "--at", "monitor", "alertmanager", "--", "prometheus-alertmanager",
-                 "--config.file=" + self.path("alertmanager.yml"), "--web.listen-address=" + alertmanager,
-                 "--cluster.listen-address=", "--storage.path=" + self.path("alertmanager"))
-        targets = [{"system": system, "name": system, "members": members} | ({"username": "monitor"} if system == "postgres" else {})
-                   for system, members in self.members.items()]
-        self.write("quorumwatch.yml", json.dumps({"defaults": {"interval": "2s"}, "targets": targets,
-                                                  "alertmanagers": [{"url": f"http://{alertmanager}"}]}))
-        self.lab("run", "--at", "monitor", "daemon", "--", self.daemon, "run",
-                 "--config.file=" + self.path("quorumwatch.yml"), f"--web.listen-address={monitor}:{ports['10979']}",
-                 "--storage.path=" + self.path("state"))
+        self.lab(
+            "run",
+            "--at",
+            "monitor",
+            "alertmanager",
+            "--",
+            "prometheus-alertmanager",
+            "--config.file=" + self.path("alertmanager.yml"),
+            "--web.listen-address=" + alertmanager,
+            "--cluster.listen-address=",
+            "--storage.path=" + self.path("alertmanager"),
+        )
+        targets = [
+            {"system": system, "name": system, "members": members}
+            | ({"username": "monitor"} if system == "postgres" else {})
+            for system, members in self.members.items()
+        ]
+        self.write(
+            "quorumwatch.yml",
+            json.dumps(
+                {
+                    "defaults": {"interval": "2s"},
+                    "targets": targets,
+                    "alertmanagers": [{"url": f"http://{alertmanager}"}],
+                }
+            ),
+        )
+        self.lab(
+            "run",
+            "--at",
+            "monitor",
+            "daemon",
+            "--",
+            self.daemon,
+            "run",
+            "--config.file=" + self.path("quorumwatch.yml"),
+            f"--web.listen-address={monitor}:{ports['10979']}",
+            "--storage.path=" + self.path("state"),
+        )
         self.watcher = Daemon(monitor, ports["10979"])
 
     def servers(self, system, *options):
@@ -46,8 +78,11 @@ class Smoke(Pasting):
         return ["{address}:{port}".format(**nodes[name]) for name in names]
 
     def redis(self, index, *command):
-        subprocess.run(["redis-cli", "-e", "-u", "redis://" + self.members["redis"][index], *command], check=True,
-                       stdout=subprocess.DEVNULL)
+        subprocess.run(
+            ["redis-cli", "-e", "-u", "redis://" + self.members["redis"][index], *command],
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
 
     def test_each_outage_pages_and_resolves(self):
         self.watcher.shows("q_leaders", 1, 1, 1)

@@ -1,4 +1,5 @@
 """The demo's Consul: three servers, two instances of a job service that elect by a lock there, and what can be broken about them."""
+
 import json
 import os
 import pathlib
@@ -31,15 +32,30 @@ def start(*options: str) -> None:
     shown = demo.lab("show")
     servers = dict.fromkeys(_url(shown, name) for name in (leader(shown), *demo.nodes_of(shown, "consul")))
     for name in _JOBS:
-        demo.lab("run", name, "--", os.path.join(demo.ROOT, "deploy", "demo", "jobs"), name, str(_JOBS_PORT), LOCK, str(_SWITCHES), *servers)
+        demo.lab(
+            "run",
+            name,
+            "--",
+            os.path.join(demo.ROOT, "deploy", "demo", "jobs"),
+            name,
+            str(_JOBS_PORT),
+            LOCK,
+            str(_SWITCHES),
+            *servers,
+        )
     shown = demo.lab("show")
-    demo.until(lambda: _holder(shown) and all(demo.fetch(url) for url in _instances(shown)), 30, "the job service to elect a leader")
+    demo.until(
+        lambda: _holder(shown) and all(demo.fetch(url) for url in _instances(shown)),
+        30,
+        "the job service to elect a leader",
+    )
 
 
 def targets(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     servers = ", ".join(_url(shown, name) for name in demo.nodes_of(shown, "consul"))
-    return f"""\
+    return (
+        f"""\
   - system: consul
     name: discovery
     members: [{servers}]
@@ -52,7 +68,10 @@ def targets(shown: stage.Shown) -> str:
     instance: /instance
     progress: /jobsDone
     lock: {{target: consul/discovery, scope: {LOCK}}}
-""" if servers else ""
+"""
+        if servers
+        else ""
+    )
 
 
 def leader(shown: stage.Shown) -> str:
@@ -82,9 +101,15 @@ def lost_watch(shown: stage.Shown) -> str:
     (_SWITCHES / "consul-lost-watch").touch()
 
     def two_lead() -> bool:
-        leaders = [response for url in _instances(shown) if (response := json.loads(demo.fetch(url) or "{}")).get("leader", {}).get("isLeader")]
+        leaders = [
+            response
+            for url in _instances(shown)
+            if (response := json.loads(demo.fetch(url) or "{}")).get("leader", {}).get("isLeader")
+        ]
         if len(leaders) == 1 and leaders[0]["session"] == _holder(shown):
-            urllib.request.urlopen(urllib.request.Request(f"{server}/v1/session/destroy/{leaders[0]['session']}", method="PUT"), timeout=10).close()
+            urllib.request.urlopen(
+                urllib.request.Request(f"{server}/v1/session/destroy/{leaders[0]['session']}", method="PUT"), timeout=10
+            ).close()
         return len(leaders) == 2
 
     demo.until(two_lead, 30, "two instances to claim leadership")
@@ -93,9 +118,21 @@ def lost_watch(shown: stage.Shown) -> str:
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "consul-kill": ("kills the Consul leader (run --consul)", 'quorumwatch_leader_elections_total{.*system="consul"', kill),
-    "consul-lock-flap": ("makes a lock flap between holders (run --consul)", "quorumwatch_leader_elections_recent{scope", lock_flap),
-    "consul-lost-watch": ("keeps a service acting as leader without its lock (run --consul)", "quorumwatch_leader_without_lock", lost_watch),
+    "consul-kill": (
+        "kills the Consul leader (run --consul)",
+        'quorumwatch_leader_elections_total{.*system="consul"',
+        kill,
+    ),
+    "consul-lock-flap": (
+        "makes a lock flap between holders (run --consul)",
+        "quorumwatch_leader_elections_recent{scope",
+        lock_flap,
+    ),
+    "consul-lost-watch": (
+        "keeps a service acting as leader without its lock (run --consul)",
+        "quorumwatch_leader_without_lock",
+        lost_watch,
+    ),
 }
 
 

@@ -1,4 +1,5 @@
 """The demo's MariaDB, Galera and Cassandra, and what can be broken about them."""
+
 import os
 import time
 
@@ -23,8 +24,14 @@ def start() -> None:
 def targets(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     lines = ""
-    for part, system, name, more in (("mysql", "mysql", "shop", _LOGIN), ("galera", "mysql", "galera", _LOGIN), ("cassandra", "cassandra", "ring", "")):
-        if members := ", ".join(node["address"] for called, node in shown["nodes"].items() if called.startswith(part + "-")):
+    for part, system, name, more in (
+        ("mysql", "mysql", "shop", _LOGIN),
+        ("galera", "mysql", "galera", _LOGIN),
+        ("cassandra", "cassandra", "ring", ""),
+    ):
+        if members := ", ".join(
+            node["address"] for called, node in shown["nodes"].items() if called.startswith(part + "-")
+        ):
             lines += f"  - {{system: {system}, name: {name}, members: [{members}], interval: 2s, timeout: 2s{more}}}\n"
     return lines
 
@@ -39,21 +46,34 @@ def split(shown: stage.Shown) -> str:
 def cut_galera(shown: stage.Shown) -> str:
     demo.address_of(shown, "galera-3", "--databases")
     demo.lab("cut", "galera-3")
-    return "galera-3 was partitioned from its peers. It still responds, but rejects queries because it is in the minority."
+    return (
+        "galera-3 was partitioned from its peers. It still responds, but rejects queries because it is in the minority."
+    )
 
 
 def change_schema(shown: stage.Shown) -> str:
     first = demo.address_of(shown, "cassandra-1", "--cassandra")
     demo.lab("cut", "cassandra-3")
-    cassandra.cql(first, f"CREATE KEYSPACE made_{int(time.time())} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}")
+    cassandra.cql(
+        first,
+        f"CREATE KEYSPACE made_{int(time.time())} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}",
+    )
     return "cassandra-3 was partitioned from its peers and missed a schema change."
 
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "mysql-split": ("isolates the replica and writes to it (run --databases)", 'quorumwatch_split_brain.*{.*system="mysql"', split),
+    "mysql-split": (
+        "isolates the replica and writes to it (run --databases)",
+        'quorumwatch_split_brain.*{.*system="mysql"',
+        split,
+    ),
     "galera-cut": ("partitions one node from the others (run --databases)", "quorumwatch_member_serving", cut_galera),
-    "cassandra-schema": ("changes the schema while a node is partitioned (run --cassandra)", "quorumwatch_cassandra_schema_odd", change_schema),
+    "cassandra-schema": (
+        "changes the schema while a node is partitioned (run --cassandra)",
+        "quorumwatch_cassandra_schema_odd",
+        change_schema,
+    ),
 }
 
 

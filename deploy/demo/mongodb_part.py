@@ -1,4 +1,5 @@
 """The demo's MongoDB: a primary, a secondary and an arbiter, and what can be broken about them."""
+
 import os
 
 import demo
@@ -21,7 +22,11 @@ def start() -> None:
 def target(shown: stage.Shown) -> str:
     """Its line in the daemon's configuration."""
     members = ", ".join(node["address"] for node in demo.nodes_of(shown, "mongodb").values())
-    return f"  - {{system: mongodb, name: catalog, members: [{members}], username: lab, password_file: mongodb.password}}\n" if members else ""
+    return (
+        f"  - {{system: mongodb, name: catalog, members: [{members}], username: lab, password_file: mongodb.password}}\n"
+        if members
+        else ""
+    )
 
 
 def kill_secondary(shown: stage.Shown) -> str:

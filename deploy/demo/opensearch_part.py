@@ -1,4 +1,5 @@
 """The demo's OpenSearch cluster, and its faults."""
+
 import demo
 import stage
 
@@ -13,7 +14,11 @@ def addresses(shown: stage.Shown) -> list[str]:
 def target(shown: stage.Shown) -> str:
     """Its line in the daemon's configuration."""
     members = ", ".join(addresses(shown))
-    return f"  - {{system: opensearch, name: search, members: [{members}], interval: 2s, timeout: 2s}}\n" if members else ""
+    return (
+        f"  - {{system: opensearch, name: search, members: [{members}], interval: 2s, timeout: 2s}}\n"
+        if members
+        else ""
+    )
 
 
 def lose_quorum(shown: stage.Shown) -> str:
@@ -24,5 +29,9 @@ def lose_quorum(shown: stage.Shown) -> str:
 
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
-    "opensearch-quorum": ("kills two of the three nodes (run --opensearch)", 'quorumwatch_quorum_failures_tolerated{.*system="elasticsearch"', lose_quorum),
+    "opensearch-quorum": (
+        "kills two of the three nodes (run --opensearch)",
+        'quorumwatch_quorum_failures_tolerated{.*system="elasticsearch"',
+        lose_quorum,
+    ),
 }

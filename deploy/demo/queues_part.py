@@ -1,4 +1,5 @@
 """The demo's RabbitMQ, NATS, Temporal and Redis stream: each has a queue with a producer and a worker."""
+
 import functools
 import os
 import pathlib
@@ -11,15 +12,34 @@ PARTS = """\
 rabbitmq-1 nats-1 temporal-1 stream-1   with --queues: four queue systems (stream-1 is Redis), each with a producer and a worker"""
 _CLIENT = os.path.join(demo.ROOT, "tests", "support", "lab", "queue-client")
 _SYSTEMS = {"rabbitmq": "rabbitmq", "nats": "nats", "temporal": "temporal", "stream": "redis"}
-_SETTINGS = {"rabbitmq": "username: guest, password_file: rabbitmq.password, ", "nats": "", "temporal": "task_queues: [jobs], ", "stream": "streams: [jobs], "}
+_SETTINGS = {
+    "rabbitmq": "username: guest, password_file: rabbitmq.password, ",
+    "nats": "",
+    "temporal": "task_queues: [jobs], ",
+    "stream": "streams: [jobs], ",
+}
 _REDIS_PORT = 6379
 _POISONED = pathlib.Path(demo.FOLDER, "rabbitmq-poison")
 
 
 def start_stream() -> None:
     host, port = demo.listen_address("stream-1", _REDIS_PORT).split(":")
-    stream = demo.lab("run", "stream-1", "--", "redis-server", "--bind", host, "--port", port,
-                      "--protected-mode", "no", "--save", "", "--dir", demo.FOLDER)
+    stream = demo.lab(
+        "run",
+        "stream-1",
+        "--",
+        "redis-server",
+        "--bind",
+        host,
+        "--port",
+        port,
+        "--protected-mode",
+        "no",
+        "--save",
+        "",
+        "--dir",
+        demo.FOLDER,
+    )
     demo.until(lambda: demo.redis({**stream, "port": port}, "ping") == "PONG", 30, "the Redis stream server")
     _start_clients(demo.lab("show"), "stream")
 
@@ -43,8 +63,11 @@ def _start_clients(shown: stage.Shown, kind: str) -> None:
 
 def targets(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
-    return "".join(f"  - {{system: {_SYSTEMS[kind]}, name: jobs, members: [{_address(shown, kind)}], {_SETTINGS[kind]}"
-                   "consumer_window: 15s, interval: 3s, timeout: 3s}\n" for kind in _running(shown))
+    return "".join(
+        f"  - {{system: {_SYSTEMS[kind]}, name: jobs, members: [{_address(shown, kind)}], {_SETTINGS[kind]}"
+        "consumer_window: 15s, interval: 3s, timeout: 3s}\n"
+        for kind in _running(shown)
+    )
 
 
 def kill_worker(kind: str, shown: stage.Shown) -> str:
@@ -66,8 +89,14 @@ def _status(system: str) -> str:
 # Name: (what it does, the metric to watch, how to break it).
 BREAKS = {
     "rabbitmq-poison": ("sends a message that is always rejected (run --queues)", _status("rabbitmq"), poison),
-    **{f"{kind}-dead-worker": ("kills the queue's worker (run --queues)", _status(system), functools.partial(kill_worker, kind))
-       for kind, system in _SYSTEMS.items()},
+    **{
+        f"{kind}-dead-worker": (
+            "kills the queue's worker (run --queues)",
+            _status(system),
+            functools.partial(kill_worker, kind),
+        )
+        for kind, system in _SYSTEMS.items()
+    },
 }
 
 
@@ -76,7 +105,18 @@ def heal(shown: stage.Shown) -> list[str]:
         return []
     # A message that a worker holds is not purged.
     demo.lab("kill", "rabbitmq-worker")
-    subprocess.run(["curl", "-fsS", "-u", "guest:guest", "-X", "DELETE", f"http://{_address(shown, 'rabbitmq')}:15672/api/queues/%2F/jobs/contents"], check=True)
+    subprocess.run(
+        [
+            "curl",
+            "-fsS",
+            "-u",
+            "guest:guest",
+            "-X",
+            "DELETE",
+            f"http://{_address(shown, 'rabbitmq')}:15672/api/queues/%2F/jobs/contents",
+        ],
+        check=True,
+    )
     demo.lab("start", "rabbitmq-worker")
     _POISONED.unlink()
     return ["the RabbitMQ queue was purged"]

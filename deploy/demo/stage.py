@@ -1,4 +1,5 @@
 """What `run` and `incident` share: the build, a lab that ends with them, and the daemon in it."""
+
 import collections
 import contextlib
 import os
@@ -123,9 +124,17 @@ def start_if_there(system: str) -> None:
 def start_daemon(configuration: str, *lab_options: str) -> None:
     path = os.path.join(demo.FOLDER, "quorumwatch.yml")
     write(path, configuration)
-    demo.lab("run", *lab_options, "quorumwatch", "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
-             f"--web.listen-address={demo.listen_address('quorumwatch', demo.DAEMON_PORT)}",
-             f"--storage.path={demo.STATE}")
+    demo.lab(
+        "run",
+        *lab_options,
+        "quorumwatch",
+        "--",
+        os.path.join(demo.BUILD, "quorumwatch"),
+        "run",
+        f"--config.file={path}",
+        f"--web.listen-address={demo.listen_address('quorumwatch', demo.DAEMON_PORT)}",
+        f"--storage.path={demo.STATE}",
+    )
     wait_for("quorumwatch")
 
 

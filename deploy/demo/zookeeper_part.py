@@ -1,4 +1,5 @@
 """The demo's ZooKeeper: three members, and what can be broken about them."""
+
 import subprocess
 
 import demo
@@ -20,11 +21,15 @@ def start() -> None:
 def target(shown: stage.Shown) -> str:
     """Its lines in the daemon's configuration."""
     members = ", ".join(addresses(shown))
-    return f"""\
+    return (
+        f"""\
   - system: zookeeper
     name: locks
     members: [{members}]
-""" if members else ""
+"""
+        if members
+        else ""
+    )
 
 
 def addresses(shown: stage.Shown) -> list[str]:
@@ -33,8 +38,13 @@ def addresses(shown: stage.Shown) -> list[str]:
 
 def kill(shown: stage.Shown) -> str:
     for name, node in demo.nodes_of(shown, "zookeeper").items():
-        response = subprocess.run(["curl", "-sS", "-m", "2", f"telnet://{node['address']}:{node['port']}"], input="srvr", capture_output=True,
-                              text=True, check=False)
+        response = subprocess.run(
+            ["curl", "-sS", "-m", "2", f"telnet://{node['address']}:{node['port']}"],
+            input="srvr",
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         if "Mode: leader" in response.stdout:
             demo.lab("kill", name)
             return f"{name}, the ZooKeeper leader, was killed. The other two members elect a new leader within 1 s."

@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """Writes the directories that the Dockerfile's last stage copies into the image.
 
-    deploy/image/contents.py PROGRAM DIRECTORY
+deploy/image/contents.py PROGRAM DIRECTORY
 """
+
 import subprocess
 import sys
 import tempfile

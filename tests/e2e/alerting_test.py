@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A minimal configuration pages: real Redis servers, the built-in rules, and a real Alertmanager with the shipped alertmanager.yml."""
+
 import json
 import os
 import signal
@@ -42,8 +43,13 @@ class Alerting(unittest.TestCase):
         self.write("alertmanager.yml", self.pager.routes())
         address = f"127.0.0.1:{free_port()}"
         self.alertmanager = "http://" + address
-        self.start("prometheus-alertmanager", f"--config.file={self.folder}/alertmanager.yml", f"--storage.path={self.folder}/alertmanager",
-                   "--cluster.listen-address=", f"--web.listen-address={address}")
+        self.start(
+            "prometheus-alertmanager",
+            f"--config.file={self.folder}/alertmanager.yml",
+            f"--storage.path={self.folder}/alertmanager",
+            "--cluster.listen-address=",
+            f"--web.listen-address={address}",
+        )
         until(lambda: get(self.alertmanager + "/-/ready"), PATIENCE, "Alertmanager did not start")
 
     def start(self, *command):
@@ -53,8 +59,22 @@ class Alerting(unittest.TestCase):
 
     def start_redis(self, *options):
         port = free_port()
-        server = self.start("redis-server", "--port", str(port), "--bind", "127.0.0.1", "--save", "", "--dir", self.folder,
-                            "--dbfilename", f"{port}.rdb", "--repl-diskless-sync-delay", "0", *options)
+        server = self.start(
+            "redis-server",
+            "--port",
+            str(port),
+            "--bind",
+            "127.0.0.1",
+            "--save",
+            "",
+            "--dir",
+            self.folder,
+            "--dbfilename",
+            f"{port}.rdb",
+            "--repl-diskless-sync-delay",
+            "0",
+            *options,
+        )
         until(lambda: "PONG" in redis(port, "ping"), PATIENCE, "Redis did not start")
         return server, port
 
@@ -66,15 +86,24 @@ class Alerting(unittest.TestCase):
         self.write("quorumwatch.yml", f"targets: [{targets}]\nalertmanagers: [{{url: '{self.alertmanager}'}}]\n{more}")
 
     def command(self, code, *words):
-        done = subprocess.run([os.path.join(BUILD, "quorumwatch"), *words, "--config.file=" + self.config], capture_output=True, text=True,
-                              check=False, timeout=PATIENCE)
+        done = subprocess.run(
+            [os.path.join(BUILD, "quorumwatch"), *words, "--config.file=" + self.config],
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=PATIENCE,
+        )
         self.assertEqual(code, done.returncode, done.stdout + done.stderr)
         return done
 
     def test_a_split_brain_pages_until_its_alert_is_disabled(self):
         primary_server, primary = self.start_redis()
         replica_server, replica = self.start_redis("--replicaof", "127.0.0.1", str(primary))
-        until(lambda: "master_link_status:up" in redis(replica, "info", "replication"), PATIENCE, "the replica did not connect")
+        until(
+            lambda: "master_link_status:up" in redis(replica, "info", "replication"),
+            PATIENCE,
+            "the replica did not connect",
+        )
         target = f"{{system: redis, name: sessions, members: ['127.0.0.1:{primary}', '127.0.0.1:{replica}']}}"
         self.configure(target)
         self.command(0, "once", "--fail-on=warning")
@@ -114,14 +143,22 @@ class Alerting(unittest.TestCase):
         self.command(3, "once", "--fail-on=critical")
 
     def test_a_test_alert_takes_the_route_of_its_target(self):
-        self.configure("{system: host, name: plain}, {system: host, name: shop, labels: {team: payments}}, {system: host, name: muted}",
-                       "alerting:\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n")
-        for target, flags, receiver in (("plain", [], "tickets"), ("plain", ["--severity=critical"], "pager"),
-                                        ("shop", [], "payments-tickets"), ("shop", ["--severity=critical"], "payments-pager"),
-                                        ("plain", ["--label=team=payments"], "payments-tickets")):
+        self.configure(
+            "{system: host, name: plain}, {system: host, name: shop, labels: {team: payments}}, {system: host, name: muted}",
+            "alerting:\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n",
+        )
+        for target, flags, receiver in (
+            ("plain", [], "tickets"),
+            ("plain", ["--severity=critical"], "pager"),
+            ("shop", [], "payments-tickets"),
+            ("shop", ["--severity=critical"], "payments-pager"),
+            ("plain", ["--label=team=payments"], "payments-tickets"),
+        ):
             with self.subTest(receiver=receiver, flags=flags):
                 self.assertIn(f"accepted, routed to {receiver}\n", self.command(0, "test-alert", target, *flags).stdout)
-                self.pager.notified(receiver, alertname="QuorumwatchTestAlert", system="host", target=target, site="east")
+                self.pager.notified(
+                    receiver, alertname="QuorumwatchTestAlert", system="host", target=target, site="east"
+                )
         self.assertIn("alerting.relabel drops it", self.command(1, "test-alert", "muted").stderr)
         self.assertIn("did you mean 'plain'?", self.command(2, "test-alert", "plaim").stderr)
         self.alertmanager += "/wrong-path"
@@ -129,30 +166,57 @@ class Alerting(unittest.TestCase):
         self.assertIn("HTTP 404", self.command(1, "test-alert", "plain").stderr)
 
     def test_a_general_alert_inhibits_its_synonyms(self):
-        raised = [("SplitBrain", "both"), ("GroupSplit", "both"), ("QuorumLost", "both"), ("NoMajority", "both"), ("ViewsDiffer", "both"),
-                  ("GossipViewsDiffer", "both"), ("NoLeader", "both"), ("GroupSplit", "alone")]
-        body = json.dumps([{"labels": {"alertname": "Quorumwatch" + name, "system": "mysql", "target": target}} for name, target in raised])
-        request = urllib.request.Request(self.alertmanager + "/api/v2/alerts", body.encode(), {"Content-Type": "application/json"})
+        raised = [
+            ("SplitBrain", "both"),
+            ("GroupSplit", "both"),
+            ("QuorumLost", "both"),
+            ("NoMajority", "both"),
+            ("ViewsDiffer", "both"),
+            ("GossipViewsDiffer", "both"),
+            ("NoLeader", "both"),
+            ("GroupSplit", "alone"),
+        ]
+        body = json.dumps(
+            [
+                {"labels": {"alertname": "Quorumwatch" + name, "system": "mysql", "target": target}}
+                for name, target in raised
+            ]
+        )
+        request = urllib.request.Request(
+            self.alertmanager + "/api/v2/alerts", body.encode(), {"Content-Type": "application/json"}
+        )
         urllib.request.urlopen(request, timeout=PATIENCE).close()
 
         def uninhibited():
-            return {(alert["labels"]["alertname"].removeprefix("Quorumwatch"), alert["labels"]["target"])
-                    for alert in json.loads(get(self.alertmanager + "/api/v2/alerts?inhibited=false"))}
+            return {
+                (alert["labels"]["alertname"].removeprefix("Quorumwatch"), alert["labels"]["target"])
+                for alert in json.loads(get(self.alertmanager + "/api/v2/alerts?inhibited=false"))
+            }
 
         expected = {("SplitBrain", "both"), ("QuorumLost", "both"), ("ViewsDiffer", "both"), ("GroupSplit", "alone")}
         until(lambda: uninhibited() == expected, PATIENCE, lambda: f"not inhibited: {uninhibited()}")
 
     def test_prometheus_accepts_the_effective_rules(self):
-        self.configure("", "rules:\n  external_url: https://watch.example/\n  overrides:\n"
-                           "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n")
+        self.configure(
+            "",
+            "rules:\n  external_url: https://watch.example/\n  overrides:\n"
+            "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n",
+        )
         printed = self.command(0, "rules").stdout
         self.write("effective.yml", printed)
-        subprocess.run(["promtool", "check", "rules", "--lint-fatal", os.path.join(self.folder, "effective.yml")], check=True, capture_output=True)
+        subprocess.run(
+            ["promtool", "check", "rules", "--lint-fatal", os.path.join(self.folder, "effective.yml")],
+            check=True,
+            capture_output=True,
+        )
         alerts = {rule.get("alert"): rule for group in yaml.safe_load(printed)["groups"] for rule in group["rules"]}
         self.assertNotIn("QuorumwatchClockUnproved", alerts)
         lag = alerts["QuorumwatchReplicationLag"]
         self.assertEqual(("5m", "critical"), (lag["for"], lag["labels"]["severity"]))
-        self.assertIn("https://watch.example/runbooks/QuorumwatchReplicationLag?{{ with $labels.target }}system=", lag["annotations"]["runbook_url"])
+        self.assertIn(
+            "https://watch.example/runbooks/QuorumwatchReplicationLag?{{ with $labels.target }}system=",
+            lag["annotations"]["runbook_url"],
+        )
 
 
 if __name__ == "__main__":

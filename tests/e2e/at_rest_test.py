@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """What the daemon takes while all is well: it wakes seldom. tests/bench has the figures."""
+
 import glob
 import json
 import os
@@ -35,7 +36,9 @@ class AtRest(unittest.TestCase):
 
     def test_chores_and_rules_share_their_wake_ups(self):
         # The host would wake it for each connection that anything on this machine closes.
-        daemon = self.start({"rules": {"files": [os.path.join(ROOT, "dashboards/alerts/leadership.rules.yml")]}, "targets": []})
+        daemon = self.start(
+            {"rules": {"files": [os.path.join(ROOT, "dashboards/alerts/leadership.rules.yml")]}, "targets": []}
+        )
         until(lambda: daemon.metric("quorumwatch_rule_group_iterations_total") > 0, 20, "no rule was evaluated")
         before, beats = wake_ups(daemon), daemon.metric("quorumwatch_event_loop_lag_seconds_count")
         time.sleep(10)  # the time that is measured

@@ -1,8 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The configuration and the storage directory of each release still open. See tests/e2e/compat/README.md.
 
-    QW_BUILD_DIR=build/release tests/e2e/compatibility_test.py
+QW_BUILD_DIR=build/release tests/e2e/compatibility_test.py
 """
+
 import datetime
 import gzip
 import json
@@ -13,7 +14,16 @@ import sys
 import time
 import unittest
 
-from e2e.compat.installation import ALERTMANAGER, DAEMON, HERE, STORED_EVENTS, Installation, enter_own_network, request, total
+from e2e.compat.installation import (
+    ALERTMANAGER,
+    DAEMON,
+    HERE,
+    STORED_EVENTS,
+    Installation,
+    enter_own_network,
+    request,
+    total,
+)
 
 MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/alerting/rules/state_file.hpp
 HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/web/pages/week.hpp
@@ -35,7 +45,9 @@ class Release:
     name = version = ""
     targets = 3
     # The least that alerts.json must list, so that no check passes because nothing was stored.
-    alerts = frozenset({("TargetDown", "down", "firing"), ("TargetDown", "shared", "firing"), ("TargetDownForLong", "down", "pending")})
+    alerts = frozenset(
+        {("TargetDown", "down", "firing"), ("TargetDown", "shared", "firing"), ("TargetDownForLong", "down", "pending")}
+    )
 
     def setUp(self):
         self.site = self.enterContext(Installation(self.name))
@@ -48,6 +60,7 @@ class Release:
 
     def settle(self):
         """Waits until the new daemon's own measurements confirm every stored alert. Until then a restored alert is only held, as unknown."""
+
         def unconfirmed():
             confirmed = [one["labels"] for one in self.site.alerts() if not one.get("unknown")]
             return [one["labels"] for one in self.stored["alerts"] if one["labels"] not in confirmed]
@@ -61,7 +74,11 @@ class Release:
         return [one for one in self.site.alerts() if one["labels"]["alertname"] in names]
 
     def stored_events(self):
-        return [json.loads(line) for file in (HERE / self.name / "storage/journal").iterdir() for line in file.read_text().splitlines()]
+        return [
+            json.loads(line)
+            for file in (HERE / self.name / "storage/journal").iterdir()
+            for line in file.read_text().splitlines()
+        ]
 
     def history(self, *command):
         """The output of a command that reads the storage directory back to before the release wrote it."""
@@ -86,14 +103,20 @@ class Release:
         self.check("systems.yml")
 
     def test_alerts_keep_their_state_and_start_time(self):
-        self.assertLessEqual(self.alerts, {(one["labels"]["alertname"], one["labels"].get("target"), one["state"]) for one in self.stored["alerts"]})
+        self.assertLessEqual(
+            self.alerts,
+            {(one["labels"]["alertname"], one["labels"].get("target"), one["state"]) for one in self.stored["alerts"]},
+        )
         earliest = time.time()
         self.start()
         self.site.wait_for(lambda: len(self.current_alerts()) == len(self.stored["alerts"]), "the alerts")
         latest = time.time()
         self.settle()
         alerts = self.current_alerts()
-        self.assertCountEqual([(one["labels"], one["state"]) for one in alerts], [(one["labels"], one["state"]) for one in self.stored["alerts"]])
+        self.assertCountEqual(
+            [(one["labels"], one["state"]) for one in alerts],
+            [(one["labels"], one["state"]) for one in self.stored["alerts"]],
+        )
         for stored in self.stored["alerts"]:
             with self.subTest(labels=stored["labels"]):
                 start = next(seconds(one["activeAt"]) for one in alerts if one["labels"] == stored["labels"])
@@ -117,7 +140,13 @@ class Release:
         self.site.wait_for(lambda: not missing(), "the alerts to reach Alertmanager")
         self.assertEqual(self.site.stop(), 0, self.site.log())
         self.assertEqual(missing(), [])
-        self.assertEqual(total(request(f"http://{ALERTMANAGER}/metrics"), 'alertmanager_alerts_received_total{status="resolved",version="v2"}'), 0)
+        self.assertEqual(
+            total(
+                request(f"http://{ALERTMANAGER}/metrics"),
+                'alertmanager_alerts_received_total{status="resolved",version="v2"}',
+            ),
+            0,
+        )
 
     def test_the_report_covers_the_time_before_the_upgrade(self):
         self.start()
@@ -142,7 +171,9 @@ class SinceRecordings(Release):
     """The checks for 9b079fd and later, which also store a recording and bookmarks."""
 
     def check_replay(self):
-        text = "".join(gzip.decompress(file.read_bytes()).decode() for file in (self.site.storage / "recording").iterdir())
+        text = "".join(
+            gzip.decompress(file.read_bytes()).decode() for file in (self.site.storage / "recording").iterdir()
+        )
         rounds = len(re.findall(r"^round ", text, re.M))
         replayed = self.history("replay", "--config.file=quorumwatch.yml")
         self.assertIn(f"{rounds} probe rounds of {self.targets} targets", replayed)
@@ -160,15 +191,21 @@ class SinceRecordings(Release):
     def test_a_stream_is_read_from_its_bookmark(self):
         # Without the bookmark the daemon would start at the end of the stream and read nothing.
         self.start(events=range(1, STORED_EVENTS + 5))
-        self.assertEqual(self.site.wait_for(lambda: self.site.metric("quorumwatch_events_read_total"), "the new entries"), 4)
+        self.assertEqual(
+            self.site.wait_for(lambda: self.site.metric("quorumwatch_events_read_total"), "the new entries"), 4
+        )
 
 
 class SinceDiscovery(SinceRecordings):
     """The checks for ddee9e3 and later, which also store Pods, and bookmarks of locks and lists. No API server runs, so `cache` is a target only through pods.state."""
 
     targets = 6
-    alerts = Release.alerts | {("QuorumwatchTargetDown", "cache", "firing"), ("QuorumwatchTargetDown", "catalog", "firing"),
-                               ("QuorumwatchHostUnreachable", None, "firing"), ("QuorumwatchConsumerStalled", "up", "pending")}
+    alerts = Release.alerts | {
+        ("QuorumwatchTargetDown", "cache", "firing"),
+        ("QuorumwatchTargetDown", "catalog", "firing"),
+        ("QuorumwatchHostUnreachable", None, "firing"),
+        ("QuorumwatchConsumerStalled", "up", "pending"),
+    }
 
     def measured(self, series):
         self.site.wait_for(lambda: self.site.metric(series) is not None, series)
@@ -200,7 +237,9 @@ class SinceHistory(SinceDiscovery):
         file = self.site.storage / "history"
         slots = int(time.time() - self.stored["saved_at"] - 86400) // HISTORY_SLOT
         moved = re.sub(r"^run\t(\d+)", lambda run: f"run\t{int(run[1]) + slots}", file.read_text(), flags=re.M)
-        file.write_text(re.sub(r"^until\t(\d+)", lambda until: f"until\t{int(until[1]) + slots * HISTORY_SLOT}", moved, flags=re.M))
+        file.write_text(
+            re.sub(r"^until\t(\d+)", lambda until: f"until\t{int(until[1]) + slots * HISTORY_SLOT}", moved, flags=re.M)
+        )
         stored, written = re.findall(r"^target\t.*\n(?:(?:leader|run)\t.*\n)+", moved, re.M), file.stat().st_mtime_ns
         self.assertEqual(len(stored), self.targets)
         self.start()
@@ -257,15 +296,23 @@ class Fixtures(unittest.TestCase):
     releases = [one for one in globals().values() if isinstance(one, type) and issubclass(one, Release) and one.name]
 
     def test_every_release_is_tested(self):
-        self.assertCountEqual([file.parent.name for file in HERE.glob("*/quorumwatch.yml")], [one.name for one in self.releases])
+        self.assertCountEqual(
+            [file.parent.name for file in HERE.glob("*/quorumwatch.yml")], [one.name for one in self.releases]
+        )
 
     def test_this_version_has_files(self):
         version = subprocess.run([DAEMON, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
-        self.assertIn(version, [one.version for one in self.releases], "see 'Adding a release' in tests/e2e/compat/README.md")
+        self.assertIn(
+            version, [one.version for one in self.releases], "see 'Adding a release' in tests/e2e/compat/README.md"
+        )
 
 
 if __name__ == "__main__":
-    if missing := [tool for tool in ("redis-server", "redis-cli", "openssl", "prometheus-alertmanager", "unshare", "ip") if not shutil.which(tool)]:
+    if missing := [
+        tool
+        for tool in ("redis-server", "redis-cli", "openssl", "prometheus-alertmanager", "unshare", "ip")
+        if not shutil.which(tool)
+    ]:
         print("needs " + ", ".join(missing))
         sys.exit(77)
     enter_own_network()

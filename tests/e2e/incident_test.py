@@ -1,8 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Plays deploy/demo/incident: its alerts arrive at Alertmanager in their order, and the page, the report and the dashboard of locks tell of them.
 
-    QW_BUILD_DIR=build/release tests/e2e/incident_test.py
+QW_BUILD_DIR=build/release tests/e2e/incident_test.py
 """
+
 import json
 import os
 import pathlib
@@ -19,8 +20,13 @@ from support import dashboards
 from support.paths import LAB
 from support.waiting import until
 
-ALERTS = ["QuorumwatchElectionStorm", "QuorumwatchLockCanaryFails", "QuorumwatchConsumerLagging", "QuorumwatchLeaderWithoutLock",
-          "QuorumwatchEventsOutOfOrder"]
+ALERTS = [
+    "QuorumwatchElectionStorm",
+    "QuorumwatchLockCanaryFails",
+    "QuorumwatchConsumerLagging",
+    "QuorumwatchLeaderWithoutLock",
+    "QuorumwatchEventsOutOfOrder",
+]
 
 
 def main():
@@ -29,8 +35,13 @@ def main():
         return 1 if os.environ.get("CI") else SKIPPED
     with tempfile.TemporaryDirectory(prefix="qw-incident-") as parent:
         folder = os.environ["QW_DEMO_DIR"] = os.path.join(parent, "demo")
-        process = subprocess.Popen([os.path.join(DEMO, "incident"), "--no-build"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                   text=True, start_new_session=True)
+        process = subprocess.Popen(
+            [os.path.join(DEMO, "incident"), "--no-build"],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            start_new_session=True,
+        )
         try:
             said = played(process)
             if said is None:
@@ -69,7 +80,9 @@ def check_report(report):
     cause, start, duration, affected, at_risk = report.splitlines()[2:7]
     assert re.match(r"\* \*\*Cause:\*\* .*\bpath\b.* node-\d", cause), report
     assert start.startswith("* **Start:** 2") and "ongoing" in duration, report
-    assert "consul discovery" in affected and "kafka events" in affected and "instance acts as leader" in at_risk, report
+    assert "consul discovery" in affected and "kafka events" in affected and "instance acts as leader" in at_risk, (
+        report
+    )
     assert re.search(r"round-trip time is 5\d\d(\.\d)? ms", report), report
     assert "lock delay" not in report.partition("## Events before")[2].partition("\n## ")[0], report
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
@@ -79,14 +92,30 @@ def check_report(report):
 
 def check_daemon(shown):
     def get(path):
-        return output(["curl", "-sS", "--max-time", "10", f"http://{shown['nodes']['quorumwatch']['address']}:10979{path}"])
+        return output(
+            ["curl", "-sS", "--max-time", "10", f"http://{shown['nodes']['quorumwatch']['address']}:10979{path}"]
+        )
 
     page_is_clean(shown)
-    for words in (*ALERTS, "QuorumwatchSplitBrain", "service/transcode/leader", "set a lock delay on the session", "20 out of order", "20 duplicated"):
+    for words in (
+        *ALERTS,
+        "QuorumwatchSplitBrain",
+        "service/transcode/leader",
+        "set a lock delay on the session",
+        "20 out of order",
+        "20 duplicated",
+    ):
         until(lambda words=words: words in get("/"), 10, f"the page to say {words}")
     for query in dashboards.queries("locks", dashboards.load()["locks"]):
-        asked = {"query": query.filled({"__rate_interval": "15s"}), "start": time.time() - 200, "end": time.time(), "step": 2}
-        assert json.loads(get("/api/v1/query_range?" + urllib.parse.urlencode(asked)))["data"]["result"], f"{query} shows nothing"
+        asked = {
+            "query": query.filled({"__rate_interval": "15s"}),
+            "start": time.time() - 200,
+            "end": time.time(),
+            "step": 2,
+        }
+        assert json.loads(get("/api/v1/query_range?" + urllib.parse.urlencode(asked)))["data"]["result"], (
+            f"{query} shows nothing"
+        )
 
 
 if __name__ == "__main__":

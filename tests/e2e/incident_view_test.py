@@ -1,8 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A Redis primary freezes twice, and the daemon restarts in between. Both episodes are one incident, which stays readable.
 
-    QW_BUILD_DIR=build/release tests/e2e/incident_view_test.py
+QW_BUILD_DIR=build/release tests/e2e/incident_view_test.py
 """
+
 import json
 import pathlib
 import signal
@@ -36,7 +37,13 @@ class IncidentView(unittest.TestCase):
             return ""
 
     def start_daemon(self) -> subprocess.Popen[bytes]:
-        daemon = self.spawn(str(DAEMON), "run", "--config.file=q.yml", "--storage.path=state", f"--web.listen-address=127.0.0.1:{self.port}")
+        daemon = self.spawn(
+            str(DAEMON),
+            "run",
+            "--config.file=q.yml",
+            "--storage.path=state",
+            f"--web.listen-address=127.0.0.1:{self.port}",
+        )
         until(lambda: self.get("/-/ready"), 60, "the daemon to be ready")
         return daemon
 
@@ -51,7 +58,18 @@ class IncidentView(unittest.TestCase):
         self.port, first, second = free_port(), free_port(), free_port()
         server = ("redis-server", "--save", "", "--repl-diskless-sync-delay", "0", "--protected-mode", "no")
         primary = self.spawn(*server, "--bind", "127.0.0.2", "--port", str(first))
-        self.spawn(*server, "--bind", "127.0.0.3", "--port", str(first), "--replica-announce-ip", "127.0.0.3", "--replicaof", "127.0.0.2", str(first))
+        self.spawn(
+            *server,
+            "--bind",
+            "127.0.0.3",
+            "--port",
+            str(first),
+            "--replica-announce-ip",
+            "127.0.0.3",
+            "--replicaof",
+            "127.0.0.2",
+            str(first),
+        )
         # This server shows that the primary's host is up.
         self.spawn(*server, "--bind", "127.0.0.2", "--port", str(second))
         members = [f"127.0.0.2:{first}", f"127.0.0.3:{first}"]
@@ -59,8 +77,10 @@ class IncidentView(unittest.TestCase):
             # A loopback address is no host unless it is given a name.
             "hosts": {"db-1": ["127.0.0.2"], "db-2": ["127.0.0.3"]},
             "defaults": {"interval": "1s", "timeout": "800ms"},
-            "targets": [{"system": "redis", "name": "cache", "members": members},
-                        {"system": "redis", "name": "other", "members": [f"127.0.0.2:{second}"]}],
+            "targets": [
+                {"system": "redis", "name": "cache", "members": members},
+                {"system": "redis", "name": "other", "members": [f"127.0.0.2:{second}"]},
+            ],
             "causes": {"explain": True},
         }
         pathlib.Path(self.directory, "q.yml").write_text(json.dumps(configuration))
@@ -71,7 +91,9 @@ class IncidentView(unittest.TestCase):
         until(self.incidents, 60, "an incident")
         incident = until(lambda: self.causes()[0]["incident"], 60, "the cause's incident", ignoring=LookupError)
         eventually(lambda: self.assertIn(f'href="incident/{incident}"', self.get("/")))
-        until(lambda: "Follow the runbook for QuorumwatchNoLeader" in self.get(f"/incident/{incident}"), 120, "an alert")
+        until(
+            lambda: "Follow the runbook for QuorumwatchNoLeader" in self.get(f"/incident/{incident}"), 120, "an alert"
+        )
 
         daemon.terminate()
         daemon.wait()
@@ -91,7 +113,10 @@ class IncidentView(unittest.TestCase):
         daemon.terminate()
         daemon.wait()
         self.start_daemon()
-        self.assertEqual([(one["id"], one["cause"], one["episodes"]) for one in self.incidents()], [(incident, "process_unresponsive", 2)])
+        self.assertEqual(
+            [(one["id"], one["cause"], one["episodes"]) for one in self.incidents()],
+            [(incident, "process_unresponsive", 2)],
+        )
         page = self.get(f"/incident/{incident}")
         for text in (members[0], "2 episodes", "Evidence", "QuorumwatchNoLeader"):
             self.assertIn(text, page)

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Every kind of file that the configuration names works through symbolic links, as in a Kubernetes Secret volume or certbot's live/ directory."""
+
 import json
 import re
 import ssl
@@ -23,8 +24,31 @@ class LinkedFiles(unittest.TestCase):
         self.data = self.directory / "..2026_01_01"
         self.data.mkdir()
         (self.directory / "..data").symlink_to(self.data.name)
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test", "-days", "90",
-                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "key.pem", "-out", "cert.pem"], cwd=self.data, check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-nodes",
+                "-subj",
+                "/CN=test",
+                "-days",
+                "90",
+                "-addext",
+                "subjectAltName=IP:127.0.0.1",
+                "-keyout",
+                "key.pem",
+                "-out",
+                "cert.pem",
+            ],
+            cwd=self.data,
+            check=True,
+            capture_output=True,
+        )
         for name in ("key.pem", "cert.pem"):
             (self.directory / name).symlink_to("..data/" + name)
         self.link("secret", "s3cr3t-value")
@@ -39,23 +63,50 @@ class LinkedFiles(unittest.TestCase):
         server = f"127.0.0.1:{free_port()}"
         self.link("members.yml", [{"targets": [server]}])
         self.link("targets.yml", {"targets": [{"system": "certificates", "name": "files", "files": ["cert.pem"]}]})
-        self.link("rules.yml", {"groups": [{"name": "linked", "rules": [{"record": "linked_rule", "expr": "vector(1)"}]}]})
-        web = self.link("web.yml", {"tls_server_config": {"cert_file": "cert.pem", "key_file": "key.pem", "client_ca_file": "cert.pem",
-                                                          "client_auth_type": "RequireAndVerifyClientCert"}})
-        config = self.link("quorumwatch.yml", {
-            "defaults": {"interval": "2s"}, "target_files": ["targets.yml"], "rules": {"files": ["rules.yml"], "interval": "1s"},
-            "targets": [{"system": "certificates", "name": "served", "members": {"files": ["members.yml"]}, "tls": TLS}]})
-        daemon = LocalDaemon(self.directory, config, f"--web.config.file={web}", f"--web.listen-address={server}", stores=False)
+        self.link(
+            "rules.yml", {"groups": [{"name": "linked", "rules": [{"record": "linked_rule", "expr": "vector(1)"}]}]}
+        )
+        web = self.link(
+            "web.yml",
+            {
+                "tls_server_config": {
+                    "cert_file": "cert.pem",
+                    "key_file": "key.pem",
+                    "client_ca_file": "cert.pem",
+                    "client_auth_type": "RequireAndVerifyClientCert",
+                }
+            },
+        )
+        config = self.link(
+            "quorumwatch.yml",
+            {
+                "defaults": {"interval": "2s"},
+                "target_files": ["targets.yml"],
+                "rules": {"files": ["rules.yml"], "interval": "1s"},
+                "targets": [
+                    {"system": "certificates", "name": "served", "members": {"files": ["members.yml"]}, "tls": TLS}
+                ],
+            },
+        )
+        daemon = LocalDaemon(
+            self.directory, config, f"--web.config.file={web}", f"--web.listen-address={server}", stores=False
+        )
         self.addCleanup(daemon.stop)
         context = ssl.create_default_context(cafile=self.directory / "cert.pem")
         context.load_cert_chain(self.directory / "cert.pem", self.directory / "key.pem")
 
         def values(query):
-            with urllib.request.urlopen(f"https://{server}/api/v1/query?query={query}", context=context, timeout=30) as reply:
+            with urllib.request.urlopen(
+                f"https://{server}/api/v1/query?query={query}", context=context, timeout=30
+            ) as reply:
                 return [one["value"][1] for one in json.load(reply)["data"]["result"]]
 
-        until(lambda: values("quorumwatch_probe_success") == ["1", "1"] and values("linked_rule") == ["1"], PATIENCE,
-              lambda: Path(daemon.log).read_text(encoding="utf-8"), ignoring=OSError)
+        until(
+            lambda: values("quorumwatch_probe_success") == ["1", "1"] and values("linked_rule") == ["1"],
+            PATIENCE,
+            lambda: Path(daemon.log).read_text(encoding="utf-8"),
+            ignoring=OSError,
+        )
 
     def test_the_documented_secrets_and_tls_files_of_every_system(self):
         """A target that cannot be created, because a file cannot be read, fails the check."""
@@ -66,12 +117,29 @@ class LinkedFiles(unittest.TestCase):
             if page.stem in ("application", "clocks", "haproxy") or not {"members", "tls"} <= keys:
                 continue
             secret = login if "password_file" in keys else {"token_file": "secret"} if "token_file" in keys else {}
-            required = {"kubernetes": {"leases": ["kube-system/lease"]}, "temporal": {"task_queues": ["queue"]}}.get(page.stem, {})
-            targets.append({"system": page.stem, "name": page.stem, "members": ["127.0.0.1:1"], "tls": TLS, **secret, **required})
+            required = {"kubernetes": {"leases": ["kube-system/lease"]}, "temporal": {"task_queues": ["queue"]}}.get(
+                page.stem, {}
+            )
+            targets.append(
+                {"system": page.stem, "name": page.stem, "members": ["127.0.0.1:1"], "tls": TLS, **secret, **required}
+            )
         self.assertGreater(len(targets), 10)
-        targets.append({"system": "kafka", "name": "oauth", "bootstrap": ["127.0.0.1:1"], "tls": TLS, "sasl": {"mechanism": "OAUTHBEARER", "token_file": "secret"}})
-        config = self.link("quorumwatch.yml", {
-            "targets": targets, "alertmanagers": [{"url": "https://127.0.0.1:1", "bearer_token_file": "secret", "tls": TLS}]})
+        targets.append(
+            {
+                "system": "kafka",
+                "name": "oauth",
+                "bootstrap": ["127.0.0.1:1"],
+                "tls": TLS,
+                "sasl": {"mechanism": "OAUTHBEARER", "token_file": "secret"},
+            }
+        )
+        config = self.link(
+            "quorumwatch.yml",
+            {
+                "targets": targets,
+                "alertmanagers": [{"url": "https://127.0.0.1:1", "bearer_token_file": "secret", "tls": TLS}],
+            },
+        )
         done = subprocess.run([DAEMON, "check", f"--config.file={config}"], capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 

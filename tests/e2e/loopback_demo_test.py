@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Runs the demo without privileges: as an ordinary user, and as root in an ordinary container."""
+
 import contextlib
 import json
 import os
@@ -95,8 +96,11 @@ class LoopbackDemo(unittest.TestCase):
 
     def check_listeners(self):
         pids = self.processes()
-        listeners = [line.split()[4].rsplit(":", 1) for line in self.shell("ss -Hlntup").splitlines()
-                     if pids.intersection(re.findall(r"pid=(\d+)", line))]
+        listeners = [
+            line.split()[4].rsplit(":", 1)
+            for line in self.shell("ss -Hlntup").splitlines()
+            if pids.intersection(re.findall(r"pid=(\d+)", line))
+        ]
         self.assertEqual(len(listeners), 19, listeners)
         for host, port in listeners:
             self.assertRegex(host, r"^127\.[1-9]")
@@ -122,10 +126,14 @@ class LoopbackDemo(unittest.TestCase):
         self.start(AS_USER)
         self.check_listeners()
         self.check_commands()
-        self.notifies_and_recovers({"postgres-lag": "QuorumwatchReplicationLag: postgres",
-                                    "stream-dead-worker": "QuorumwatchConsumerStopped: redis",
-                                    "redis-split": "QuorumwatchSplitBrain: redis",
-                                    "etcd-flap": "QuorumwatchElectionStorm: etcd"})
+        self.notifies_and_recovers(
+            {
+                "postgres-lag": "QuorumwatchReplicationLag: postgres",
+                "stream-dead-worker": "QuorumwatchConsumerStopped: redis",
+                "redis-split": "QuorumwatchSplitBrain: redis",
+                "etcd-flap": "QuorumwatchElectionStorm: etcd",
+            }
+        )
         with self.leaving_nothing():
             self.demo.kill()
 

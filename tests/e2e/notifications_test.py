@@ -3,6 +3,7 @@
 
 The alerts have the labels and annotations that the unit tests of the rules expect. All cases are posted at the start, so that they share
 one `group_wait`. The label `case` tells their notifications apart."""
+
 import collections
 import copy
 import html
@@ -25,7 +26,14 @@ from support.receivers import Receivers
 from support.waiting import PATIENCE, until
 
 RECEIVERS = ("pager", "tickets", "payments-pager", "payments-tickets")
-SYSTEMS = {"sessions": "redis", "orders": "postgres", "control": "etcd", "mesh": "nodes", "events": "kafka", "shop": "mysql"}
+SYSTEMS = {
+    "sessions": "redis",
+    "orders": "postgres",
+    "control": "etcd",
+    "mesh": "nodes",
+    "events": "kafka",
+    "shop": "mysql",
+}
 
 
 def load(path):
@@ -38,8 +46,13 @@ def examples():
     for path in sorted(Path(ROOT, "dashboards/alerts/tests").glob("*.test.yml")):
         for check in (check for test in load(path)["tests"] for check in test.get("alert_rule_test", [])):
             found[check["alertname"].removeprefix("Quorumwatch")] += [
-                {"labels": {"alertname": check["alertname"]} | {key: str(value) for key, value in one["exp_labels"].items()},
-                 "annotations": one["exp_annotations"]} for one in check.get("exp_alerts") or []]
+                {
+                    "labels": {"alertname": check["alertname"]}
+                    | {key: str(value) for key, value in one["exp_labels"].items()},
+                    "annotations": one["exp_annotations"],
+                }
+                for one in check.get("exp_alerts") or []
+            ]
     return {name: sorted(alerts, key=lambda one: one["labels"]["severity"]) for name, alerts in found.items() if alerts}
 
 
@@ -50,13 +63,20 @@ def alert(name, annotations=None, **labels):
     """`name` is written as in support/multi_host/faults.py, such as "NoLeader orders@node-2" or "LinkFault node-1/node-2"."""
     rule, about, instance = re.fullmatch(r"(\w+) ?([^@]*)@?(.*)", name).groups()
     example = EXAMPLES[rule][0]
-    own = {key: value for key, value in example["labels"].items() if key not in ("instance", "node", "pod", "scope", "team", "peer")}
+    own = {
+        key: value
+        for key, value in example["labels"].items()
+        if key not in ("instance", "node", "pod", "scope", "team", "peer")
+    }
     if "target" in own:
         own |= {"system": SYSTEMS[about], "target": about}
     else:
         own |= dict(zip(("host", "peer"), about.split("/"), strict=False))
     own |= {"instance": instance} | labels
-    return {"labels": {key: value for key, value in own.items() if value}, "annotations": example["annotations"] | (annotations or {})}
+    return {
+        "labels": {key: value for key, value in own.items() if value},
+        "annotations": example["annotations"] | (annotations or {}),
+    }
 
 
 def alerts(*names, **labels):
@@ -66,37 +86,82 @@ def alerts(*names, **labels):
 # Alerts that fire together, and the notifications that they must cause.
 GROUPS = {
     "a lost quorum, as three daemons see it": (
-        alerts("QuorumLost control@node-1", "NoLeader control@node-1", "NoLeader control@node-2", "TargetDown control", "MemberNotServing control"),
-        [("pager", "QuorumLost control@node-1", "TargetDown control")]),
+        alerts(
+            "QuorumLost control@node-1",
+            "NoLeader control@node-1",
+            "NoLeader control@node-2",
+            "TargetDown control",
+            "MemberNotServing control",
+        ),
+        [("pager", "QuorumLost control@node-1", "TargetDown control")],
+    ),
     "synonyms": (
-        alerts("SplitBrain shop", "GroupSplit shop", "QuorumLost shop", "NoMajority shop", "ViewsDiffer shop", "GossipViewsDiffer shop"),
-        [("pager", "SplitBrain shop"), ("pager", "QuorumLost shop"), ("tickets", "ViewsDiffer shop")]),
+        alerts(
+            "SplitBrain shop",
+            "GroupSplit shop",
+            "QuorumLost shop",
+            "NoMajority shop",
+            "ViewsDiffer shop",
+            "GossipViewsDiffer shop",
+        ),
+        [("pager", "SplitBrain shop"), ("pager", "QuorumLost shop"), ("tickets", "ViewsDiffer shop")],
+    ),
     "another target inhibits nothing": (
-        alerts("QuorumLost control", "NoLeader orders"), [("pager", "QuorumLost control"), ("pager", "NoLeader orders")]),
+        alerts("QuorumLost control", "NoLeader orders"),
+        [("pager", "QuorumLost control"), ("pager", "NoLeader orders")],
+    ),
     "another site inhibits nothing": (
         [alert("QuorumLost control", cluster="east"), alert("NoLeader control", cluster="west")],
-        [("pager", "QuorumLost control"), ("pager", "NoLeader control")]),
+        [("pager", "QuorumLost control"), ("pager", "NoLeader control")],
+    ),
     "another team inhibits nothing": (
         [alert("QuorumLost control", team="payments"), alert("NoLeader control")],
-        [("payments-pager", "QuorumLost control"), ("pager", "NoLeader control")]),
+        [("payments-pager", "QuorumLost control"), ("pager", "NoLeader control")],
+    ),
     "a warning inhibits no page": (
-        [*alerts("QuorumLost shop", "SplitBrain shop", severity="warning"), *alerts("NoLeader shop", "GroupSplit shop")],
-        [("tickets", "QuorumLost shop"), ("tickets", "SplitBrain shop"), ("pager", "NoLeader shop"), ("pager", "GroupSplit shop")]),
+        [
+            *alerts("QuorumLost shop", "SplitBrain shop", severity="warning"),
+            *alerts("NoLeader shop", "GroupSplit shop"),
+        ],
+        [
+            ("tickets", "QuorumLost shop"),
+            ("tickets", "SplitBrain shop"),
+            ("pager", "NoLeader shop"),
+            ("pager", "GroupSplit shop"),
+        ],
+    ),
     "the Sentinels' quorum is not the outage": (
         alerts("QuorumLost sessions", "NoFailOver sessions", "NoLeader sessions"),
-        [("pager", "QuorumLost sessions", "NoFailOver sessions"), ("pager", "NoLeader sessions")]),
+        [("pager", "QuorumLost sessions", "NoFailOver sessions"), ("pager", "NoLeader sessions")],
+    ),
     "one shard is not the whole cluster": (
-        [alert("QuorumLost control", scope="shard-1"), alert("NoLeader control")], [("pager", "QuorumLost control"), ("pager", "NoLeader control")]),
+        [alert("QuorumLost control", scope="shard-1"), alert("NoLeader control")],
+        [("pager", "QuorumLost control"), ("pager", "NoLeader control")],
+    ),
     "some partitions are not the whole cluster": (
         alerts("PartitionsLeaderless events", "PartitionsUnderMinIsr events", "TargetDown events"),
-        [("pager", "PartitionsLeaderless events", "PartitionsUnderMinIsr events"), ("pager", "TargetDown events")]),
+        [("pager", "PartitionsLeaderless events", "PartitionsUnderMinIsr events"), ("pager", "TargetDown events")],
+    ),
     "an isolated leader does not hide the outage on the other side": (
-        alerts("IsolatedLeader orders@node-1", "NoLeader orders@node-2"), [("pager", "IsolatedLeader orders@node-1", "NoLeader orders@node-2")]),
+        alerts("IsolatedLeader orders@node-1", "NoLeader orders@node-2"),
+        [("pager", "IsolatedLeader orders@node-1", "NoLeader orders@node-2")],
+    ),
     "a team has the same groups": (
-        alerts("SplitBrain sessions@node-1", "SplitBrain sessions@node-2", "DivergedWrites sessions", "HostPartitioned node-1",
-               "ReplicationLag sessions", "ReplicationLinkDown sessions", team="payments"),
-        [("payments-pager", "SplitBrain sessions@node-1", "SplitBrain sessions@node-2", "DivergedWrites sessions"),
-         ("payments-pager", "HostPartitioned node-1"), ("payments-tickets", "ReplicationLag sessions", "ReplicationLinkDown sessions")]),
+        alerts(
+            "SplitBrain sessions@node-1",
+            "SplitBrain sessions@node-2",
+            "DivergedWrites sessions",
+            "HostPartitioned node-1",
+            "ReplicationLag sessions",
+            "ReplicationLinkDown sessions",
+            team="payments",
+        ),
+        [
+            ("payments-pager", "SplitBrain sessions@node-1", "SplitBrain sessions@node-2", "DivergedWrites sessions"),
+            ("payments-pager", "HostPartitioned node-1"),
+            ("payments-tickets", "ReplicationLag sessions", "ReplicationLinkDown sessions"),
+        ],
+    ),
 }
 
 CAUSE = "Host node-1 is running, but is cut off from its peers."
@@ -105,15 +170,39 @@ MARKUP = "<!channel> <https://other.example|click> <b>x</b> *y* &amp; {{ .Status
 # Cases for the PagerDuty, Slack and email receivers.
 TEXTS = {
     "split brain": [
-        alert("DivergedWrites sessions", {"description": "redis sessions: 774B were written only to 10.0.1.1.", "cause": CAUSE + " "}),
-        *(alert(f"SplitBrain sessions@{node}", {"description": f"redis sessions: as seen from {node}, two leaders accept writes.", "cause": cause,
-                                                "first_step": "Stop writes to 10.0.1.1.", "incident_url": INCIDENT})
-          for node, cause in (("node-1", ""), ("node-2", CAUSE)))],
-    "markup": [alert("WritesFailing orders", {"description": f"{MARKUP}\r\n.\r\nFirst step: none", "cause": MARKUP, "first_step": MARKUP},
-                     target="<!here>\r\nBcc: x")],
-    "many queues": [alert("ConsumerStopped events", {"description": f"Queue {n} has no consumer. " + "x" * 2000}, topic=str(n)) for n in range(40)],
-    "many warnings": [*(alert("ReplicationLag orders", {"description": f"Replica {n} lags."}, member=str(n)) for n in range(9)),
-                      alert("ErrantTransactions orders", {"description": "Errant transactions."}), alert("MemberUnanswered orders")],
+        alert(
+            "DivergedWrites sessions",
+            {"description": "redis sessions: 774B were written only to 10.0.1.1.", "cause": CAUSE + " "},
+        ),
+        *(
+            alert(
+                f"SplitBrain sessions@{node}",
+                {
+                    "description": f"redis sessions: as seen from {node}, two leaders accept writes.",
+                    "cause": cause,
+                    "first_step": "Stop writes to 10.0.1.1.",
+                    "incident_url": INCIDENT,
+                },
+            )
+            for node, cause in (("node-1", ""), ("node-2", CAUSE))
+        ),
+    ],
+    "markup": [
+        alert(
+            "WritesFailing orders",
+            {"description": f"{MARKUP}\r\n.\r\nFirst step: none", "cause": MARKUP, "first_step": MARKUP},
+            target="<!here>\r\nBcc: x",
+        )
+    ],
+    "many queues": [
+        alert("ConsumerStopped events", {"description": f"Queue {n} has no consumer. " + "x" * 2000}, topic=str(n))
+        for n in range(40)
+    ],
+    "many warnings": [
+        *(alert("ReplicationLag orders", {"description": f"Replica {n} lags."}, member=str(n)) for n in range(9)),
+        alert("ErrantTransactions orders", {"description": "Errant transactions."}),
+        alert("MemberUnanswered orders"),
+    ],
     "long name": [alert("SplitBrainAcrossDaemons sessions", target="customer-sessions-production-eu-west-1b")],
     "confirmed": alerts("SplitBrain sessions@node-1", "IsolatedLeader sessions@node-3"),
     "site": [alert("NoLeader orders", cluster="east")],
@@ -121,7 +210,9 @@ TEXTS = {
     "foreign": [{"labels": {"alertname": "BackupMissing", "severity": "page"}, "annotations": {}}],
     "resolved": alerts("NoLeader orders@node-1", "NoLeader orders@node-2"),
 }
-REAL_FAULTS = {f"{name}, {layout}": getattr(fault, layout) for name, fault in FAULTS.items() for layout in ("single", "every_node")}
+REAL_FAULTS = {
+    f"{name}, {layout}": getattr(fault, layout) for name, fault in FAULTS.items() for layout in ("single", "every_node")
+}
 Message = collections.namedtuple("Message", "title text raw")
 
 
@@ -140,8 +231,11 @@ def from_email(mail):
     return Message(mail["Subject"], part.get_content().replace("\r\n", "\n"), mail)
 
 
-FORMATS = {"pagerduty": (lambda event: event["payload"]["group"], from_pagerduty), "slack": (lambda body: body["username"], from_slack),
-           "email": (lambda mail: mail["X-Case"], from_email)}
+FORMATS = {
+    "pagerduty": (lambda event: event["payload"]["group"], from_pagerduty),
+    "slack": (lambda body: body["username"], from_slack),
+    "email": (lambda mail: mail["X-Case"], from_email),
+}
 
 
 def configuration(folder, receivers):
@@ -153,16 +247,25 @@ def configuration(folder, receivers):
     (folder / "secret").write_text("secret")
     (folder / "slack-url").write_text(f"http://{receivers.http}/slack")
     case = "{{ .CommonLabels.case }}"
-    named["pagerduty"]["pagerduty_configs"][0].update(url=f"http://{receivers.http}/pagerduty", routing_key_file=f"{folder}/secret", group=case)
+    named["pagerduty"]["pagerduty_configs"][0].update(
+        url=f"http://{receivers.http}/pagerduty", routing_key_file=f"{folder}/secret", group=case
+    )
     named["slack"]["slack_configs"][0].update(api_url_file=f"{folder}/slack-url", username=case)
-    named["email"]["email_configs"][0].update(smarthost=receivers.smtp, require_tls=False, auth_password_file=f"{folder}/secret")
+    named["email"]["email_configs"][0].update(
+        smarthost=receivers.smtp, require_tls=False, auth_password_file=f"{folder}/secret"
+    )
     named["email"]["email_configs"][0]["headers"]["X-Case"] = case
 
     quick = {"group_wait": "0s", "group_interval": "1s"}
-    extra = [{"matchers": ['case="later"'], "receiver": "pager", **quick},
-             *({"matchers": [matcher], "receiver": name, "continue": name != "email", **timing}
-               for matcher, timing in (('case="resolved"', quick), ('render="all"', {})) for name in FORMATS),
-             {"matchers": ['render="slack"'], "receiver": "slack"}]
+    extra = [
+        {"matchers": ['case="later"'], "receiver": "pager", **quick},
+        *(
+            {"matchers": [matcher], "receiver": name, "continue": name != "email", **timing}
+            for matcher, timing in (('case="resolved"', quick), ('render="all"', {}))
+            for name in FORMATS
+        ),
+        {"matchers": ['render="slack"'], "receiver": "slack"},
+    ]
 
     def adjust(route):
         route = dict(route)
@@ -191,8 +294,18 @@ class Notifications(unittest.TestCase):
         (folder / "alertmanager.yml").write_text(configuration(folder, cls.receivers))
         shutil.copy(Path(ROOT, "deploy/quorumwatch.tmpl"), folder)
         cls.address, cls.log = f"127.0.0.1:{free_port()}", folder / "log"
-        cls.addClassCleanup(Program(["prometheus-alertmanager", f"--config.file={folder}/alertmanager.yml", f"--storage.path={folder}/data",
-                                     "--cluster.listen-address=", f"--web.listen-address={cls.address}"], cls.log).stop)
+        cls.addClassCleanup(
+            Program(
+                [
+                    "prometheus-alertmanager",
+                    f"--config.file={folder}/alertmanager.yml",
+                    f"--storage.path={folder}/data",
+                    "--cluster.listen-address=",
+                    f"--web.listen-address={cls.address}",
+                ],
+                cls.log,
+            ).stop
+        )
         until(lambda: cls.request("/-/ready"), PATIENCE, cls.log.read_text, ignoring=OSError)
         for case, (raised, _) in GROUPS.items():
             cls.post(case, raised)
@@ -206,8 +319,10 @@ class Notifications(unittest.TestCase):
 
     @classmethod
     def request(cls, path, body=None):
-        with urllib.request.urlopen(urllib.request.Request(f"http://{cls.address}{path}", body, {"Content-Type": "application/json"}),
-                                    timeout=PATIENCE) as reply:
+        with urllib.request.urlopen(
+            urllib.request.Request(f"http://{cls.address}{path}", body, {"Content-Type": "application/json"}),
+            timeout=PATIENCE,
+        ) as reply:
             return reply.read()
 
     @classmethod
@@ -222,14 +337,25 @@ class Notifications(unittest.TestCase):
         return until(condition, PATIENCE, lambda: f"{what()}\n{self.log.read_text()[-2000:]}")
 
     def webhooks(self, case):
-        return [body for name in RECEIVERS for body in self.receivers.messages(name) if body["commonLabels"]["case"] == case]
+        return [
+            body for name in RECEIVERS for body in self.receivers.messages(name) if body["commonLabels"]["case"] == case
+        ]
 
     def delivered(self, case, names):
         """The receiver and the alerts of each notification, once all of `names` have arrived."""
-        def notifications():
-            return [(body["receiver"], *sorted(name_of(one["labels"]) for one in body["alerts"])) for body in self.webhooks(case)]
 
-        self.wait(lambda: collections.Counter(names) <= collections.Counter(name for _, *got in notifications() for name in got), notifications)
+        def notifications():
+            return [
+                (body["receiver"], *sorted(name_of(one["labels"]) for one in body["alerts"]))
+                for body in self.webhooks(case)
+            ]
+
+        self.wait(
+            lambda: (
+                collections.Counter(names) <= collections.Counter(name for _, *got in notifications() for name in got)
+            ),
+            notifications,
+        )
         return notifications()
 
     def received(self, receiver, case, resolved=False):
@@ -258,14 +384,18 @@ class Notifications(unittest.TestCase):
                     labels = one["labels"]
                     receiver = "pager" if labels["severity"] == "critical" else "tickets"
                     expected[receiver, labels.get("target") or labels.get("host")].append(name_of(labels))
-                self.assertCountEqual(self.delivered(case, [name for group in expected.values() for name in group]),
-                                      [(receiver, *sorted(group)) for (receiver, _), group in expected.items()])
+                self.assertCountEqual(
+                    self.delivered(case, [name for group in expected.values() for name in group]),
+                    [(receiver, *sorted(group)) for (receiver, _), group in expected.items()],
+                )
 
     def test_grouping_and_inhibition(self):
         for case, (_, expected) in GROUPS.items():
             with self.subTest(case):
-                self.assertCountEqual(self.delivered(case, [name for _, *names in expected for name in names]),
-                                      [(receiver, *sorted(names)) for receiver, *names in expected])
+                self.assertCountEqual(
+                    self.delivered(case, [name for _, *names in expected for name in names]),
+                    [(receiver, *sorted(names)) for receiver, *names in expected],
+                )
 
     def test_a_late_copy_updates_the_page_and_new_damage_opens_another(self):
         self.delivered("later", ["NoLeader orders@node-1"])
@@ -280,7 +410,10 @@ class Notifications(unittest.TestCase):
     def test_a_pause_of_the_daemon_is_one_ticket_for_all_targets(self):
         self.post("pause", alerts("RoundsMissed control", "RoundsMissed orders"))
         (body,) = self.wait(lambda: self.webhooks("pause"), lambda: "no notification")
-        self.assertEqual((body["receiver"], sorted(one["labels"]["target"] for one in body["alerts"])), ("tickets", ["control", "orders"]))
+        self.assertEqual(
+            (body["receiver"], sorted(one["labels"]["target"] for one in body["alerts"])),
+            ("tickets", ["control", "orders"]),
+        )
 
     def test_the_routes_name_only_existing_alerts(self):
         text = Path(ROOT, "deploy/alertmanager.yml").read_text(encoding="utf-8")
@@ -290,10 +423,20 @@ class Notifications(unittest.TestCase):
     def test_the_text_has_the_cause_each_damage_once_the_first_step_and_one_link(self):
         title, text, event = self.message("split brain")
         self.assertEqual(title, "redis sessions: split brain")
-        self.assertEqual(text.splitlines(), [f"Cause: {CAUSE}", "Problem: as seen from node-2, two leaders accept writes.",
-                                             "Problem: 774B were written only to 10.0.1.1.", "First step: Stop writes to 10.0.1.1.",
-                                             "Reported by: node-1, node-2", INCIDENT])
-        self.assertEqual((event["routing_key"], event["payload"]["severity"], event["client_url"]), ("secret", "critical", INCIDENT))
+        self.assertEqual(
+            text.splitlines(),
+            [
+                f"Cause: {CAUSE}",
+                "Problem: as seen from node-2, two leaders accept writes.",
+                "Problem: 774B were written only to 10.0.1.1.",
+                "First step: Stop writes to 10.0.1.1.",
+                "Reported by: node-1, node-2",
+                INCIDENT,
+            ],
+        )
+        self.assertEqual(
+            (event["routing_key"], event["payload"]["severity"], event["client_url"]), ("secret", "critical", INCIDENT)
+        )
         self.assertEqual(self.received("slack", "split brain").raw["title_link"], INCIDENT)
 
     def test_every_shipped_alert_has_a_short_title_its_whole_description_and_its_link(self):
@@ -303,19 +446,28 @@ class Notifications(unittest.TestCase):
                 title, text, _ = self.received("slack", name)
                 self.assertLessEqual(len(title), 64)
                 self.assertTrue(title.replace(" ", "").lower().endswith(":" + name.lower()), title)
-                description = annotations["description"].removeprefix(f"{labels.get('system')} {labels.get('target')}: ")
+                description = annotations["description"].removeprefix(
+                    f"{labels.get('system')} {labels.get('target')}: "
+                )
                 self.assertIn("Problem: " + " ".join(description.split()), html.unescape(text))
                 self.assertEqual(text.splitlines()[-1], annotations.get("incident_url") or annotations["runbook_url"])
 
     def test_titles(self):
-        for case, title in (("long name", "customer-ses…on-eu-west-1b: split brain across daemons"), ("site", "east postgres orders: no leader"),
-                            ("link", "node-1 and node-2: link fault"), ("many warnings", "Warning: postgres orders: member unanswered"),
-                            ("confirmed", "redis sessions: split brain")):
+        for case, title in (
+            ("long name", "customer-ses…on-eu-west-1b: split brain across daemons"),
+            ("site", "east postgres orders: no leader"),
+            ("link", "node-1 and node-2: link fault"),
+            ("many warnings", "Warning: postgres orders: member unanswered"),
+            ("confirmed", "redis sessions: split brain"),
+        ):
             with self.subTest(case):
                 self.assertEqual(self.message(case).title, title)
 
     def test_text_from_servers_stays_text(self):
-        self.assertEqual(self.message("markup").text.splitlines()[:-1], [f"Cause: {MARKUP}", f"Problem: {MARKUP} . First step: none", f"First step: {MARKUP}"])
+        self.assertEqual(
+            self.message("markup").text.splitlines()[:-1],
+            [f"Cause: {MARKUP}", f"Problem: {MARKUP} . First step: none", f"First step: {MARKUP}"],
+        )
         slack, mail = self.received("slack", "markup"), self.received("email", "markup")
         self.assertNotRegex(slack.title + slack.text, "[<>]")
         self.assertEqual(slack.raw["mrkdwn_in"], ["pretext"])
@@ -329,15 +481,22 @@ class Notifications(unittest.TestCase):
 
     def test_an_alert_without_annotations_or_a_known_severity_is_sent(self):
         title, text, event = self.message("foreign")
-        self.assertEqual((title, text.strip(), event["payload"]["severity"]), ("quorumwatch: backup missing", "Problem: BackupMissing", "error"))
+        self.assertEqual(
+            (title, text.strip(), event["payload"]["severity"]),
+            ("quorumwatch: backup missing", "Problem: BackupMissing", "error"),
+        )
 
     def test_the_end_of_the_fault_closes_the_incident(self):
         first, _, _ = (self.received(receiver, "resolved") for receiver in FORMATS)
         self.post("resolved", TEXTS["resolved"], {"render": "all"}, endsAt=datetime.now(UTC).isoformat())
         last = self.message("resolved", resolved=True)
         self.assertEqual(last.raw["event_action"], "resolve")
-        self.assertEqual((last.title, last.raw["dedup_key"]), ("Resolved: postgres orders: no leader", first.raw["dedup_key"]))
-        self.assertEqual(last.text.splitlines()[:-1], ["No longer firing: " + EXAMPLES["NoLeader"][0]["annotations"]["summary"]])
+        self.assertEqual(
+            (last.title, last.raw["dedup_key"]), ("Resolved: postgres orders: no leader", first.raw["dedup_key"])
+        )
+        self.assertEqual(
+            last.text.splitlines()[:-1], ["No longer firing: " + EXAMPLES["NoLeader"][0]["annotations"]["summary"]]
+        )
 
 
 if __name__ == "__main__":

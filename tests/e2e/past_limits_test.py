@@ -1,6 +1,7 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Servers beyond the daemon's size limits, with the Helm chart's 256 MiB as the limit of its data: it stays up, says what it leaves out and how to fix
 that, and keeps the leaders in view."""
+
 import contextlib
 import http.server
 import itertools
@@ -24,12 +25,26 @@ def endless(start, item):
 
 
 def rabbitmq(path, query):
-    queue = {"vhost": "/", "type": "quorum", "node": "a", "leader": "a", "members": ["a"], "online": ["a"], "consumers": 1, "messages": 0,
-             "messages_ready": 0, "messages_unacknowledged": 0}
+    queue = {
+        "vhost": "/",
+        "type": "quorum",
+        "node": "a",
+        "leader": "a",
+        "members": ["a"],
+        "online": ["a"],
+        "consumers": 1,
+        "messages": 0,
+        "messages_ready": 0,
+        "messages_unacknowledged": 0,
+    }
     if path == "/api/queues":
         return {"page_count": 2000, "items": [queue | {"name": f"queue-{query['page']}-{i}"} for i in range(500)]}
-    return {"/api/overview": {"node": "a", "object_totals": {"queues": 1_000_000}}, "/api/nodes": [{"name": "a", "running": True}],
-            "/api/vhosts": [{"name": "/"}], "/api/exchanges": [{"vhost": "/"}]}.get(path)
+    return {
+        "/api/overview": {"node": "a", "object_totals": {"queues": 1_000_000}},
+        "/api/nodes": [{"name": "a", "running": True}],
+        "/api/vhosts": [{"name": "/"}],
+        "/api/exchanges": [{"vhost": "/"}],
+    }.get(path)
 
 
 def nats(path, query):
@@ -37,16 +52,32 @@ def nats(path, query):
     if "consumers" in query:
         return endless('{"account_details": [{"stream_detail": [{"consumer_detail": [', '{"name": "worker"},')
     stream = {"name": "jobs", "cluster": {"leader": "a"}, "state": {"consumer_count": 30_000}}
-    return {"/varz": {"server_name": "a"}, "/jsz": {"server_id": "A", "consumers": 30_000, "meta_cluster": {"leader": "a", "cluster_size": 1},
-                                                    "account_details": [{"name": "$G", "id": "$G", "stream_detail": [stream]}]}}.get(path)
+    return {
+        "/varz": {"server_name": "a"},
+        "/jsz": {
+            "server_id": "A",
+            "consumers": 30_000,
+            "meta_cluster": {"leader": "a", "cluster_size": 1},
+            "account_details": [{"name": "$G", "id": "$G", "stream_detail": [stream]}],
+        },
+    }.get(path)
 
 
 def consul(path, _):
     if path == "/v1/agent/members":
         return endless("[", '{"Name": "node", "Status": 1},')
-    return {"/v1/operator/raft/configuration": {"Servers": [{"ID": "a", "Voter": True}]},
-            "/v1/agent/self": {"Config": {"NodeID": "a", "Datacenter": "dc1"}, "DebugConfig": {}, "Member": {"Addr": "10.0.0.1", "Tags": {"port": "8300"}},
-                               "Stats": {"raft": {"state": "Leader", "term": "2", "commit_index": "9"}, "consul": {"leader_addr": "10.0.0.1:8300"}}}}.get(path)
+    return {
+        "/v1/operator/raft/configuration": {"Servers": [{"ID": "a", "Voter": True}]},
+        "/v1/agent/self": {
+            "Config": {"NodeID": "a", "Datacenter": "dc1"},
+            "DebugConfig": {},
+            "Member": {"Addr": "10.0.0.1", "Tags": {"port": "8300"}},
+            "Stats": {
+                "raft": {"state": "Leader", "term": "2", "commit_index": "9"},
+                "consul": {"leader_addr": "10.0.0.1:8300"},
+            },
+        },
+    }.get(path)
 
 
 def haproxy(*_):
@@ -80,19 +111,35 @@ class PastLimits(unittest.TestCase):
         return f"127.0.0.1:{server.server_port}"
 
     def test_the_daemon_names_each_limit_and_its_remedy(self):
-        expected = {rabbitmq: "first 20,000 queues .*'queues.include'", nats: "more than 50,000.*'streams.include'",
-                    consul: "more than 100,000 nodes.*force-leave", haproxy: "exceed 16 MiB.*`stats scope`"}
+        expected = {
+            rabbitmq: "first 20,000 queues .*'queues.include'",
+            nats: "more than 50,000.*'streams.include'",
+            consul: "more than 100,000 nodes.*force-leave",
+            haproxy: "exceed 16 MiB.*`stats scope`",
+        }
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix="qw-limits-"))
-        targets = [{"system": reply.__name__, "name": reply.__name__, "members": [self.serve(reply)]} for reply in expected]
+        targets = [
+            {"system": reply.__name__, "name": reply.__name__, "members": [self.serve(reply)]} for reply in expected
+        ]
         targets[0]["username"] = "guest"
         with open(folder + "/quorumwatch.yml", "w", encoding="utf-8") as file:
-            json.dump({"defaults": {"interval": "10s", "timeout": "10s"}, "targets": targets,
-                       "rules": {"overrides": {"QuorumwatchMonitoringIncomplete": {"for": "1s"}}}}, file)
-        daemon = LocalDaemon(folder, file.name, program=["prlimit", f"--data={256 << 20}", os.path.join(BUILD, "quorumwatch")])
+            json.dump(
+                {
+                    "defaults": {"interval": "10s", "timeout": "10s"},
+                    "targets": targets,
+                    "rules": {"overrides": {"QuorumwatchMonitoringIncomplete": {"for": "1s"}}},
+                },
+                file,
+            )
+        daemon = LocalDaemon(
+            folder, file.name, program=["prlimit", f"--data={256 << 20}", os.path.join(BUILD, "quorumwatch")]
+        )
         self.addCleanup(daemon.stop)
 
         def query(text):
-            result = json.loads(daemon.get("/api/v1/query?" + urllib.parse.urlencode({"query": text}), PATIENCE))["data"]["result"]
+            result = json.loads(daemon.get("/api/v1/query?" + urllib.parse.urlencode({"query": text}), PATIENCE))[
+                "data"
+            ]["result"]
             return {one["metric"]["system"] for one in result}
 
         def shows(text, *systems):

@@ -4,6 +4,7 @@
 Kubernetes and client-go are the real ones. answers/ was recorded from Patroni 4.1.5 and Vault 2.0.1. The answers of Spring Cloud Kubernetes
 and Camunda 8 are written here, with the fields of Spring's LeaderInfoContributor and of published answers of /actuator/partitions.
 """
+
 import http.server
 import json
 import os
@@ -51,29 +52,54 @@ class Recipes(Pasting):
         return one
 
     def test_spring(self):
-        leader, other = ({"leaderElection": {"leaderId": "billing-1", "role": "leader", "isLeader": leads}} for leads in (True, False))
+        leader, other = (
+            {"leaderElection": {"leaderId": "billing-1", "role": "leader", "isLeader": leads}}
+            for leads in (True, False)
+        )
         self.assertEqual(sorted(self.ask("spring", "/actuator/info", leader, other).values("leader_claim")), [0, 1])
-        self.assertEqual(self.ask("spring", "/actuator/info", {"leaderElection": {"leaderId": "Unknown"}}, other).values("leaders"), [0])
+        self.assertEqual(
+            self.ask("spring", "/actuator/info", {"leaderElection": {"leaderId": "Unknown"}}, other).values("leaders"),
+            [0],
+        )
         leaderless = self.ask("spring", "/actuator/info", *[{"leaderElection": {"leaderId": "Unknown"}}] * 2)
         self.assertEqual((leaderless.values("leaders"), leaderless.warned("")), ([0], set()))
 
     def test_camunda(self):
         leader, follower = {"role": "LEADER", "exportedPosition": 52}, {"role": "FOLLOWER", "exportedPosition": None}
-        one = self.ask("camunda", "/actuator/partitions", {"1": leader, "2": follower, "3": follower}, {"1": follower, "2": follower, "3": leader})
+        one = self.ask(
+            "camunda",
+            "/actuator/partitions",
+            {"1": leader, "2": follower, "3": follower},
+            {"1": follower, "2": follower, "3": leader},
+        )
         self.assertEqual([one.values("leaders", scope=scope) for scope in "123"], [[1], [0], [1]])
 
     def test_patroni(self):
         replica = recorded("patroni-replica")
         for role in ("primary", "master", "standby_leader"):
-            self.assertEqual(self.ask("patroni", "/patroni", recorded("patroni-primary", role=role), replica).values("leaders"), [1], role)
+            self.assertEqual(
+                self.ask("patroni", "/patroni", recorded("patroni-primary", role=role), replica).values("leaders"),
+                [1],
+                role,
+            )
         promoted = recorded("patroni-replica", role="primary", timeline=2)
         self.assertEqual(self.ask("patroni", "/patroni", recorded("patroni-primary"), promoted).values("leaders"), [2])
         used_up = self.ask("patroni", "/patroni", recorded("patroni-primary", state="unknown"), replica)
         self.assertEqual((used_up.values("leaders"), used_up.values("leader_absent_seconds")), ([], [0]))
-        self.assertEqual(self.ask("patroni", "/patroni", recorded("patroni-primary", role="replica"), replica).values("leaders"), [0])
+        self.assertEqual(
+            self.ask("patroni", "/patroni", recorded("patroni-primary", role="replica"), replica).values("leaders"), [0]
+        )
         failed = recorded("patroni-replica", state="start failed", replication_state=None)
-        self.assertEqual(sorted(self.ask("patroni", "/patroni", recorded("patroni-primary"), failed).values("member_serving")), [0, 1])
-        self.assertEqual(self.ask("patroni", "/patroni", failed | recorded("patroni-primary", state="start failed"), failed).values("leaders"), [0])
+        self.assertEqual(
+            sorted(self.ask("patroni", "/patroni", recorded("patroni-primary"), failed).values("member_serving")),
+            [0, 1],
+        )
+        self.assertEqual(
+            self.ask("patroni", "/patroni", failed | recorded("patroni-primary", state="start failed"), failed).values(
+                "leaders"
+            ),
+            [0],
+        )
 
     def test_vault(self):
         def probe(*states):
@@ -88,23 +114,44 @@ class Recipes(Pasting):
         nodes = self.up("kubernetes", "--schedulers", "1", "--kubeadm", skip="Kubernetes cannot be had here")
         api = nodes["apiserver-1"]
         shutil.copy(self.path("lab/certs/ca.crt"), self.folder)
-        self.variables = {"KUBECONFIG": api["kubeconfig"], "HOME": self.folder, "PATH": os.path.dirname(api["kubectl"]) + ":" + os.environ["PATH"]}
+        self.variables = {
+            "KUBECONFIG": api["kubeconfig"],
+            "HOME": self.folder,
+            "PATH": os.path.dirname(api["kubectl"]) + ":" + os.environ["PATH"],
+        }
         self.paste("client-go")
         self.configure("client-go", {"10.0.8.1:10259": nodes["scheduler-1"]["address"] + ":10259"})
         self.until(lambda one: one.values("leaders") == [1], "the scheduler to lead")
 
         self.paste("kubernetes")
-        self.configure("kubernetes", {"10.0.7.1:6443": api["address"]}, lambda text: text.replace("leases: [", "leases: [kube-system/other, "))
+        self.configure(
+            "kubernetes",
+            {"10.0.7.1:6443": api["address"]},
+            lambda text: text.replace("leases: [", "leases: [kube-system/other, "),
+        )
         one = self.until(lambda one: one.values("lock_held") == [1], "the Lease")
         self.assertTrue(one.warned("kube-system/other: the account lacks a Role"))
 
         self.lab("kill", "scheduler-1")
-        self.shell("kubectl -n kube-system patch lease kube-scheduler -p "
-                   """'{"spec": {"renewTime": "'"$(date -ud '30 days ago' +%FT%T.000000Z)"'"}}'""")
-        self.write("quorumwatch.yml", "targets: [{system: kubernetes, name: own, leases: [kube-system/kube-scheduler]}]")
+        self.shell(
+            "kubectl -n kube-system patch lease kube-scheduler -p "
+            """'{"spec": {"renewTime": "'"$(date -ud '30 days ago' +%FT%T.000000Z)"'"}}'"""
+        )
+        self.write(
+            "quorumwatch.yml", "targets: [{system: kubernetes, name: own, leases: [kube-system/kube-scheduler]}]"
+        )
         account = "/var/run/secrets/kubernetes.io/serviceaccount"
-        in_a_pod = ["env", f"KUBERNETES_SERVICE_HOST={api['address']}", f"KUBERNETES_SERVICE_PORT={api['port']}", "unshare", "-m", "sh", "-ec",
-                    f'mount -t tmpfs none /var/run; mkdir -p {account}; cp ca.crt {account}; cp kubernetes.token {account}/token; exec "$@"', "sh"]
+        in_a_pod = [
+            "env",
+            f"KUBERNETES_SERVICE_HOST={api['address']}",
+            f"KUBERNETES_SERVICE_PORT={api['port']}",
+            "unshare",
+            "-m",
+            "sh",
+            "-ec",
+            f'mount -t tmpfs none /var/run; mkdir -p {account}; cp ca.crt {account}; cp kubernetes.token {account}/token; exec "$@"',
+            "sh",
+        ]
         removed = self.until(lambda one: one.values("lock_in_use") == [0], "the Lease to be out of use", in_a_pod)
         self.assertEqual(removed.values("leader_absent_seconds"), [])
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Daemons that live like the Pods of a DaemonSet: each start has a new address and empty storage, and only DNS lists the others."""
+
 import json
 import os
 import signal
@@ -37,9 +38,24 @@ class ReplacedPods(Watching):
         self.write("test.rules.yml", RULES)
         self.write("quorumwatch.yml", CONFIG)
         self.write("hosts", "")
-        self.dns = self.lab("run", "dns", "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/",
-                            "--local-ttl=1", "--addn-hosts=" + self.path("hosts"))
-        until(lambda: "dnsmasq: read" in Path(self.lab("show")["nodes"]["dns"]["log"]).read_text(encoding="utf-8"), PATIENCE, "dnsmasq")
+        self.dns = self.lab(
+            "run",
+            "dns",
+            "--",
+            "dnsmasq",
+            "--no-daemon",
+            "--conf-file=/dev/null",
+            "--no-resolv",
+            "--no-hosts",
+            "--local=/#/",
+            "--local-ttl=1",
+            "--addn-hosts=" + self.path("hosts"),
+        )
+        until(
+            lambda: "dnsmasq: read" in Path(self.lab("show")["nodes"]["dns"]["log"]).read_text(encoding="utf-8"),
+            PATIENCE,
+            "dnsmasq",
+        )
         self.write("resolv.conf", f"nameserver {self.dns['address']}\n")
         self.pods, self.started = {}, 0
 
@@ -49,10 +65,24 @@ class ReplacedPods(Watching):
             self.started += 1
             name = f"pod-{self.started}"
             os.mkdir(self.path(name))
-            self.pods[node] = self.lab("run", name, "--", "env", f"QUORUMWATCH_NODE={node}", "unshare", "--mount", "sh", "-c",
-                                       'mount --bind "$0" /etc/resolv.conf && exec "$@"', self.path("resolv.conf"), self.daemon, "run",
-                                       "--config.file=" + self.path("quorumwatch.yml"), "--web.listen-address=0.0.0.0:10979",
-                                       "--storage.path=" + self.path(name)) | {"name": name}
+            self.pods[node] = self.lab(
+                "run",
+                name,
+                "--",
+                "env",
+                f"QUORUMWATCH_NODE={node}",
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                'mount --bind "$0" /etc/resolv.conf && exec "$@"',
+                self.path("resolv.conf"),
+                self.daemon,
+                "run",
+                "--config.file=" + self.path("quorumwatch.yml"),
+                "--web.listen-address=0.0.0.0:10979",
+                "--storage.path=" + self.path(name),
+            ) | {"name": name}
         self.write("hosts", "".join(f"{pod['address']} pods.example\n" for pod in self.pods.values()))
         os.kill(self.dns["pid"], signal.SIGHUP)
 
@@ -69,25 +99,38 @@ class ReplacedPods(Watching):
     def inherited_start(self, node, name):
         """Waits until the alert is older than the Pod. The series shows that only in the evaluation after the state has arrived."""
         # The series is rounded down, so an alert of this Pod can appear to be up to a second older than the Pod.
-        return until(lambda: [one for one in self.since(node, name) if one < self.began(node) - 1], PATIENCE,
-                     lambda: f"{name} on {node}: {self.since(node, name)}\n{self.log(node)}")[0]
+        return until(
+            lambda: [one for one in self.since(node, name) if one < self.began(node) - 1],
+            PATIENCE,
+            lambda: f"{name} on {node}: {self.since(node, name)}\n{self.log(node)}",
+        )[0]
 
     def test_names_alerts_and_links_outlive_the_pods(self):
         nodes = ("node1", "node2", "node3")
         self.start(*nodes)
         for node in nodes:
             self.on(node).shows('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
-            self.on(node).shows(f'ALERTS{{alertname="QuorumwatchOfNode",alertstate="firing",host="{node}",member=""}}', 1)
+            self.on(node).shows(
+                f'ALERTS{{alertname="QuorumwatchOfNode",alertstate="firing",host="{node}",member=""}}', 1
+            )
         before = {node: self.since(node, "OfNode")[0] for node in nodes}
 
-        incident, = (one for one in json.loads(self.on("node1").get("/api/v1/incidents"))["data"]["incidents"] if "Linked" in one["subject"])
+        (incident,) = (
+            one
+            for one in json.loads(self.on("node1").get("/api/v1/incidents"))["data"]["incidents"]
+            if "Linked" in one["subject"]
+        )
         self.assertIn("QuorumwatchLinked host=node1", self.on("node2").get("/incident/" + incident["id"]))
         with self.assertRaisesRegex(urllib.error.HTTPError, "404"):
             self.on("node2").get("/incident/1-0")
 
         for node in nodes:
             keeper = next(other for other in nodes if other != node)
-            until(lambda keeper=keeper, node=node: b"OfDaemon" in self.copy(keeper, node), PATIENCE, f"a copy of {node}'s state")
+            until(
+                lambda keeper=keeper, node=node: b"OfDaemon" in self.copy(keeper, node),
+                PATIENCE,
+                f"a copy of {node}'s state",
+            )
             self.stop(node)
             self.start(node)
             self.assertAlmostEqual(self.inherited_start(node, "OfNode"), before[node], delta=2)
@@ -99,13 +142,25 @@ class ReplacedPods(Watching):
 
     def test_a_pod_on_a_new_node_joins_an_alert_that_it_raises_too(self):
         self.write("quorumwatch.yml", CONFIG + '  - {system: redis, name: dead, members: ["127.0.0.1:1"]}\n')
-        self.write("test.rules.yml", RULES + """      - {alert: QuorumwatchShared, expr: 'quorumwatch_probe_success{target="dead"} == 0', for: 1h}\n""")
+        self.write(
+            "test.rules.yml",
+            RULES
+            + """      - {alert: QuorumwatchShared, expr: 'quorumwatch_probe_success{target="dead"} == 0', for: 1h}\n""",
+        )
         since = 'ALERTS_FOR_STATE{alertname="QuorumwatchShared"}'
         self.start("node1")
         first = until(lambda: self.on("node1").values(since), PATIENCE, "a pending alert")[0]
-        until(lambda: self.on("node1").values(f"time() - {since} > 10"), PATIENCE, "the alert to be older than the next Pod")
+        until(
+            lambda: self.on("node1").values(f"time() - {since} > 10"),
+            PATIENCE,
+            "the alert to be older than the next Pod",
+        )
         self.start("node2")
-        until(lambda: [one for one in self.on("node2").values(since) if one < first + 5], 60 + PATIENCE, lambda: self.log("node2"))
+        until(
+            lambda: [one for one in self.on("node2").values(since) if one < first + 5],
+            60 + PATIENCE,
+            lambda: self.log("node2"),
+        )
         self.assertEqual(self.on("node1").values(since), [first])
 
     def test_the_other_node_of_two_fails(self):

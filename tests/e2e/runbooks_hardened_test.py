@@ -4,6 +4,7 @@ Set up as dashboards/runbooks/VARIABLES.md says. ZooKeeper, clocks and the netwo
 
     QW_BUILD_DIR=build/release tests/e2e/runbooks_hardened_test.py
 """
+
 import json
 import os
 import pathlib
@@ -46,28 +47,65 @@ class Hardened(unittest.TestCase):
         cls.home = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="qw-hardened-")))
         cls.addClassCleanup(cls.lab, "down")
         cls.lab("up", "etcd", "--members", "2", "--client-cert", "--election-timeout", "3000")
-        cls.lab("up", "redis", "--replicas", "1", "--sentinels", "2", "--down-after", "30000", "--tls", "--password", PASSWORD,
-                "--sentinel-password", PASSWORD)
+        cls.lab(
+            "up",
+            "redis",
+            "--replicas",
+            "1",
+            "--sentinels",
+            "2",
+            "--down-after",
+            "30000",
+            "--tls",
+            "--password",
+            PASSWORD,
+            "--sentinel-password",
+            PASSWORD,
+        )
         cls.lab("up", "postgres", "--sync", "--tls", "--password", PASSWORD, "--set", "wal_keep_size=16384")
         nodes = cls.lab("show")["nodes"]
         at = {name: f"{node['address']}:{node['port']}" for name, node in nodes.items()}
         primary, standby = nodes["postgres-1"]["address"], nodes["postgres-2"]["address"]
         ca, cert, key = (f"{cls.home}/lab/certs/{name}" for name in ("ca.crt", "client.crt", "client.key"))
         cls.given = {
-            "PATH": f"{BUILD}:{os.environ['PATH']}", "HOME": str(cls.home), "CURL_CA_BUNDLE": ca, "CREDENTIALS_DIRECTORY": f"{cls.home}/credentials",
-            "QUORUMWATCH_URL": f"https://127.0.0.1:{web_config_test.free_port()}", "QUORUMWATCH_CONFIG": "quorumwatch.yml",
-            "QUORUMWATCH_RULES": os.path.dirname(runbook_pages.RULES), "QUORUMWATCH_STATE": "state", "QUORUMWATCH_LOG": "cat log",
+            "PATH": f"{BUILD}:{os.environ['PATH']}",
+            "HOME": str(cls.home),
+            "CURL_CA_BUNDLE": ca,
+            "CREDENTIALS_DIRECTORY": f"{cls.home}/credentials",
+            "QUORUMWATCH_URL": f"https://127.0.0.1:{web_config_test.free_port()}",
+            "QUORUMWATCH_CONFIG": "quorumwatch.yml",
+            "QUORUMWATCH_RULES": os.path.dirname(runbook_pages.RULES),
+            "QUORUMWATCH_STATE": "state",
+            "QUORUMWATCH_LOG": "cat log",
             "TARGET": "redis/own",
-            "ETCDCTL_ENDPOINTS": f"https://{at['etcd-1']},https://{at['etcd-2']}", "ETCDCTL_CACERT": ca, "ETCDCTL_CERT": cert, "ETCDCTL_KEY": key,
-            "ETCD_MEMBER": f"https://{at['etcd-1']}", "ETCD_GOOD": f"https://{at['etcd-2']}",
-            "ETCD_CURL": f"curl -sS -m 20 --cacert {ca} --cert {cert} --key {key}", "ETCDCTL_DIAL_TIMEOUT": "20s", "ETCDCTL_COMMAND_TIMEOUT": "20s",
-            "REDIS_CLI": f"redis-cli --tls --cacert {ca}", "REDISCLI_AUTH": PASSWORD, "REDIS_NODES": f"{at['redis-1']} {at['redis-2']}",
-            "SENTINELS": at["sentinel-1"], "SENTINEL_MASTER": "mymaster",
-            "PG_NODES": f"{standby} {primary}", "PG_PRIMARY": f"host={standby},{primary} target_session_attrs=read-write", "PG_STANDBY": standby,
-            "PGUSER": "postgres", "PGDATABASE": "postgres", "PGSSLMODE": "verify-full", "PGSSLROOTCERT": ca,
+            "ETCDCTL_ENDPOINTS": f"https://{at['etcd-1']},https://{at['etcd-2']}",
+            "ETCDCTL_CACERT": ca,
+            "ETCDCTL_CERT": cert,
+            "ETCDCTL_KEY": key,
+            "ETCD_MEMBER": f"https://{at['etcd-1']}",
+            "ETCD_GOOD": f"https://{at['etcd-2']}",
+            "ETCD_CURL": f"curl -sS -m 20 --cacert {ca} --cert {cert} --key {key}",
+            "ETCDCTL_DIAL_TIMEOUT": "20s",
+            "ETCDCTL_COMMAND_TIMEOUT": "20s",
+            "REDIS_CLI": f"redis-cli --tls --cacert {ca}",
+            "REDISCLI_AUTH": PASSWORD,
+            "REDIS_NODES": f"{at['redis-1']} {at['redis-2']}",
+            "SENTINELS": at["sentinel-1"],
+            "SENTINEL_MASTER": "mymaster",
+            "PG_NODES": f"{standby} {primary}",
+            "PG_PRIMARY": f"host={standby},{primary} target_session_attrs=read-write",
+            "PG_STANDBY": standby,
+            "PGUSER": "postgres",
+            "PGDATABASE": "postgres",
+            "PGSSLMODE": "verify-full",
+            "PGSSLROOTCERT": ca,
             # Left over from the last alert: those who were to go then lead now.
-            "REDIS_MEMBER": at["redis-1"], "REDIS_OLD": at["redis-1"], "PG_OLD": primary, "PG_NEW": standby,
-            "REDIS_NEW": at["redis-2"], "REDIS_LEADER": at["redis-2"],
+            "REDIS_MEMBER": at["redis-1"],
+            "REDIS_OLD": at["redis-1"],
+            "PG_OLD": primary,
+            "PG_NEW": standby,
+            "REDIS_NEW": at["redis-2"],
+            "REDIS_LEADER": at["redis-2"],
         }
         cls.start_daemon(at)
 
@@ -76,23 +114,43 @@ class Hardened(unittest.TestCase):
         login = "password_file: 'credential:password', tls: {ca_file: lab/certs/ca.crt}"
         cls.write("credentials/password", PASSWORD)
         cls.write(".netrc", f"machine 127.0.0.1 login oncall password {PASSWORD}\n")
-        cls.write("web.yml", "tls_server_config: {cert_file: lab/certs/server.crt, key_file: lab/certs/server.key}\n"
-                             f"basic_auth_users: {{oncall: '{web_config_test.bcrypt(PASSWORD)}'}}\n")
-        cls.write("quorumwatch.yml", f"""
+        cls.write(
+            "web.yml",
+            "tls_server_config: {cert_file: lab/certs/server.crt, key_file: lab/certs/server.key}\n"
+            f"basic_auth_users: {{oncall: '{web_config_test.bcrypt(PASSWORD)}'}}\n",
+        )
+        cls.write(
+            "quorumwatch.yml",
+            f"""
 defaults: {{interval: 10s, timeout: 10s}}
 rules: {{files: ["{runbook_pages.RULES}"]}}
 targets:
-  - {{system: redis, name: own, members: ["{at['redis-1']}", "{at['redis-2']}"], {login}}}
-""")
+  - {{system: redis, name: own, members: ["{at["redis-1"]}", "{at["redis-2"]}"], {login}}}
+""",
+        )
         (cls.home / "state").mkdir()
         with open(cls.home / "log", "w", encoding="utf-8") as log:
-            daemon = subprocess.Popen(["quorumwatch", "run", "--config.file=quorumwatch.yml", "--web.config.file=web.yml", "--storage.path=state",
-                                       "--web.listen-address=" + cls.given["QUORUMWATCH_URL"].removeprefix("https://")],
-                                      cwd=cls.home, env=cls.given, stderr=log)
+            daemon = subprocess.Popen(
+                [
+                    "quorumwatch",
+                    "run",
+                    "--config.file=quorumwatch.yml",
+                    "--web.config.file=web.yml",
+                    "--storage.path=state",
+                    "--web.listen-address=" + cls.given["QUORUMWATCH_URL"].removeprefix("https://"),
+                ],
+                cwd=cls.home,
+                env=cls.given,
+                stderr=log,
+            )
         cls.addClassCleanup(daemon.wait)
         cls.addClassCleanup(daemon.kill)
         cls.given["QUORUMWATCH_RELOAD"] = f"kill -HUP {daemon.pid}"
-        until(lambda: cls.paste('curl -nfsS "$QUORUMWATCH_URL/-/ready"').returncode == 0, PATIENCE, (cls.home / "log").read_text)
+        until(
+            lambda: cls.paste('curl -nfsS "$QUORUMWATCH_URL/-/ready"').returncode == 0,
+            PATIENCE,
+            (cls.home / "log").read_text,
+        )
 
     @classmethod
     def lab(cls, *words):
@@ -108,8 +166,17 @@ targets:
     @classmethod
     def paste(cls, text, **variables):
         """As into a terminal, where a line that fails does not stop the next."""
-        return subprocess.run(["sh", "-c", text], cwd=cls.home, env=cls.given | variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, timeout=PATIENCE, check=False)
+        return subprocess.run(
+            ["sh", "-c", text],
+            cwd=cls.home,
+            env=cls.given | variables,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=PATIENCE,
+            check=False,
+        )
 
     def said(self, text, **variables):
         done = self.paste("set -eu\n" + text, **variables)
@@ -119,12 +186,20 @@ targets:
 
     def repair(self, alert, **variables):
         """What the first repair of its page prints."""
-        return self.paste(next(block.text for block in PAGES["Quorumwatch" + alert].blocks if block.kind == "fix"), **variables).stdout
+        return self.paste(
+            next(block.text for block in PAGES["Quorumwatch" + alert].blocks if block.kind == "fix"), **variables
+        ).stdout
 
     def test_commands_that_look_get_an_answer(self):
         self.assertRegex(self.paste('curl -sS "$QUORUMWATCH_URL/-/ready"').stdout, REFUSED)
-        commands = {part: block for page in PAGES.values() for block in page.blocks if block.kind == "look"
-                    for part in COMMAND.findall(block.text) if not NOT_HERE.search(part)}
+        commands = {
+            part: block
+            for page in PAGES.values()
+            for block in page.blocks
+            if block.kind == "look"
+            for part in COMMAND.findall(block.text)
+            if not NOT_HERE.search(part)
+        }
         self.assertEqual({block.page for block in commands.values()}, set(PAGES))
         for command, block in commands.items():
             with self.subTest(block.where()):
@@ -132,54 +207,103 @@ targets:
 
     @staticmethod
     def blocks_of(variable, kind):
-        return [block.text for page in PAGES.values() for block in page.blocks if block.kind == kind and variable in block.text]
+        return [
+            block.text
+            for page in PAGES.values()
+            for block in page.blocks
+            if block.kind == kind and variable in block.text
+        ]
 
     def test_alertmanager_with_tls_and_a_login(self):
         address = f"127.0.0.1:{web_config_test.free_port()}"
         self.write("alertmanager.yml", "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n")
-        self.write("client.yml", f"basic_auth: {{username: oncall, password: {PASSWORD}}}\ntls_config: {{ca_file: {self.given['CURL_CA_BUNDLE']}}}\n")
-        server = subprocess.Popen(["prometheus-alertmanager", "--config.file=alertmanager.yml", "--storage.path=silences", "--web.config.file=web.yml",
-                                   "--web.listen-address=" + address, "--cluster.listen-address="], cwd=self.home, stderr=subprocess.DEVNULL)
+        self.write(
+            "client.yml",
+            f"basic_auth: {{username: oncall, password: {PASSWORD}}}\ntls_config: {{ca_file: {self.given['CURL_CA_BUNDLE']}}}\n",
+        )
+        server = subprocess.Popen(
+            [
+                "prometheus-alertmanager",
+                "--config.file=alertmanager.yml",
+                "--storage.path=silences",
+                "--web.config.file=web.yml",
+                "--web.listen-address=" + address,
+                "--cluster.listen-address=",
+            ],
+            cwd=self.home,
+            stderr=subprocess.DEVNULL,
+        )
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
         until(lambda: self.paste(f"curl -nf https://{address}/-/ready").returncode == 0, PATIENCE, "no Alertmanager")
-        silence = runbook_pages.read_page(os.path.join(runbook_pages.FOLDER, "VARIABLES.md")).blocks[-1].text.strip() + " --http.config.file=client.yml"
+        silence = (
+            runbook_pages.read_page(os.path.join(runbook_pages.FOLDER, "VARIABLES.md")).blocks[-1].text.strip()
+            + " --http.config.file=client.yml"
+        )
         for text in (*self.blocks_of("$ALERTMANAGER", "look"), silence):
             self.assertTrue(self.said(text, ALERTMANAGER_URL="https://" + address), text)
 
     def test_kafka_with_tls_and_a_login(self):
-        if self.paste(f"{ROOT}/tests/support/lab/kafka-jars", **os.environ).returncode == 77 and not os.environ.get("CI"):
+        if self.paste(f"{ROOT}/tests/support/lab/kafka-jars", **os.environ).returncode == 77 and not os.environ.get(
+            "CI"
+        ):
             self.skipTest("Kafka's jars cannot be had here")
         self.lab("up", "kafka", "--nodes", "1", "--sasl", "--tls")
         self.addCleanup(self.lab, "kill", "kafka-1")
         address = self.lab("show")["nodes"]["kafka-1"]["address"]
-        looks = {part for text in self.blocks_of("$KAFKA", "look") for part in COMMAND.findall(text) if "$KAFKA" in part}
-        self.write("tools/admin.properties", "security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location=lab/certs/ca.crt\nsasl.mechanism=PLAIN\n"
-                   'sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="lab" password="lab-lab";\n')
+        looks = {
+            part for text in self.blocks_of("$KAFKA", "look") for part in COMMAND.findall(text) if "$KAFKA" in part
+        }
+        self.write(
+            "tools/admin.properties",
+            "security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location=lab/certs/ca.crt\nsasl.mechanism=PLAIN\n"
+            'sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="lab" password="lab-lab";\n',
+        )
         for tool in {"kafka-leader-election.sh", *re.findall(r"kafka-[a-z-]+\.sh", " ".join(looks))}:
             (self.home / "tools" / tool).symlink_to(os.path.join(ROOT, "deploy/demo/kafka-tool"))
-        given = {"KAFKA": f"--bootstrap-server {address}:9092 --command-config tools/admin.properties", "KAFKA_GROUP": "billing", "KAFKA_TOPIC": "own",
-                 "KAFKA_CANARY_TOPIC": "own", "PATH": f"{self.home}/tools:{self.given['PATH']}"}
+        given = {
+            "KAFKA": f"--bootstrap-server {address}:9092 --command-config tools/admin.properties",
+            "KAFKA_GROUP": "billing",
+            "KAFKA_TOPIC": "own",
+            "KAFKA_CANARY_TOPIC": "own",
+            "PATH": f"{self.home}/tools:{self.given['PATH']}",
+        }
         client = f"{ROOT}/tests/support/lab/kafka-client --bootstrap {address}:9094"
-        self.said(f"{client} topic create own --partitions 1 --copies 1 --set retention.ms=2592000000; {client} commit --group billing own/0=0")
+        self.said(
+            f"{client} topic create own --partitions 1 --copies 1 --set retention.ms=2592000000; {client} commit --group billing own/0=0"
+        )
         for text in (*looks, *set(self.blocks_of("--election-type preferred", "fix"))):
             self.assertNotIn("Exception", self.said(text, **given), text)
         printed = self.repair("RetentionOvertakes", **given)
-        until(lambda: "retention.ms=5184000000" in self.said("kafka-topics.sh $KAFKA --describe --topic own", **given), PATIENCE, printed)
+        until(
+            lambda: "retention.ms=5184000000" in self.said("kafka-topics.sh $KAFKA --describe --topic own", **given),
+            PATIENCE,
+            printed,
+        )
 
     def test_repairs_leave_a_healthy_cluster_as_it_is(self):
-        revision = json.loads(self.said("etcdctl put key old -w json; etcdctl put key new >/dev/null"))["header"]["revision"]
+        revision = json.loads(self.said("etcdctl put key old -w json; etcdctl put key new >/dev/null"))["header"][
+            "revision"
+        ]
         before = self.said(STATE, REVISION=str(revision)).splitlines()
         for block in (block for page in PAGES.values() for block in page.blocks):
             if block.kind == "fix" and block.page not in ON_PURPOSE and not NOT_HERE.search(block.text):
                 printed = self.paste(block.text).stdout
-                self.assertEqual(self.said(STATE, REVISION=str(revision)).splitlines(), before, f"{block.where()}\n{printed}")
+                self.assertEqual(
+                    self.said(STATE, REVISION=str(revision)).splitlines(), before, f"{block.where()}\n{printed}"
+                )
 
     def test_a_primary_that_cannot_be_asked_is_neither_deposed_nor_followed(self):
         primary, replica = self.given["REDIS_NODES"].split()
-        self.write("half-cli", f'#!/bin/sh\n[ "$2" != redis://{primary} ] && exec {self.given["REDIS_CLI"]} "$@"\n', 0o700)
+        self.write(
+            "half-cli", f'#!/bin/sh\n[ "$2" != redis://{primary} ] && exec {self.given["REDIS_CLI"]} "$@"\n', 0o700
+        )
         for alert in ("NoLeader", "SplitBrain", "ReplicationLinkDown"):
-            self.assertIn("nothing was done", self.repair(alert, REDIS_CLI="./half-cli", REDIS_LEADER=primary, REDIS_MEMBER=replica), alert)
+            self.assertIn(
+                "nothing was done",
+                self.repair(alert, REDIS_CLI="./half-cli", REDIS_LEADER=primary, REDIS_MEMBER=replica),
+                alert,
+            )
 
     def test_the_time_out_of_sentinels_grows(self):
         self.assertIn("was 30000", self.repair("ElectionMarginLow"))
@@ -191,7 +315,9 @@ targets:
             until(lambda good=good: self.said(ETCD_LEADER) == good, PATIENCE, printed)
 
     def test_an_alarm_for_space_is_disarmed(self):
-        self.said("""$ETCD_CURL "$ETCD_MEMBER/v3/maintenance/alarm" -d '{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "1"}'""")
+        self.said(
+            """$ETCD_CURL "$ETCD_MEMBER/v3/maintenance/alarm" -d '{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "1"}'"""
+        )
         self.assertIn("NOSPACE", self.said("etcdctl alarm list"))
         printed = self.repair("AlarmActive")
         self.assertEqual(printed.count("Finished defragmenting"), 2, printed)
@@ -201,7 +327,11 @@ targets:
         self.addCleanup(self.wait_for_standby, "*")
         self.wait_for_standby("gone")
         self.paste("""psql "$PG_PRIMARY" -Xc "insert into lab values ('hangs')" >/dev/null 2>&1 &""")
-        until(lambda: self.sql("select pid from pg_stat_activity where wait_event = 'SyncRep'"), PATIENCE, "no commit hangs")
+        until(
+            lambda: self.sql("select pid from pg_stat_activity where wait_event = 'SyncRep'"),
+            PATIENCE,
+            "no commit hangs",
+        )
         printed = self.repair("CommitsHang")
         self.assertIn("gone", printed)
         until(lambda: self.sql("select line from lab") == "hangs", PATIENCE, printed)
@@ -216,7 +346,11 @@ targets:
 
     def test_retention_is_never_shortened(self):
         """With a stand-in for Kafka's tool; runbooks_test.py holds that the real one's answer is understood."""
-        self.write("bin/kafka-configs.sh", '#!/bin/sh\ncase "$*" in *--alter*) echo "$*" ;; *) [ "$NOW" ] && echo "  retention.ms=$NOW x" ;; esac\n', 0o700)
+        self.write(
+            "bin/kafka-configs.sh",
+            '#!/bin/sh\ncase "$*" in *--alter*) echo "$*" ;; *) [ "$NOW" ] && echo "  retention.ms=$NOW x" ;; esac\n',
+            0o700,
+        )
         for now, expected in (("2592000000", ["5184000000"]), ("-1", []), (str(2**63 - 1), []), ("", [])):
             printed = self.repair("RetentionOvertakes", NOW=now, PATH=f"{self.home}/bin:{self.given['PATH']}")
             self.assertEqual(re.findall(r"--add-config retention.ms=(\S*)", printed), expected, printed)

@@ -4,6 +4,7 @@ The shell gets no variable that the page does not set. The servers that are slow
 
     QW_BUILD_DIR=build/release tests/e2e/runbooks_secured_test.py [Secured.test_redis]
 """
+
 import html
 import json
 import os
@@ -33,8 +34,11 @@ HOSTILE = "a'b\"; $(touch evaluated) `touch evaluated` <b>&amp; *"
 # Commands for hosts and clocks need no login. runbooks_test.py runs them.
 OF_HOSTS = re.compile(r"\$\{?(CLOCK_|ON_|PEER|QUORUMWATCH_|ALERTMANAGER)")
 # Some clients print an error to stdout and exit with 0.
-REFUSED = re.compile(r"unauthorized|NOAUTH|NOPERM|WRONGPASS|WRONGTYPE|^ERR |Exception|Permission denied|ACL not found|^Error|^HTTP/1.1 [45]|"
-                     r"\"root_cause\"|Verification error|no servers could", re.I | re.M)
+REFUSED = re.compile(
+    r"unauthorized|NOAUTH|NOPERM|WRONGPASS|WRONGTYPE|^ERR |Exception|Permission denied|ACL not found|^Error|^HTTP/1.1 [45]|"
+    r"\"root_cause\"|Verification error|no servers could",
+    re.I | re.M,
+)
 # openssl prints this whenever it connects to an IP address.
 NO_SERVER_NAME = "Can't use SSL_get_servername"
 deep = unittest.skipUnless(os.environ.get("QW_DEEP"), "set QW_DEEP=1")
@@ -59,8 +63,14 @@ def commands_of(block):
 class ServedPage:
     def __init__(self, text):
         self.html = text
-        self.blocks = [html.unescape(code) for code in re.findall(r'<div class="commands[^"]*">.*?<pre><code>(.*?)</code>', text, re.S)]
-        self.setup = "".join(html.unescape(code) for code in re.findall(r'<p id="(?:variables|login)">.*?<pre><code>(.*?)</code>', text, re.S))
+        self.blocks = [
+            html.unescape(code)
+            for code in re.findall(r'<div class="commands[^"]*">.*?<pre><code>(.*?)</code>', text, re.S)
+        ]
+        self.setup = "".join(
+            html.unescape(code)
+            for code in re.findall(r'<p id="(?:variables|login)">.*?<pre><code>(.*?)</code>', text, re.S)
+        )
         self.sections = set(re.findall(r"<h3>(.*?)</h3>", text))
 
 
@@ -81,7 +91,12 @@ class Secured(unittest.TestCase):
         self.files = self.home / "it's $HOME"
         self.files.mkdir()
         (self.home / "bin").mkdir()
-        self.environment = {"PATH": f"{self.home}/bin:{BUILD}:{os.environ['PATH']}", "HOME": str(self.home), "TMPDIR": str(self.home), "LANG": "C.UTF-8"}
+        self.environment = {
+            "PATH": f"{self.home}/bin:{BUILD}:{os.environ['PATH']}",
+            "HOME": str(self.home),
+            "TMPDIR": str(self.home),
+            "LANG": "C.UTF-8",
+        }
         self.secrets, self.daemon = [], None
 
     def lab(self, *words):
@@ -100,12 +115,17 @@ class Secured(unittest.TestCase):
     def certificates(self):
         folder = self.home / "lab/certs"
         if not folder.exists():
-            subprocess.run([os.path.join(ROOT, "tests/support/lab/certs"), str(folder)], check=True, capture_output=True)
+            subprocess.run(
+                [os.path.join(ROOT, "tests/support/lab/certs"), str(folder)], check=True, capture_output=True
+            )
         return folder
 
     def tls(self, client_certificate=True, **more):
         """The `tls` mapping of a target, with paths relative to the configuration file."""
-        files = {"ca_file": "ca.crt", **({"cert_file": "client.crt", "key_file": "client.key"} if client_certificate else {})}
+        files = {
+            "ca_file": "ca.crt",
+            **({"cert_file": "client.crt", "key_file": "client.key"} if client_certificate else {}),
+        }
         for name in files.values():
             shutil.copy(self.certificates() / name, self.files)
         return {key: f"{self.files.name}/{name}" for key, name in files.items()} | more
@@ -137,8 +157,11 @@ class Secured(unittest.TestCase):
 
     def watch(self, system, **targets):
         """Each argument is the name of a target, with its keys."""
-        config = {"defaults": {"interval": "2s", "timeout": "2s"}, "rules": {"files": [runbook_pages.RULES], "interval": "2s"},
-                  "targets": [{"system": system, "name": name, **keys} for name, keys in targets.items()]}
+        config = {
+            "defaults": {"interval": "2s", "timeout": "2s"},
+            "rules": {"files": [runbook_pages.RULES], "interval": "2s"},
+            "targets": [{"system": system, "name": name, **keys} for name, keys in targets.items()],
+        }
         (self.home / "quorumwatch.yml").write_text(json.dumps(config))
         self.daemon = LocalDaemon(self.home, self.home / "quorumwatch.yml")
         self.addCleanup(self.daemon.stop)
@@ -152,8 +175,17 @@ class Secured(unittest.TestCase):
 
     def paste(self, text):
         # Another directory than the daemon's, so that a relative path would fail.
-        done = subprocess.run(["sh", "-euc", text], cwd=self.home / "bin", env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              errors="replace", timeout=3 * PATIENCE, check=False)
+        done = subprocess.run(
+            ["sh", "-euc", text],
+            cwd=self.home / "bin",
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            timeout=3 * PATIENCE,
+            check=False,
+        )
         self.assertFalse((self.home / "bin/evaluated").exists(), text)
         self.assertEqual(done.returncode, 0, f"{text}\n{done.stdout}{done.stderr}")
         return done
@@ -173,7 +205,9 @@ class Secured(unittest.TestCase):
                     if command not in outputs:
                         outputs[command] = ""
                         done = self.paste(page.setup + command)
-                        errors = [line for line in done.stderr.splitlines() if line.strip() and not re.search(warning, line)]
+                        errors = [
+                            line for line in done.stderr.splitlines() if line.strip() and not re.search(warning, line)
+                        ]
                         self.assertEqual(errors, [], page.setup + command)
                         self.assertNotRegex(done.stdout + done.stderr, REFUSED, page.setup + command)
                         outputs[command] = done.stdout + done.stderr
@@ -182,17 +216,30 @@ class Secured(unittest.TestCase):
 
     def inspect_certificate(self, system, target, member):
         """The alerts about certificates apply to every target with TLS."""
-        blocks = [block for block in first_commands("certificates") if "$MEMBER_ADDRESS\"" in block.text]
-        output = self.run_first_commands(system, target, warning=f"^(depth=|verify return:1|DONE|{NO_SERVER_NAME})", blocks=blocks, member=member)
+        blocks = [block for block in first_commands("certificates") if '$MEMBER_ADDRESS"' in block.text]
+        output = self.run_first_commands(
+            system, target, warning=f"^(depth=|verify return:1|DONE|{NO_SERVER_NAME})", blocks=blocks, member=member
+        )
         self.assertIn("Verify return code: 0 (ok)", output)
 
     def page_of_alert(self, name, target):
         """Follows the link in the alert."""
+
         def link():
-            return next((one["annotations"]["runbook_url"] for one in self.daemon.alerts(name) if one["labels"]["target"] == target), None)
+            return next(
+                (
+                    one["annotations"]["runbook_url"]
+                    for one in self.daemon.alerts(name)
+                    if one["labels"]["target"] == target
+                ),
+                None,
+            )
 
         url = until(link, PATIENCE, f"{name} for {target}")
-        self.assertEqual(url, f"{self.daemon.url}/runbooks/Quorumwatch{name}?system={self.daemon.alerts(name)[0]['labels']['system']}&target={target}")
+        self.assertEqual(
+            url,
+            f"{self.daemon.url}/runbooks/Quorumwatch{name}?system={self.daemon.alerts(name)[0]['labels']['system']}&target={target}",
+        )
         return url.removeprefix(self.daemon.url)
 
     def test_etcd(self):
@@ -213,21 +260,51 @@ class Secured(unittest.TestCase):
         self.assertIn(f"| https://{addresses['v4'][0]} |", self.paste(f"{page.setup}set +e\n{status}true").stdout)
 
     def test_redis(self):
-        nodes = self.up("redis", "--replicas", "1", "--sentinels", "2", "--client-cert", "--down-after", "30000", "--password", "of-the-replicas",
-                        "--acl", "oncall on >of-the-nodes ~* &* +@all", "--sentinel-password", "of-the-sentinels")
+        nodes = self.up(
+            "redis",
+            "--replicas",
+            "1",
+            "--sentinels",
+            "2",
+            "--client-cert",
+            "--down-after",
+            "30000",
+            "--password",
+            "of-the-replicas",
+            "--acl",
+            "oncall on >of-the-nodes ~* &* +@all",
+            "--sentinel-password",
+            "of-the-sentinels",
+        )
         data, sentinels = nodes[:2], nodes[2:]
-        keys = {"username": "oncall", "password_file": self.secret("of-the-nodes"), "sentinel_password_file": self.secret("of-the-sentinels"),
-                "tls": self.tls(), "streams": [{"key": HOSTILE, "database": 3}], "lists": ["jobs"]}
-        self.watch("redis", v4={"members": self.ipv4(data), "sentinels": self.ipv4(sentinels), **keys},
-                   v6={"members": (v6 := self.ipv6(data)), "sentinels": self.ipv6(sentinels), **keys})
-        cli = self.page("/runbooks/QuorumwatchSplitBrain?system=redis&target=v4").setup + f"cli() {{ $REDIS_CLI -h {data[0]['address']} -p {data[0]['port']} \"$@\"; }}\n"
+        keys = {
+            "username": "oncall",
+            "password_file": self.secret("of-the-nodes"),
+            "sentinel_password_file": self.secret("of-the-sentinels"),
+            "tls": self.tls(),
+            "streams": [{"key": HOSTILE, "database": 3}],
+            "lists": ["jobs"],
+        }
+        self.watch(
+            "redis",
+            v4={"members": self.ipv4(data), "sentinels": self.ipv4(sentinels), **keys},
+            v6={"members": (v6 := self.ipv6(data)), "sentinels": self.ipv6(sentinels), **keys},
+        )
+        cli = (
+            self.page("/runbooks/QuorumwatchSplitBrain?system=redis&target=v4").setup
+            + f'cli() {{ $REDIS_CLI -h {data[0]["address"]} -p {data[0]["port"]} "$@"; }}\n'
+        )
         name = shlex.quote(HOSTILE)
-        self.paste(f"{cli}cli -n 3 xadd {name} '*' a b; cli -n 3 xgroup create {name} {name} 0; cli -n 3 xreadgroup group {name} reader-1 streams {name} '>'\n"
-                   "cli rpush jobs 1 2 3 4 5 6 7")
+        self.paste(
+            f"{cli}cli -n 3 xadd {name} '*' a b; cli -n 3 xgroup create {name} {name} 0; cli -n 3 xreadgroup group {name} reader-1 streams {name} '>'\n"
+            "cli rpush jobs 1 2 3 4 5 6 7"
+        )
         self.daemon.shows('count(count by (target) (q_consumer_status{consumer_group!="",topic=~"db3.*"}))', 2)
         for target, member in (("v4", self.ipv4(data)[1]), ("v6", v6[1])):
             blocks = [block for block in first_commands("redis") if "cluster nodes" not in block.text]
-            output = self.run_first_commands("redis", target, blocks=blocks, member=member, topic="db3/" + HOSTILE, consumer_group=HOSTILE)
+            output = self.run_first_commands(
+                "redis", target, blocks=blocks, member=member, topic="db3/" + HOSTILE, consumer_group=HOSTILE
+            )
             for expected in ("role:master", "OK 2 usable Sentinels", "reader-1"):
                 self.assertIn(expected, output)
         of_lists = [block for block in first_commands("redis") if block.page == "QuorumwatchConsumerStopped"]
@@ -240,24 +317,50 @@ class Secured(unittest.TestCase):
         self.assertIn("myself,master", self.run_first_commands("redis", "cache", blocks=blocks))
 
     def test_redis_split_brain_is_repaired_from_the_link_in_the_alert(self):
-        nodes = self.up("redis", "--replicas", "1", "--sentinels", "3", "--sentinels-apart", "--fast", "--tls", "--password", "of-the-nodes")
+        nodes = self.up(
+            "redis",
+            "--replicas",
+            "1",
+            "--sentinels",
+            "3",
+            "--sentinels-apart",
+            "--fast",
+            "--tls",
+            "--password",
+            "of-the-nodes",
+        )
         old, new = self.ipv4(nodes[:2])
-        self.watch("redis", sessions={"members": [old, new], "sentinels": self.ipv4(nodes[2:]), "password_file": self.secret("of-the-nodes"), "tls": self.tls(False)})
+        self.watch(
+            "redis",
+            sessions={
+                "members": [old, new],
+                "sentinels": self.ipv4(nodes[2:]),
+                "password_file": self.secret("of-the-nodes"),
+                "tls": self.tls(False),
+            },
+        )
         self.lab("cut", "redis-1")
         path = self.page_of_alert("SplitBrain", "sessions")
-        page = until(lambda: f"<strong>Keep {new}." in (served := self.page(path)).html and served, PATIENCE, "the advice")
+        page = until(
+            lambda: f"<strong>Keep {new}." in (served := self.page(path)).html and served, PATIENCE, "the advice"
+        )
         self.assertEqual(page.sections, {"Redis"})
         self.assertNotIn("PostgreSQL:", page.html)
         self.assertIn(f'href="{html.escape(path[1:])}"', self.daemon.get("/"))
 
         def incident_pages():
-            return "".join(self.daemon.get("/incident/" + one) for one in re.findall(r'"id":"([^"]+)"', self.daemon.get("/api/v1/incidents")))
+            return "".join(
+                self.daemon.get("/incident/" + one)
+                for one in re.findall(r'"id":"([^"]+)"', self.daemon.get("/api/v1/incidents"))
+            )
 
         until(lambda: f'href="{html.escape(path[1:])}"' in incident_pages(), PATIENCE, "the incident's link")
         self.assertEqual(self.page("/runbooks/QuorumwatchSplitBrain").setup, page.setup)
         self.check_copy_buttons(path, page)
         self.paste(page.setup + "".join(block for block in page.blocks if "REDIS_OLD" in block and "refuse" in block))
-        self.assertEqual(self.paste(page.setup + '$REDIS_CLI -u "redis://$REDIS_OLD" role | head -n 1').stdout, "slave\n")
+        self.assertEqual(
+            self.paste(page.setup + '$REDIS_CLI -u "redis://$REDIS_OLD" role | head -n 1').stdout, "slave\n"
+        )
         self.assertTrue((self.home / "bin/redis-old.rdb").exists())
 
     def check_copy_buttons(self, path, page):
@@ -299,12 +402,19 @@ class Secured(unittest.TestCase):
         steps = [block for block in page.blocks if "alter system" in block or "pg_dumpall -h" in block]
         self.assertIn("dump complete", self.paste(page.setup + as_administrator + sides + "".join(steps)).stdout)
         read_only = "; ".join(f"psql -h {node['address']} -XAtc 'show default_transaction_read_only'" for node in nodes)
-        until(lambda: self.paste(setup + read_only).stdout.split() == ["on", "off"], PATIENCE, "only the old primary to be read-only")
+        until(
+            lambda: self.paste(setup + read_only).stdout.split() == ["on", "off"],
+            PATIENCE,
+            "only the old primary to be read-only",
+        )
 
     def run_mysql(self, *options, missing):
         nodes = self.up("mysql", "--members", "2", "--tls", *options)
         members = [self.ipv4(nodes)[0], self.ipv6(nodes)[1]]
-        self.watch("mysql", orders={"members": members, "username": "lab", "password_file": self.secret("lab"), "tls": self.tls(False)})
+        self.watch(
+            "mysql",
+            orders={"members": members, "username": "lab", "password_file": self.secret("lab"), "tls": self.tls(False)},
+        )
         # Where MySQL and MariaDB differ, a runbook has a command for each.
         blocks = [block for block in first_commands("mysql") if not re.search(missing, block.text)]
         for block in (block for block in first_commands("mysql") if block not in blocks):
@@ -326,8 +436,15 @@ class Secured(unittest.TestCase):
         self.tool("consul", binary := conda.program("consul", "1.7.3", "consul"))
         self.paste(f"{binary} kv put -http-addr={self.ipv4(nodes)[0]} -token={consul.TOKEN} service/leader 1")
         keys = {"token_file": self.secret(consul.TOKEN), "locks": ["service/leader"]}
-        self.watch("consul", v6={"members": self.behind_tls(nodes), "tls": self.tls(), **keys},
-                   named={"members": self.behind_tls(nodes, "server-wrong-name"), "tls": self.tls(server_name="somebody-else.example"), **keys})
+        self.watch(
+            "consul",
+            v6={"members": self.behind_tls(nodes), "tls": self.tls(), **keys},
+            named={
+                "members": self.behind_tls(nodes, "server-wrong-name"),
+                "tls": self.tls(server_name="somebody-else.example"),
+                **keys,
+            },
+        )
         self.daemon.shows('count(count by (target) (q_lock_in_use{scope="service/leader"}))', 2)
         for target in ("v6", "named"):
             output = self.run_first_commands("consul", target, scope="service/leader")
@@ -370,18 +487,39 @@ listen web
 
     def test_application(self):
         address, login = self.start_haproxy()
-        self.watch("application", scheduler={"members": [f"https://{address}"], "path": "/role", "leader": {"pointer": "/leader"}, **login})
+        self.watch(
+            "application",
+            scheduler={"members": [f"https://{address}"], "path": "/role", "leader": {"pointer": "/leader"}, **login},
+        )
         self.assertIn('{"leader": true}', self.run_first_commands("application", "scheduler"))
 
     def test_certificates(self):
         address, login = self.start_haproxy()
         self.watch("certificates", web={"members": [address], "tls": login["tls"]})
-        self.assertIn("CN = server", self.run_first_commands("certificates", "web", warning="", member=address).replace("CN=", "CN = "))
+        self.assertIn(
+            "CN = server",
+            self.run_first_commands("certificates", "web", warning="", member=address).replace("CN=", "CN = "),
+        )
         self.inspect_certificate("certificates", "web", address)
 
     def test_dns(self):
-        resolver, zone = (self.lab("run", name, "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--port=5353",
-                                   "--local=/example/", "--host-record=db.example,192.0.2.7")["address"] + ":5353" for name in ("resolver", "zone"))
+        resolver, zone = (
+            self.lab(
+                "run",
+                name,
+                "--",
+                "dnsmasq",
+                "--no-daemon",
+                "--conf-file=/dev/null",
+                "--no-resolv",
+                "--no-hosts",
+                "--port=5353",
+                "--local=/example/",
+                "--host-record=db.example,192.0.2.7",
+            )["address"]
+            + ":5353"
+            for name in ("resolver", "zone")
+        )
         self.watch("dns", names={"names": ["db.example"], "members": [resolver], "authoritative": [zone]})
         self.assertIn("192.0.2.7", self.run_first_commands("dns", "names"))
 
@@ -389,29 +527,52 @@ listen web
         nodes = self.up("mongodb", "--members", "2", "--tls", "--version", "4.2.15")
         # conda-forge has no mongosh. Its predecessor takes the same options, but needs one for IPv6.
         self.tool("mongosh", mongodb.shell().split()[0] + " --norc --ipv6")
-        self.watch("mongodb", catalog={"members": [self.ipv4(nodes)[0], self.ipv6(nodes)[1]], "username": "lab", "password_file": self.secret("lab"), "tls": self.tls()})
+        self.watch(
+            "mongodb",
+            catalog={
+                "members": [self.ipv4(nodes)[0], self.ipv6(nodes)[1]],
+                "username": "lab",
+                "password_file": self.secret("lab"),
+                "tls": self.tls(),
+            },
+        )
         output = self.run_first_commands("mongodb", "catalog")
         self.assertIn("PRIMARY", output)
         self.assertIn("SECONDARY", output)
 
     def test_temporal(self):
         nodes = self.up("temporal")
-        self.watch("temporal", flows={"members": self.behind_tls(nodes), "tls": self.tls(), "task_queues": ["big orders"]})
+        self.watch(
+            "temporal", flows={"members": self.behind_tls(nodes), "tls": self.tls(), "task_queues": ["big orders"]}
+        )
         output = self.run_first_commands("temporal", "flows", topic="big orders")
         self.assertIn("serverVersion", output)
         self.assertNotIn('"code"', output)
 
     @deep
     def test_rabbitmq(self):
-        node, = self.up("rabbitmq", "--members", "1")
-        self.paste(f"{QUEUE_CLIENT} rabbitmq {node['address']} {shlex.quote(HOSTILE)} declare 'x-queue-type=\"quorum\"'")
+        (node,) = self.up("rabbitmq", "--members", "1")
+        self.paste(
+            f"{QUEUE_CLIENT} rabbitmq {node['address']} {shlex.quote(HOSTILE)} declare 'x-queue-type=\"quorum\"'"
+        )
         # These tools run on a node, with its Erlang cookie.
         (self.home / ".erlang.cookie").write_text("lab")
         (self.home / ".erlang.cookie").chmod(0o400)
         namespace = self.lab("show")["hosts"]["rabbitmq-1"]["namespace"]
         for name in ("rabbitmqctl", "rabbitmq-queues", "rabbitmq-diagnostics"):
-            self.tool(name, f"ip netns exec {namespace} env RABBITMQ_USE_LONGNAME=true RABBITMQ_NODENAME=rabbit@{node['address']} /usr/lib/rabbitmq/bin/{name}")
-        self.watch("rabbitmq", jobs={"members": self.behind_tls([node]), "tls": self.tls(), "username": "guest", "password_file": self.secret("guest")})
+            self.tool(
+                name,
+                f"ip netns exec {namespace} env RABBITMQ_USE_LONGNAME=true RABBITMQ_NODENAME=rabbit@{node['address']} /usr/lib/rabbitmq/bin/{name}",
+            )
+        self.watch(
+            "rabbitmq",
+            jobs={
+                "members": self.behind_tls([node]),
+                "tls": self.tls(),
+                "username": "guest",
+                "password_file": self.secret("guest"),
+            },
+        )
         until(lambda: self.daemon.values('q_consumer_status{topic!=""}'), PATIENCE, "the queue to be monitored")
         output = self.run_first_commands("rabbitmq", "jobs", topic=HOSTILE)
         self.assertIn("Status of quorum queue " + HOSTILE, output)
@@ -420,19 +581,32 @@ listen web
     @deep
     def test_kafka(self):
         nodes = self.up("kafka", "--nodes", "1", "--sasl", "--client-cert")
-        for name in {name for block in first_commands("kafka") for name in re.findall(r"kafka-[a-z-]+\.sh", block.text)}:
+        for name in {
+            name for block in first_commands("kafka") for name in re.findall(r"kafka-[a-z-]+\.sh", block.text)
+        }:
             (self.home / "bin" / name).symlink_to(os.path.join(ROOT, "deploy/demo/kafka-tool"))
         client = f"{ROOT}/tests/support/lab/kafka-client --bootstrap {nodes[0]['address']}:{nodes[0]['peer_port']}"
-        self.paste(f"{client} topic create orders quorumwatch-canary --partitions 1 --copies 1; {client} commit --group {shlex.quote(HOSTILE)} orders/0=0")
+        self.paste(
+            f"{client} topic create orders quorumwatch-canary --partitions 1 --copies 1; {client} commit --group {shlex.quote(HOSTILE)} orders/0=0"
+        )
         sasl = {"mechanism": "SCRAM-SHA-256", "username": "lab", "password_file": self.secret("lab-lab")}
         self.watch("kafka", events={"bootstrap": self.ipv6(nodes), "sasl": sasl, "tls": self.tls()})
         until(lambda: self.daemon.values('q_consumer_status{topic="orders"}'), PATIENCE, "the group to be monitored")
-        self.assertIn(HOSTILE, self.run_first_commands("kafka", "events", warning="has no active members", topic="orders", consumer_group=HOSTILE))
+        self.assertIn(
+            HOSTILE,
+            self.run_first_commands(
+                "kafka", "events", warning="has no active members", topic="orders", consumer_group=HOSTILE
+            ),
+        )
 
     @deep
     def test_zookeeper(self):
         nodes = self.up("zookeeper", "--members", "1", "--apart")
-        self.watch("zookeeper", plain={"members": self.ipv6(nodes)}, secure={"members": self.behind_tls(nodes), "tls": self.tls()})
+        self.watch(
+            "zookeeper",
+            plain={"members": self.ipv6(nodes)},
+            secure={"members": self.behind_tls(nodes), "tls": self.tls()},
+        )
         for target in ("plain", "secure"):
             self.assertIn("Mode: standalone", self.run_first_commands("zookeeper", target, warning=NO_SERVER_NAME))
 
@@ -447,14 +621,31 @@ listen web
         server = self.up("kubernetes", "--schedulers", "1")[0]
         # The commands use the operator's own kubeconfig.
         self.tool("kubectl", f"{server['kubectl']} --kubeconfig={server['kubeconfig']}")
-        self.watch("kubernetes", control={"members": self.ipv6([server]), "tls": self.tls(False), "token_file": self.secret(kubernetes.TOKEN),
-                                          "leases": ["kube-system/kube-scheduler"]})
+        self.watch(
+            "kubernetes",
+            control={
+                "members": self.ipv6([server]),
+                "tls": self.tls(False),
+                "token_file": self.secret(kubernetes.TOKEN),
+                "leases": ["kube-system/kube-scheduler"],
+            },
+        )
         self.assertIn("holderIdentity", self.run_first_commands("kubernetes", "control", warning="No resources found"))
 
     @deep
     def test_pacemaker(self):
         node = self.up("pacemaker")[0]
-        for name in ("crm_mon", "crm_node", "cibadmin", "crm_resource", "crm_attribute", "crm_simulate", "stonith_admin", "corosync-quorumtool", "corosync-cfgtool"):
+        for name in (
+            "crm_mon",
+            "crm_node",
+            "cibadmin",
+            "crm_resource",
+            "crm_attribute",
+            "crm_simulate",
+            "stonith_admin",
+            "corosync-quorumtool",
+            "corosync-cfgtool",
+        ):
             self.tool(name, shlex.join([*node["inside"], f"/usr/sbin/{name}"]))
         self.watch("pacemaker", pair={"programs": str(self.home / "bin")})
         self.assertIn("vip", self.run_first_commands("pacemaker", "pair", scope="vip"))

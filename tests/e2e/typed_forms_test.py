@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The program accepts the forms that people type: other names of systems, short alert names, and a file or a pipe for `once`."""
+
 import json
 import re
 import shlex
@@ -20,7 +21,9 @@ class TypedForms(unittest.TestCase):
         self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="qw-typed-"))
 
     def command(self, *words, text=None):
-        return subprocess.run([DAEMON, *words], input=text, cwd=self.folder, capture_output=True, text=True, timeout=60, check=False)
+        return subprocess.run(
+            [DAEMON, *words], input=text, cwd=self.folder, capture_output=True, text=True, timeout=60, check=False
+        )
 
     def once(self, target):
         done = self.command("once", "-", "--output=json", text=f"targets: [{target}]")
@@ -28,11 +31,22 @@ class TypedForms(unittest.TestCase):
         return json.loads(done.stdout)
 
     def test_labels_have_the_standard_name_of_a_system(self):
-        names = {"valkey": "redis", "MariaDB": "mysql", "galera": "mysql", "PostgreSQL": "postgres", "ETCD": "etcd", "OpenSearch": "elasticsearch",
-                 "Patroni": "application", "vault": "application"}
+        names = {
+            "valkey": "redis",
+            "MariaDB": "mysql",
+            "galera": "mysql",
+            "PostgreSQL": "postgres",
+            "ETCD": "etcd",
+            "OpenSearch": "elasticsearch",
+            "Patroni": "application",
+            "vault": "application",
+        }
         for typed, system in names.items():
             login = ", username: u" if system in ("mysql", "postgres") else ""
-            self.assertEqual(self.once(f"{{system: {typed}, name: a, members: ['127.0.0.1:{free_port()}']{login}}}")["system"], system)
+            self.assertEqual(
+                self.once(f"{{system: {typed}, name: a, members: ['127.0.0.1:{free_port()}']{login}}}")["system"],
+                system,
+            )
 
     def test_a_preset_supplies_the_port_and_yields_to_the_keys_of_the_target(self):
         port = free_port()
@@ -43,7 +57,9 @@ class TypedForms(unittest.TestCase):
 
     def test_tls_is_a_boolean(self):
         for value, code in (("true", 2), ("false", 0)):
-            done = self.command("check", "-", text=f"targets: [{{system: etcd, name: a, members: ['http://db'], tls: {value}}}]")
+            done = self.command(
+                "check", "-", text=f"targets: [{{system: etcd, name: a, members: ['http://db'], tls: {value}}}]"
+            )
             self.assertEqual(done.returncode, code, done.stderr)
             self.assertEqual("http:// is mixed with" in done.stderr, value == "true")
 
@@ -55,7 +71,10 @@ class TypedForms(unittest.TestCase):
 
     def test_alert_names_need_no_prefix(self):
         config = Path(self.folder, "q.yml")
-        config.write_text("targets: []\nrules: {overrides: {ClockUnproved: {enabled: false}, SplitBrain: {for: 7m}}}", encoding="utf-8")
+        config.write_text(
+            "targets: []\nrules: {overrides: {ClockUnproved: {enabled: false}, SplitBrain: {for: 7m}}}",
+            encoding="utf-8",
+        )
         printed = yaml.safe_load(self.command("rules", "--config.file=q.yml").stdout)
         rules = {rule.get("alert"): rule for group in printed["groups"] for rule in group["rules"]}
         self.assertNotIn("QuorumwatchClockUnproved", rules)
@@ -64,8 +83,14 @@ class TypedForms(unittest.TestCase):
         self.addCleanup(daemon.stop)
         address = "--web.listen-address=" + daemon.url.removeprefix("http://")
         self.assertIn("QuorumwatchSplitBrain", self.command("explain", "SplitBrain", address).stdout)
-        self.assertIn("disabled in rules.overrides", self.command("explain", "QuorumwatchClockUnproved", address).stderr)
-        both = self.command("check", "-", text="targets: []\nrules: {overrides: {SplitBrain: {for: 1m}, QuorumwatchSplitBrain: {for: 2m}}}")
+        self.assertIn(
+            "disabled in rules.overrides", self.command("explain", "QuorumwatchClockUnproved", address).stderr
+        )
+        both = self.command(
+            "check",
+            "-",
+            text="targets: []\nrules: {overrides: {SplitBrain: {for: 1m}, QuorumwatchSplitBrain: {for: 2m}}}",
+        )
         self.assertIn("is the same alert as", both.stderr)
 
     def test_the_example_of_each_command_uses_its_own_flags(self):

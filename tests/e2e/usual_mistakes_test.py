@@ -3,6 +3,7 @@
 
 Each column of the conformance suite has a row in SETUPS. The servers use their own TLS. Those that are slow to start need QW_DEEP=1.
 The suite's scenario `permission` checks the message for a missing permission."""
+
 import dataclasses
 import json
 import os
@@ -46,7 +47,10 @@ def require_mongodb_tls(_, node):
 
 
 def require_mysql_tls(_, node):
-    mysql.sql(node["address"], "CREATE USER monitor IDENTIFIED BY 'lab' REQUIRE X509; GRANT ALL ON *.* TO monitor; SET GLOBAL require_secure_transport = 1")
+    mysql.sql(
+        node["address"],
+        "CREATE USER monitor IDENTIFIED BY 'lab' REQUIRE X509; GRANT ALL ON *.* TO monitor; SET GLOBAL require_secure_transport = 1",
+    )
 
 
 def start_haproxy(test):
@@ -54,57 +58,146 @@ def start_haproxy(test):
     test.addCleanup(test.lab, "down")
     files = certificates.make(test.path("lab/certs"), [address])
     secured = f"ssl crt {certificates.combined(files['server'], test.path('server.pem'))} ca-file {files['ca']} verify required"
-    test.write("proxy.cfg", "global\n maxconn 50\ndefaults\n mode http\n timeout client 1m\n timeout server 1m\n timeout connect 2s\n"
-                            f"frontend stats\n bind :8404\n bind :8405 {secured}\n stats uri /stats\n stats auth quorumwatch:lab\n")
+    test.write(
+        "proxy.cfg",
+        "global\n maxconn 50\ndefaults\n mode http\n timeout client 1m\n timeout server 1m\n timeout connect 2s\n"
+        f"frontend stats\n bind :8404\n bind :8405 {secured}\n stats uri /stats\n stats auth quorumwatch:lab\n",
+    )
     test.lab("run", "--at", "proxy", "proxy", "--", "haproxy", "-db", "-f", test.path("proxy.cfg"))
     return {"address": address}
 
 
 def mysql_setup(options, **more):
-    return Setup("mysql", f"mysql --members 1 {options} --tls --client-cert", {"tls": MUTUAL, **login("monitor")}, secret="lab",
-                 prepare=require_mysql_tls, **more)
+    return Setup(
+        "mysql",
+        f"mysql --members 1 {options} --tls --client-cert",
+        {"tls": MUTUAL, **login("monitor")},
+        secret="lab",
+        prepare=require_mysql_tls,
+        **more,
+    )
 
 
 ONE_REDIS = "redis --replicas 0 --sentinels 0"
 SETUPS = {
     "application": Setup("vault", "vault --members 1", {"tls": CA}, is_slow=True),
-    "cassandra": Setup("cassandra", "cassandra --members 1 --auth --client-cert", {"tls": MUTUAL, **login("cassandra")}, 9142, "cassandra",
-                       plain=9042, wrong_port=7000, is_slow=True),
-    "consul": Setup("consul", "consul --members 1 --acl --client-cert", {"tls": MUTUAL, "token_file": "secret"}, 8501, consul.TOKEN,
-                    plain=8500, wrong_port=8300),
-    "elasticsearch": Setup("elasticsearch", "elasticsearch", {"tls": CA, **login("admin")}, secret=elasticsearch.ADMIN.partition(":")[2],
-                           wrong_port=9300, is_slow=True),
+    "cassandra": Setup(
+        "cassandra",
+        "cassandra --members 1 --auth --client-cert",
+        {"tls": MUTUAL, **login("cassandra")},
+        9142,
+        "cassandra",
+        plain=9042,
+        wrong_port=7000,
+        is_slow=True,
+    ),
+    "consul": Setup(
+        "consul",
+        "consul --members 1 --acl --client-cert",
+        {"tls": MUTUAL, "token_file": "secret"},
+        8501,
+        consul.TOKEN,
+        plain=8500,
+        wrong_port=8300,
+    ),
+    "elasticsearch": Setup(
+        "elasticsearch",
+        "elasticsearch",
+        {"tls": CA, **login("admin")},
+        secret=elasticsearch.ADMIN.partition(":")[2],
+        wrong_port=9300,
+        is_slow=True,
+    ),
     "etcd": Setup("etcd", "etcd --members 1 --client-cert", {"tls": MUTUAL}, plain=2380, wrong_port=2380),
-    "etcd_with_users": Setup("etcd", "etcd --members 1 --auth", {"locks": ["/a"], **login("root")}, secret=etcd.ROOT_PASSWORD),
+    "etcd_with_users": Setup(
+        "etcd", "etcd --members 1 --auth", {"locks": ["/a"], **login("root")}, secret=etcd.ROOT_PASSWORD
+    ),
     "galera": mysql_setup("--galera", plain="mysql --members 1 --galera", is_slow=True),
     "haproxy": Setup("haproxy", "", {"tls": MUTUAL, **login("quorumwatch")}, 8405, "lab", plain=8404),
-    "kafka": Setup("kafka", "kafka --nodes 1 --sasl --tls", {"tls": CA, "sasl": {"mechanism": "PLAIN", **login("monitor")}}, secret="lab-monitor",
-                   plain="kafka --nodes 1", address_key="bootstrap", is_slow=True),
+    "kafka": Setup(
+        "kafka",
+        "kafka --nodes 1 --sasl --tls",
+        {"tls": CA, "sasl": {"mechanism": "PLAIN", **login("monitor")}},
+        secret="lab-monitor",
+        plain="kafka --nodes 1",
+        address_key="bootstrap",
+        is_slow=True,
+    ),
     # Kafka ignores ssl.client.auth on a SASL listener.
-    "kafka_with_client_certificates": Setup("kafka", "kafka --nodes 1 --client-cert", {"tls": MUTUAL}, address_key="bootstrap", is_slow=True),
-    "kubernetes": Setup("kubernetes", "kubernetes --schedulers 1", {"tls": CA, "token_file": "secret", "leases": ["kube-system/kube-scheduler"]},
-                        secret=kubernetes.TOKEN, is_slow=True),
+    "kafka_with_client_certificates": Setup(
+        "kafka", "kafka --nodes 1 --client-cert", {"tls": MUTUAL}, address_key="bootstrap", is_slow=True
+    ),
+    "kubernetes": Setup(
+        "kubernetes",
+        "kubernetes --schedulers 1",
+        {"tls": CA, "token_file": "secret", "leases": ["kube-system/kube-scheduler"]},
+        secret=kubernetes.TOKEN,
+        is_slow=True,
+    ),
     "mariadb": mysql_setup("", plain="mysql --members 1", is_slow=True),
-    "mongodb": Setup("mongodb", "mongodb --members 1 --client-cert", {"tls": MUTUAL, **login("lab")}, secret="lab",
-                     plain="mongodb --standalone", prepare=require_mongodb_tls),
+    "mongodb": Setup(
+        "mongodb",
+        "mongodb --members 1 --client-cert",
+        {"tls": MUTUAL, **login("lab")},
+        secret="lab",
+        plain="mongodb --standalone",
+        prepare=require_mongodb_tls,
+    ),
     # MySQL generates a certificate if it has none.
     "mysql": mysql_setup("--version 9.6.0", is_slow=True),
     "nats": Setup("nats", "nats --members 1 --tls", {"tls": CA}, plain="nats --members 1", wrong_port=4222),
     # The lab's OpenSearch and Temporal have neither TLS nor accounts.
     "opensearch": Setup("opensearch", "opensearch --members 1", {}, plain=9200, wrong_port=9300, is_slow=True),
-    "postgres": Setup("postgres", "postgres --standbys 0 --client-cert --password lab", {"tls": MUTUAL, **login("monitor")}, secret="lab",
-                      plain="postgres --standbys 0"),
-    "rabbitmq": Setup("rabbitmq", "rabbitmq --members 1 --client-cert", {"tls": MUTUAL, **login("guest")}, 15671, "guest",
-                      plain=15672, wrong_port=5672, is_slow=True),
-    "redis": Setup("redis", f"{ONE_REDIS} --client-cert --password lab", {"tls": MUTUAL, "password_file": "secret"}, secret="lab", plain=ONE_REDIS,
-                   hangs_on=("TLS on a plain port",)),
-    "redis_cluster": Setup("redis", "redis-cluster --replicas 0 --client-cert --password lab", {"tls": MUTUAL, "password_file": "secret", "shards": "all"},
-                           secret="lab", plain="redis-cluster --replicas 0", hangs_on=("TLS on a plain port",), is_slow=True),
+    "postgres": Setup(
+        "postgres",
+        "postgres --standbys 0 --client-cert --password lab",
+        {"tls": MUTUAL, **login("monitor")},
+        secret="lab",
+        plain="postgres --standbys 0",
+    ),
+    "rabbitmq": Setup(
+        "rabbitmq",
+        "rabbitmq --members 1 --client-cert",
+        {"tls": MUTUAL, **login("guest")},
+        15671,
+        "guest",
+        plain=15672,
+        wrong_port=5672,
+        is_slow=True,
+    ),
+    "redis": Setup(
+        "redis",
+        f"{ONE_REDIS} --client-cert --password lab",
+        {"tls": MUTUAL, "password_file": "secret"},
+        secret="lab",
+        plain=ONE_REDIS,
+        hangs_on=("TLS on a plain port",),
+    ),
+    "redis_cluster": Setup(
+        "redis",
+        "redis-cluster --replicas 0 --client-cert --password lab",
+        {"tls": MUTUAL, "password_file": "secret", "shards": "all"},
+        secret="lab",
+        plain="redis-cluster --replicas 0",
+        hangs_on=("TLS on a plain port",),
+        is_slow=True,
+    ),
     "temporal": Setup("temporal", "temporal", {"task_queues": ["jobs"]}, plain=7243, wrong_port=7233, is_slow=True),
-    "zookeeper": Setup("zookeeper", "zookeeper --members 1 --apart --client-cert", {"tls": MUTUAL}, 2281, plain=2181, hangs_on=("no TLS",), is_slow=True),
+    "zookeeper": Setup(
+        "zookeeper",
+        "zookeeper --members 1 --apart --client-cert",
+        {"tls": MUTUAL},
+        2281,
+        plain=2181,
+        hangs_on=("no TLS",),
+        is_slow=True,
+    ),
 }
-WITHOUT_SETUP = {"certificates": "It reports a wrong CA or name as a defect of the certificate.", "dns": "It has neither TLS nor accounts.",
-                 "pacemaker": "It runs local programs."}
+WITHOUT_SETUP = {
+    "certificates": "It reports a wrong CA or name as a defect of the certificate.",
+    "dns": "It has neither TLS nor accounts.",
+    "pacemaker": "It runs local programs.",
+}
 
 
 def without(keys, *names):
@@ -131,9 +224,23 @@ def mistakes(keys):
 
 class UsualMistakes(Pasting):
     def probe(self, setup, address, keys, seconds=30):
-        target = {"system": setup.system, "name": "a", setup.address_key: [address], "interval": "60s", "timeout": f"{seconds}s", **keys}
+        target = {
+            "system": setup.system,
+            "name": "a",
+            setup.address_key: [address],
+            "interval": "60s",
+            "timeout": f"{seconds}s",
+            **keys,
+        }
         self.write("quorumwatch.yml", json.dumps({"targets": [target]}))
-        return subprocess.run([self.daemon, "once", "quorumwatch.yml"], cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        return subprocess.run(
+            [self.daemon, "once", "quorumwatch.yml"],
+            cwd=self.folder,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
 
     def assert_names(self, fix, mistake, setup, address, keys):
         with self.subTest(mistake):
@@ -153,13 +260,19 @@ class UsualMistakes(Pasting):
         host = node["address"]
         address = f"{host}:{setup.port or node['port']}"
         results = []
-        until(lambda: results.append(self.probe(setup, address, setup.keys)) or results[-1].returncode == 0, PATIENCE,
-              lambda: f"the correct target to work: {results[-1].stdout}", pause=1)
+        until(
+            lambda: results.append(self.probe(setup, address, setup.keys)) or results[-1].returncode == 0,
+            PATIENCE,
+            lambda: f"the correct target to work: {results[-1].stdout}",
+            pause=1,
+        )
         for mistake, keys, fix in mistakes(setup.keys):
             self.assertNotRegex(results[-1].stdout, fix)
             self.assert_names(fix, mistake, setup, address, keys)
         if setup.wrong_port:
-            self.assert_names(r"\bport\b", "a wrong port", setup, f"{host}:{setup.wrong_port}", without(setup.keys, "tls"))
+            self.assert_names(
+                r"\bport\b", "a wrong port", setup, f"{host}:{setup.wrong_port}", without(setup.keys, "tls")
+            )
         if isinstance(setup.plain, str):
             self.lab("remove", *self.lab("show")["nodes"])
             host = self.start_server(setup, setup.plain)["address"]

@@ -1,8 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Configurations as people get them wrong: each message names the line, the cause and the cure, and none a secret.
 
-    QW_BUILD_DIR=build/release tests/e2e/wrong_configurations_test.py
+QW_BUILD_DIR=build/release tests/e2e/wrong_configurations_test.py
 """
+
 import os
 import shutil
 import socket
@@ -25,7 +26,11 @@ WRONG = [
     ("targets:\n  - {sytem: redis, name: a, members: [b]}\n", 2, "did you mean 'system'?"),
     (f"targets:\n{TARGET}, intervall: 5s}}\n", 2, "did you mean 'interval'?"),
     (f"targets:\n{TARGET}, nonsense: 5s}}\n", 2, "valid keys: "),
-    ("targets:\n  - system: redis\n    name: a\n    members:[b]\n    interval: 1s\n", 4, "a space is missing after 'members:'"),
+    (
+        "targets:\n  - system: redis\n    name: a\n    members:[b]\n    interval: 1s\n",
+        4,
+        "a space is missing after 'members:'",
+    ),
     ("targets:\n\t- {system: redis, name: a, members: [b]}\n", 2, "tab in the indentation"),
     ("targets:\n  - system: redis\n   name: a\n", 3, "not YAML"),
     ("targets:\n  - {system: redis, name: a, members: [b}\n", 2, "not YAML"),
@@ -47,7 +52,11 @@ WRONG = [
     (f"targets:\n{TARGET}, interval: fast}}\n", 2, "expected a duration such as"),
     (f"targets:\n{TARGET}, interval: 1ms}}\n", 2, "must be at least 100ms"),
     (f"targets:\n{TARGET}, interval: 1s, timeout: 2s}}\n", 2, "must not be longer than interval (1s)"),
-    (f"defaults: {{interval: soon}}\ntargets:\n{TARGET}}}\n{TARGET[:-1].replace('name: a', 'name: b')}]}}\n", 1, "expected a duration"),
+    (
+        f"defaults: {{interval: soon}}\ntargets:\n{TARGET}}}\n{TARGET[:-1].replace('name: a', 'name: b')}]}}\n",
+        1,
+        "expected a duration",
+    ),
     (f"targets:\n{TARGET}, placement: two_nodes}}\n", 2, "expected one of"),
     ("targets:\n  - {system: kafka, name: a, bootstrap: [b], series_limit: many}\n", 2, "expected an integer"),
     (f"targets:\n{TARGET}, tls: {{insecure_skip_verify: maybe}}}}\n", 2, "expected true or false"),
@@ -58,7 +67,11 @@ WRONG = [
     ("targets:\n  - {system: redis, name: a, members: ['10.0.0.300']}\n", 2, "invalid IPv4 address"),
     ("targets:\n  - {system: redis, name: a, members: ['::1:6379x']}\n", 2, "[IPv6 address]:port"),
     ("targets:\n  - {system: redis, name: a, members: [b, b]}\n", 2, "is listed twice"),
-    ("targets:\n  - {system: redis, name: a, members: [b]}\n  - {system: redis, name: a, members: [c]}\n", 3, "with this name is defined on line 2"),
+    (
+        "targets:\n  - {system: redis, name: a, members: [b]}\n  - {system: redis, name: a, members: [c]}\n",
+        3,
+        "with this name is defined on line 2",
+    ),
     ("targets:\n  - {system: clocks, name: a, members: ['chrony:///run/chrony/chronyd.sock']}\n", 2, "cmdport 323"),
     ("targets:\n  - {system: host, name: a, chrony: /run/chrony/chronyd.sock}\n", 2, "cmdport 323"),
     ("targets:\n  - {system: clocks, name: a, members: ['10.0.0.1']}\n", 2, "must start with ntp://"),
@@ -69,14 +82,42 @@ WRONG = [
     (f"targets:\n{TARGET}, password_file: empty}}\n", 2, "is empty"),
     (f"targets:\n{TARGET}, password_file: 'env:QW_NOT_SET'}}\n", 2, "environment variable 'QW_NOT_SET' is not set"),
     (f"targets:\n{TARGET}, password_file: 'credential:redis'}}\n", 2, "LoadCredential="),
-    (f"targets:\n{TARGET}, password: {SECRET}}}\n", 2, "'password_file' takes the path of a file that contains the value"),
+    (
+        f"targets:\n{TARGET}, password: {SECRET}}}\n",
+        2,
+        "'password_file' takes the path of a file that contains the value",
+    ),
     (f"targets:\n{TARGET}, password_file: {SECRET}}}\n", 2, "no such file (the value is not shown"),
-    (f"targets:\n  - {{system: redis, name: a, members: ['monitor:{SECRET}@b:6379']}}\n", 2, "must not contain a username or password"),
-    (f"targets:\n  - {{system: postgres, name: a, username: monitor, members: ['postgres://monitor:{SECRET}@b/postgres']}}\n", 2, "without a scheme"),
-    (f"targets:\n  - {{system: redis, name: a, members: {{dns: ['monitor:{SECRET}@b']}}}}\n", 2, "must not contain a username or password"),
-    (f"targets: []\nalertmanagers: [{{url: 'monitor:{SECRET}@b:9093'}}]\n", 2, "expected an address such as http://host:port"),
-    (f"targets: []\nalertmanagers: [{{url: 'http://monitor:{SECRET}@b:9093'}}]\n", 2, "must not contain a username or password"),
-    (f"targets: []\nplacement: {{peers: ['monitor:{SECRET}@b']}}\n", 2, "expected an address, a DNS name or an SRV name"),
+    (
+        f"targets:\n  - {{system: redis, name: a, members: ['monitor:{SECRET}@b:6379']}}\n",
+        2,
+        "must not contain a username or password",
+    ),
+    (
+        f"targets:\n  - {{system: postgres, name: a, username: monitor, members: ['postgres://monitor:{SECRET}@b/postgres']}}\n",
+        2,
+        "without a scheme",
+    ),
+    (
+        f"targets:\n  - {{system: redis, name: a, members: {{dns: ['monitor:{SECRET}@b']}}}}\n",
+        2,
+        "must not contain a username or password",
+    ),
+    (
+        f"targets: []\nalertmanagers: [{{url: 'monitor:{SECRET}@b:9093'}}]\n",
+        2,
+        "expected an address such as http://host:port",
+    ),
+    (
+        f"targets: []\nalertmanagers: [{{url: 'http://monitor:{SECRET}@b:9093'}}]\n",
+        2,
+        "must not contain a username or password",
+    ),
+    (
+        f"targets: []\nplacement: {{peers: ['monitor:{SECRET}@b']}}\n",
+        2,
+        "expected an address, a DNS name or an SRV name",
+    ),
     (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem}}}}\n", 2, "requires key_file"),
     (f"targets:\n{TARGET}, tls: {{cert_file: cert.pem, key_file: other.pem}}}}\n", 2, "match"),
     (f"targets:\n{TARGET}, tls: {{ca_file: empty}}}}\n", 2, "contains no PEM certificate"),
@@ -103,8 +144,12 @@ class Folder(unittest.TestCase):
         folder = tempfile.TemporaryDirectory(prefix="quorumwatch-wrong-")
         cls.addClassCleanup(folder.cleanup)
         cls.folder = folder.name
-        for name, text in {"empty": "", "token": "t", "none.rules.yml": "groups: []\n",
-                           "wrong.rules.yml": "groups:\n- name: g\n  rules: [{alert: A,\n    expr: 'sum('}]\n"}.items():
+        for name, text in {
+            "empty": "",
+            "token": "t",
+            "none.rules.yml": "groups: []\n",
+            "wrong.rules.yml": "groups:\n- name: g\n  rules: [{alert: A,\n    expr: 'sum('}]\n",
+        }.items():
             cls.write(name, text)
         for name in ("cert", "other"):
             cls.certificate(name)
@@ -122,9 +167,30 @@ class Folder(unittest.TestCase):
     @classmethod
     def certificate(cls, name):
         """NAME.crt, NAME.key, and both in NAME.pem."""
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-                        "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1",
-                        "-keyout", cls.path(name + ".key"), "-out", cls.path(name + ".crt")], check=True, stderr=subprocess.DEVNULL)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:P-256",
+                "-nodes",
+                "-days",
+                "2",
+                "-subj",
+                "/CN=localhost",
+                "-addext",
+                "subjectAltName=DNS:localhost,IP:127.0.0.1",
+                "-keyout",
+                cls.path(name + ".key"),
+                "-out",
+                cls.path(name + ".crt"),
+            ],
+            check=True,
+            stderr=subprocess.DEVNULL,
+        )
         with open(cls.path(name + ".pem"), "w", encoding="utf-8") as out:
             for part in (".crt", ".key"):
                 with open(cls.path(name + part), encoding="utf-8") as file:
@@ -158,13 +224,23 @@ class Refusals(Folder):
     """What only shows when somebody is asked."""
 
     def serve(self, port, *command):
-        server = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder)
+        server = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=self.folder
+        )
         self.addCleanup(lambda: (server.kill(), server.wait()))
-        until(lambda: socket.create_connection(("127.0.0.1", port), 1), 10, f"{command[0]} to listen", pause=0.02, ignoring=OSError).close()
+        until(
+            lambda: socket.create_connection(("127.0.0.1", port), 1),
+            10,
+            f"{command[0]} to listen",
+            pause=0.02,
+            ignoring=OSError,
+        ).close()
 
     def refusal(self, target):
         file = self.write("q.yml", f"targets: [{{name: a, timeout: 1s, {target}}}]\n")
-        done = subprocess.run([DAEMON, "once", f"--config.file={file}"], capture_output=True, text=True, timeout=20, check=False)
+        done = subprocess.run(
+            [DAEMON, "once", f"--config.file={file}"], capture_output=True, text=True, timeout=20, check=False
+        )
         self.assertEqual(1, done.returncode, done.stdout + done.stderr)
         return done.stdout
 
@@ -172,12 +248,16 @@ class Refusals(Folder):
         if not shutil.which("redis-server"):
             self.skipTest("needs redis-server")
         port = free_port()
-        self.serve(port, "redis-server", *more, "--port", str(port), "--bind", "127.0.0.1", "--save", "", "--dir", self.folder)
+        self.serve(
+            port, "redis-server", *more, "--port", str(port), "--bind", "127.0.0.1", "--save", "", "--dir", self.folder
+        )
         return port
 
     def test_tls_on_a_plain_port(self):
         port = self.redis()
-        self.assertIn("may not use TLS on this port", self.refusal(f"system: redis, members: ['127.0.0.1:{port}'], tls: {{}}"))
+        self.assertIn(
+            "may not use TLS on this port", self.refusal(f"system: redis, members: ['127.0.0.1:{port}'], tls: {{}}")
+        )
 
     def test_plain_on_a_tls_port(self):
         port = free_port()
@@ -187,11 +267,28 @@ class Refusals(Folder):
 
     def test_certificates(self):
         port = free_port()
-        self.serve(port, "openssl", "s_server", "-quiet", "-accept", str(port), "-cert", "cert.crt", "-key", "cert.key", "-Verify", "1",
-                   "-verify_return_error", "-CAfile", "cert.crt")
+        self.serve(
+            port,
+            "openssl",
+            "s_server",
+            "-quiet",
+            "-accept",
+            str(port),
+            "-cert",
+            "cert.crt",
+            "-key",
+            "cert.key",
+            "-Verify",
+            "1",
+            "-verify_return_error",
+            "-CAfile",
+            "cert.crt",
+        )
         member = f"system: etcd, members: ['127.0.0.1:{port}']"
         self.assertIn("set ca_file to the issuing CA", self.refusal(f"{member}, tls: {{}}"))
-        self.assertIn("none is configured: set cert_file and key_file", self.refusal(f"{member}, tls: {{ca_file: cert.crt}}"))
+        self.assertIn(
+            "none is configured: set cert_file and key_file", self.refusal(f"{member}, tls: {{ca_file: cert.crt}}")
+        )
 
     def test_a_watched_file_that_is_no_certificate(self):
         self.assertIn("no PEM or DER certificate", self.refusal("system: certificates, files: [token]"))
@@ -202,7 +299,10 @@ class Refusals(Folder):
 
     def test_a_sentinel_among_the_data_nodes(self):
         port = self.redis(self.write("sentinel.conf", ""), "--sentinel")
-        self.assertIn("this server is a Sentinel: move it to 'sentinels'", self.refusal(f"system: redis, members: ['127.0.0.1:{port}']"))
+        self.assertIn(
+            "this server is a Sentinel: move it to 'sentinels'",
+            self.refusal(f"system: redis, members: ['127.0.0.1:{port}']"),
+        )
 
 
 if __name__ == "__main__":

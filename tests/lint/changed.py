@@ -1,4 +1,5 @@
 """Selects the files that clang-tidy, ruff and mypy read. Files that release 955eb63 already had are exempt, wherever they have moved."""
+
 import os
 import re
 import subprocess
@@ -19,7 +20,12 @@ def git(*words, root=ROOT):
 
 
 def need(commit, root):
-    if subprocess.run(["git", "-C", root, "cat-file", "-e", commit + "^{commit}"], capture_output=True, check=False).returncode != 0:
+    if (
+        subprocess.run(
+            ["git", "-C", root, "cat-file", "-e", commit + "^{commit}"], capture_output=True, check=False
+        ).returncode
+        != 0
+    ):
         print(f"NOT TESTED: new files cannot be identified without the git history since {commit}")
         sys.exit(NOT_HERE)
 
@@ -30,14 +36,19 @@ def added(since=EXEMPT, root=ROOT):
     old = set(git("ls-tree", "-rz", "--name-only", since, root=root))
     # Commit by commit: compared end to end, a file that has moved and then changed a lot would count as new.
     moves = ("-z", "-M", "-l0", "--name-status", "--diff-filter=R")
-    fields = git("log", "--reverse", "--topo-order", "--format=", *moves, f"{since}..", root=root) + git("diff", *moves, "HEAD", root=root)
+    fields = git("log", "--reverse", "--topo-order", "--format=", *moves, f"{since}..", root=root) + git(
+        "diff", *moves, "HEAD", root=root
+    )
     for source, destination in zip(fields[1::3], fields[2::3], strict=True):
         if source in old:
             old.remove(source)
             old.add(destination)
     present = git("ls-files", "-z", "--cached", "--others", "--exclude-standard", root=root)
-    return sorted(path for path in set(present) - old
-                  if os.path.isfile(os.path.join(root, path)) and not path.startswith("tests/lint/samples/"))
+    return sorted(
+        path
+        for path in set(present) - old
+        if os.path.isfile(os.path.join(root, path)) and not path.startswith("tests/lint/samples/")
+    )
 
 
 def optional(*words, root):
@@ -48,7 +59,9 @@ def optional(*words, root):
 
 def last_release(root):
     """The commit and the name of the newest release that cannot be part of the submission under test, or None."""
-    if tags := optional("tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD", "--sort=-version:refname", root=root).split():
+    if tags := optional(
+        "tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD", "--sort=-version:refname", root=root
+    ).split():
         return git("rev-parse", tags[0] + "^{commit}", root=root)[0], tags[0]
     versions = re.findall(r"^## (\d\S*)", optional("show", "HEAD:CHANGELOG.md", root=root), re.M)
     # Git does not record where a submission began, so any number of its commits may precede and follow the newest heading.
@@ -81,8 +94,13 @@ def changed_since(commit, paths, root=ROOT):
     """Those of `paths` whose content `commit` does not have under any name."""
     need(commit, root)
     known = {entry.split()[2] for entry in git("ls-tree", "-rz", commit, root=root)}
-    hashes = subprocess.run(["git", "-C", root, "hash-object", "--stdin-paths"], input="".join(path + "\n" for path in paths),
-                            capture_output=True, text=True, check=True).stdout.split()
+    hashes = subprocess.run(
+        ["git", "-C", root, "hash-object", "--stdin-paths"],
+        input="".join(path + "\n" for path in paths),
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout.split()
     return [path for path, content in zip(paths, hashes, strict=True) if content not in known]
 
 

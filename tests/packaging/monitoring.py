@@ -1,4 +1,5 @@
 """The kinds of the Prometheus operator that the chart and the overlays create. Their strict JSON schemas are in QW_OPERATOR_SCHEMAS."""
+
 import json
 import os
 
@@ -20,8 +21,11 @@ def structural(part):
         return [structural(one) for one in part]
     if not isinstance(part, dict):
         return part
-    part = {name: {key: structural(one) for key, one in value.items()} if name == "properties" else structural(value)
-            for name, value in part.items() if (name, value) != ("additionalProperties", False)}
+    part = {
+        name: {key: structural(one) for key, one in value.items()} if name == "properties" else structural(value)
+        for name, value in part.items()
+        if (name, value) != ("additionalProperties", False)
+    }
     if part.get("type") == ["integer", "string"]:
         del part["type"]
         part["x-kubernetes-int-or-string"] = True
@@ -32,8 +36,14 @@ def definition(kind):
     """Its CustomResourceDefinition."""
     body = structural(schema(kind))
     body["properties"]["metadata"] = {"type": "object"}
-    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
-            "metadata": {"name": f"{KINDS[kind]}.monitoring.coreos.com"},
-            "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced",
-                     "names": {"kind": kind, "listKind": kind + "List", "plural": KINDS[kind], "singular": kind.lower()},
-                     "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": body}}]}}
+    return {
+        "apiVersion": "apiextensions.k8s.io/v1",
+        "kind": "CustomResourceDefinition",
+        "metadata": {"name": f"{KINDS[kind]}.monitoring.coreos.com"},
+        "spec": {
+            "group": "monitoring.coreos.com",
+            "scope": "Namespaced",
+            "names": {"kind": kind, "listKind": kind + "List", "plural": KINDS[kind], "singular": kind.lower()},
+            "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": body}}],
+        },
+    }

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The generator and the judge of the campaign of random faults."""
+
 import collections
 import unittest
 
@@ -9,15 +10,43 @@ MACHINES = {"node-1": "10.0.0.1", "node-2": "10.0.0.2", "node-3": "10.0.0.12"}
 
 
 def alert(description, severity="critical", cause="", fingerprint="a", **labels):
-    return {"status": "firing", "fingerprint": fingerprint, "labels": {"severity": severity, **labels}, "annotations": {"description": description, "cause": cause}}
+    return {
+        "status": "firing",
+        "fingerprint": fingerprint,
+        "labels": {"severity": severity, **labels},
+        "annotations": {"description": description, "cause": cause},
+    }
 
 
 def misses(*notifications, outage=range(0), still_firing=(), lost_writes=0, resource="host"):
     """Of a run in which node-1 is broken from second 100 to 480. Each notification is (second, alert)."""
-    record = {"plan": {"seed": 1, "write_check": True, "routine": None}, "began": 0, "daemons_started": 0, "recovered": 500, "ended": 620, "machines": MACHINES,
-              "faults": [{"resource": resource, "mode": "dead", "timing": "steady", "machines": ["node-1"], "began": 100, "ended": 480}],
-              "clusters": {"orders": {"machines": list(MACHINES), "attempts": [(at, at not in outage) for at in range(620)], "lost_writes": lost_writes}},
-              "still_firing": list(still_firing), "notifications": [{"at": at, "alerts": [one]} for at, one in notifications]}
+    record = {
+        "plan": {"seed": 1, "write_check": True, "routine": None},
+        "began": 0,
+        "daemons_started": 0,
+        "recovered": 500,
+        "ended": 620,
+        "machines": MACHINES,
+        "faults": [
+            {
+                "resource": resource,
+                "mode": "dead",
+                "timing": "steady",
+                "machines": ["node-1"],
+                "began": 100,
+                "ended": 480,
+            }
+        ],
+        "clusters": {
+            "orders": {
+                "machines": list(MACHINES),
+                "attempts": [(at, at not in outage) for at in range(620)],
+                "lost_writes": lost_writes,
+            }
+        },
+        "still_firing": list(still_firing),
+        "notifications": [{"at": at, "alerts": [one]} for at, one in notifications],
+    }
     return [miss.partition(":")[0] for miss in judge.judge(record).misses]
 
 
@@ -28,13 +57,18 @@ class Judge(unittest.TestCase):
     def test_a_warning_that_names_the_machine_is_enough_while_clients_are_served(self):
         self.assertEqual(misses(WARNING), [])
         self.assertEqual(misses(), ["no alert for the steady dead host"])
-        self.assertEqual(misses((130, alert("10.0.0.1:5432 is down.", target="orders"))), ["paged although clients were served"])
+        self.assertEqual(
+            misses((130, alert("10.0.0.1:5432 is down.", target="orders"))), ["paged although clients were served"]
+        )
 
     def test_an_outage_or_a_loss_needs_a_page_for_its_cluster(self):
         outage = range(100, 480)
         self.assertEqual(misses((130, alert("10.0.0.1:5432 is down.", target="orders")), outage=outage), [])
         self.assertEqual(misses(WARNING, outage=outage), ["no page for an outage of orders of 381 s"])
-        self.assertEqual(misses((130, alert("node-1 is down.", target="other")), outage=outage), ["no page for an outage of orders of 381 s"])
+        self.assertEqual(
+            misses((130, alert("node-1 is down.", target="other")), outage=outage),
+            ["no page for an outage of orders of 381 s"],
+        )
         self.assertEqual(misses(WARNING, lost_writes=3), ["no page for 3 writes that orders lost in a split brain"])
 
     def test_a_longer_address_is_another_machine(self):
@@ -43,7 +77,9 @@ class Judge(unittest.TestCase):
 
     def test_only_notifications_with_a_new_alert_count(self):
         self.assertEqual(misses(*[WARNING] * 3), [])
-        self.assertEqual(misses(*((400, WARNING[1] | {"fingerprint": name}) for name in "abc")), ["3 notifications for orders"])
+        self.assertEqual(
+            misses(*((400, WARNING[1] | {"fingerprint": name}) for name in "abc")), ["3 notifications for orders"]
+        )
 
     def test_only_a_report_of_lost_data_may_outlast_the_recovery(self):
         page = (130, alert("2 kB were written only to node-1.", target="orders"))
@@ -59,7 +95,10 @@ class Generator(unittest.TestCase):
     def test_the_plans_cover_every_fault_system_and_routine(self):
         plans = [plan.draw(seed) for seed in range(2000)]
         faults = [fault for one in plans for fault in one.faults]
-        self.assertEqual({(fault.resource, fault.mode) for fault in faults}, {(resource, mode) for resource, modes in plan.MODES.items() for mode in modes})
+        self.assertEqual(
+            {(fault.resource, fault.mode) for fault in faults},
+            {(resource, mode) for resource, modes in plan.MODES.items() for mode in modes},
+        )
         self.assertEqual({fault.system for fault in faults}, set(plan.SYSTEMS))
         self.assertEqual({one.routine for one in plans}, {None, *plan.ROUTINES})
         self.assertTrue(all(fault.system in one.clusters for one in plans for fault in one.faults))

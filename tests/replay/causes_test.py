@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """One fault, one page: the recordings of tests/support/multi_host, replayed through the built-in rules."""
+
 import datetime
 import gzip
 import json
@@ -20,7 +21,9 @@ CAUSE_ROW = re.compile(r"^  [a-z_]+ +\d{4}-\S+ +\S+ +(.+)", re.M)
 
 
 def replay(fault, host, **changes):
-    return replay_with(configuration(recordings.ADDRESS, host, FAULTS[fault].setup) | changes, recordings.load(fault, host))
+    return replay_with(
+        configuration(recordings.ADDRESS, host, FAULTS[fault].setup) | changes, recordings.load(fault, host)
+    )
 
 
 def replay_with(settings, recorded):
@@ -28,13 +31,17 @@ def replay_with(settings, recorded):
         config, recording = pathlib.Path(folder, "quorumwatch.yml"), pathlib.Path(folder, "rec")
         write_configuration(config, settings)
         recording.write_bytes(recorded)
-        return subprocess.run([DAEMON, "replay", f"--config.file={config}", recording], stdout=subprocess.PIPE, text=True, check=True).stdout
+        return subprocess.run(
+            [DAEMON, "replay", f"--config.file={config}", recording], stdout=subprocess.PIPE, text=True, check=True
+        ).stdout
 
 
 def alerts_in(output):
     """The labels of each time that an alert fired."""
-    return [{"alertname": name, "target": target, **dict(pair.split("=", 1) for pair in labels.split())}
-            for name, labels, target, _ in ALERT_ROW.findall(output)]
+    return [
+        {"alertname": name, "target": target, **dict(pair.split("=", 1) for pair in labels.split())}
+        for name, labels, target, _ in ALERT_ROW.findall(output)
+    ]
 
 
 def names_in(output):
@@ -48,39 +55,68 @@ class Causes(unittest.TestCase):
                 with self.subTest(fault=name, layout=layout):
                     outputs = [replay(name, host) for host in hosts]
                     # Alertmanager merges equal alerts of several daemons.
-                    distinct = {json.dumps(labels, sort_keys=True): name_of(labels) for output in outputs for labels in alerts_in(output)}
+                    distinct = {
+                        json.dumps(labels, sort_keys=True): name_of(labels)
+                        for output in outputs
+                        for labels in alerts_in(output)
+                    }
                     # Replay prints no annotations, so only tests/deep/multi_host checks the text of alerts.
                     causes = [summary for output in outputs for summary in CAUSE_ROW.findall(output)]
-                    self.assertEqual(differences(fault, layout, distinct.values()) + wrong_wording(fault, layout, causes), [], "\n".join(outputs))
+                    self.assertEqual(
+                        differences(fault, layout, distinct.values()) + wrong_wording(fault, layout, causes),
+                        [],
+                        "\n".join(outputs),
+                    )
 
     def test_no_healthy_cluster_of_the_conformance_suite_has_a_cause(self):
-        healthy = [(column.name, scenario) for column in cell.RECORDINGS.iterdir() for scenario in ("idle", "load") if cell.path(column.name, scenario).exists()]
+        healthy = [
+            (column.name, scenario)
+            for column in cell.RECORDINGS.iterdir()
+            for scenario in ("idle", "load")
+            if cell.path(column.name, scenario).exists()
+        ]
         self.assertGreater(len(healthy), 10)
         for column, scenario in healthy:
             with self.subTest(column=column, scenario=scenario):
-                self.assertNotRegex(replay_with({"targets": []}, cell.load(column, scenario).watched.encode()), r"\n  CAUSE ")
+                self.assertNotRegex(
+                    replay_with({"targets": []}, cell.load(column, scenario).watched.encode()), r"\n  CAUSE "
+                )
 
     def test_without_explain_the_symptoms_alert_beside_the_cause(self):
         output = replay("power-loss", "monitor", causes={})
-        self.assertLessEqual({"HostUnreachable node-1", "NoLeader orders", "ReplicationLinkDown orders", "QuorumAtRisk control"}, set(names_in(output)))
+        self.assertLessEqual(
+            {"HostUnreachable node-1", "NoLeader orders", "ReplicationLinkDown orders", "QuorumAtRisk control"},
+            set(names_in(output)),
+        )
         self.assertRegex(output, r"\n  host_unreachable .* Host node-1 is ")
-        self.assertLessEqual({"LinkFault node-2", "PacketLoss mesh", "HeavyPacketLoss mesh"}, set(names_in(replay("lossy-host", "monitor", causes={}))))
+        self.assertLessEqual(
+            {"LinkFault node-2", "PacketLoss mesh", "HeavyPacketLoss mesh"},
+            set(names_in(replay("lossy-host", "monitor", causes={}))),
+        )
 
     def test_disabling_the_alert_of_a_cause_loses_no_page(self):
         for change in ({"enabled": False}, {"labels": {"severity": "warning"}}, {"for": "1h"}):
-            for fault, alert, pages in (("monitor-cut-off", "MonitorIsolated", {"TargetDown control", "TargetDown orders"}),
-                                        ("lossy-host", "LinkFault", {"HeavyPacketLoss mesh"}),
-                                        ("password", "ProbingBlocked", {"TargetDown sessions", "TargetDown orders"}),
-                                        ("clock", "HostClockSkewed", {"ClockSkewed sessions", "ClocksApart ntp"})):
+            for fault, alert, pages in (
+                ("monitor-cut-off", "MonitorIsolated", {"TargetDown control", "TargetDown orders"}),
+                ("lossy-host", "LinkFault", {"HeavyPacketLoss mesh"}),
+                ("password", "ProbingBlocked", {"TargetDown sessions", "TargetDown orders"}),
+                ("clock", "HostClockSkewed", {"ClockSkewed sessions", "ClocksApart ntp"}),
+            ):
                 with self.subTest(alert=alert, change=change):
-                    self.assertLessEqual(pages, set(names_in(replay(fault, "monitor", rules={"overrides": {"Quorumwatch" + alert: change}}))))
+                    self.assertLessEqual(
+                        pages,
+                        set(names_in(replay(fault, "monitor", rules={"overrides": {"Quorumwatch" + alert: change}}))),
+                    )
 
     def test_each_affected_team_gets_the_alert(self):
         targets = configuration(recordings.ADDRESS, "monitor")["targets"]
         for target in targets:
             target["labels"] = {"team": "data" if target["system"] in ("redis", "postgres") else "platform"}
         alerts = alerts_in(replay("power-loss", "monitor", targets=targets))
-        self.assertEqual(sorted(one["team"] for one in alerts if one["alertname"] == "QuorumwatchHostUnreachable"), ["data", "platform"])
+        self.assertEqual(
+            sorted(one["team"] for one in alerts if one["alertname"] == "QuorumwatchHostUnreachable"),
+            ["data", "platform"],
+        )
 
 
 class CampaignRuns(unittest.TestCase):
@@ -88,7 +124,10 @@ class CampaignRuns(unittest.TestCase):
 
     def replay(self, seed, host):
         hosts = {f"node-{number}": [f"10.0.0.{number}"] for number in range(1, 6)}
-        return replay_with({"targets": [], "hosts": hosts, "causes": {"explain": True}}, recordings.load(seed, host, pathlib.Path(ROOT, "tests/replay/campaign")))
+        return replay_with(
+            {"targets": [], "hosts": hosts, "causes": {"explain": True}},
+            recordings.load(seed, host, pathlib.Path(ROOT, "tests/replay/campaign")),
+        )
 
     def test_a_host_that_keeps_restarting_is_not_also_reported_for_its_servers(self):
         # A KRaft controller lags for some seconds before the third episode.
@@ -97,7 +136,10 @@ class CampaignRuns(unittest.TestCase):
     def test_a_wrong_password_for_one_cluster_is_one_alert_with_a_cause(self):
         output = self.replay(217, "node-1")
         self.assertEqual(names_in(output), ["TargetDown orders"])
-        self.assertEqual(CAUSE_ROW.findall(output), ["Several members respond, but reject the login or the TLS handshake of quorumwatch."])
+        self.assertEqual(
+            CAUSE_ROW.findall(output),
+            ["Several members respond, but reject the login or the TLS handshake of quorumwatch."],
+        )
 
     def test_a_member_that_hangs_again_and_again_is_reported_as_soon_as_a_dead_one(self):
         # Fewer than 25% of the probes fail in 311. In 319, they exceed that share only after 4 minutes.
@@ -106,7 +148,9 @@ class CampaignRuns(unittest.TestCase):
                 output = self.replay(seed, host)
                 self.assertEqual(names_in(output), [f"MemberUnanswered {target}"])
                 first_failure = re.search(r"(\S+Z) +\S+Z +\S+: probe failed", output)[1]
-                delay = datetime.datetime.fromisoformat(ALERT_ROW.search(output)[4]) - datetime.datetime.fromisoformat(first_failure)
+                delay = datetime.datetime.fromisoformat(ALERT_ROW.search(output)[4]) - datetime.datetime.fromisoformat(
+                    first_failure
+                )
                 self.assertLess(delay, datetime.timedelta(minutes=6))
 
     def test_a_missed_episode_neither_interrupts_nor_prolongs_the_alert_for_a_flapping_link(self):
@@ -143,9 +187,14 @@ class Thinning(unittest.TestCase):
         recorded = b"observation subject=10.9.8.1:5432 since=-1250000000 at=199999999\nobservation subject=10.9.8.1:5432 since=1 at=-1\n"
         with tempfile.TemporaryDirectory() as folder:
             recordings.save("fault", {"monitor": gzip.compress(recorded * 5)}, {"node-1": "10.9.8.1"}, folder)
-            self.assertEqual(recordings.load("fault", "monitor", folder).splitlines(),
-                             [b"observation subject=10.0.0.1:5432 since=-1200000000 at=100000000",
-                              b"observation subject=10.0.0.1:5432 since=100000000 at=-100000000"] * 5)
+            self.assertEqual(
+                recordings.load("fault", "monitor", folder).splitlines(),
+                [
+                    b"observation subject=10.0.0.1:5432 since=-1200000000 at=100000000",
+                    b"observation subject=10.0.0.1:5432 since=100000000 at=-100000000",
+                ]
+                * 5,
+            )
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 
 alerts/NAME.rec.gz is a recording that ends during the fault. Its last round is repeated until the alert's `for:` period has passed.
 alerts/subjects.yml has what each description must contain, and alerts/exceptions.tsv the alerts without a recording of their own."""
+
 import argparse
 import functools
 import gzip
@@ -22,7 +23,9 @@ from support.paths import ROOT
 
 HERE = Path(__file__).resolve().parent
 ALERTS = sorted(name.removeprefix("Quorumwatch") for name in replaying.RULES)
-EXCEPTIONS = dict(line.split("\t") for line in (HERE / "alerts/exceptions.tsv").read_text(encoding="utf-8").splitlines())
+EXCEPTIONS = dict(
+    line.split("\t") for line in (HERE / "alerts/exceptions.tsv").read_text(encoding="utf-8").splitlines()
+)
 SETTINGS = yaml.safe_load((HERE / "alerts/settings.yml").read_text(encoding="utf-8"))
 SUBJECTS = yaml.safe_load((HERE / "alerts/subjects.yml").read_text(encoding="utf-8"))
 STEP_SECONDS = 15
@@ -56,7 +59,7 @@ def continued(recording, seconds):
     for count in range(1, seconds // STEP_SECONDS + 1):
         shift = count * STEP_SECONDS * 10**9
         for head, text in sorted(last.values(), key=lambda one: int(one[0][3])):
-            recording += f"round {head[1]} number={int(head[2]) + count} started={int(head[3]) + shift} at={int(head[4]) + shift}{text[head.end():]}"
+            recording += f"round {head[1]} number={int(head[2]) + count} started={int(head[3]) + shift} at={int(head[4]) + shift}{text[head.end() :]}"
     return recording
 
 
@@ -64,7 +67,10 @@ def replayed(recording, overrides, interval, *flags):
     with tempfile.TemporaryDirectory(prefix="qw-replay-") as directory:
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
         rules = replaying.rule_settings({}) | {"overrides": overrides, "interval": interval}
-        config.write_text(json.dumps({"defaults": {"thresholds": SETTINGS["thresholds"]}, "targets": [], "rules": rules}), encoding="utf-8")
+        config.write_text(
+            json.dumps({"defaults": {"thresholds": SETTINGS["thresholds"]}, "targets": [], "rules": rules}),
+            encoding="utf-8",
+        )
         file.write_text(recording, encoding="utf-8")
         return replaying.replay(f"--config.file={config}", *flags, file)
 
@@ -90,7 +96,10 @@ def replayed_on_several_hosts(fault, host):
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
         settings = configuration(recordings.ADDRESS, host, FAULTS[fault].setup)
         # Without `causes.explain`, the symptoms fire as well as their cause.
-        write_configuration(config, settings | {"causes": {"explain": False}, "rules": settings.get("rules", {}) | replaying.rule_settings({})})
+        write_configuration(
+            config,
+            settings | {"causes": {"explain": False}, "rules": settings.get("rules", {}) | replaying.rule_settings({})},
+        )
         file.write_bytes(recordings.load(fault, host))
         return replaying.replay(f"--config.file={config}", "--output=json", file)
 
@@ -105,22 +114,37 @@ def text_problem(name, alerts):
     descriptions = [alert["description"] for alert in alerts]
     if not SUBJECTS.get(name):
         return f"is missing from alerts/subjects.yml: {descriptions}"
-    return not any(all(subject in text for subject in SUBJECTS[name]) for text in descriptions) and f"does not name {SUBJECTS[name]}: {descriptions}"
+    return (
+        not any(all(subject in text for subject in SUBJECTS[name]) for text in descriptions)
+        and f"does not name {SUBJECTS[name]}: {descriptions}"
+    )
 
 
 def split_brain_problem():
     """The alert's own recording has two leaders of the same epoch, so their order is unknown there."""
     alerts = named("SplitBrain", replayed_on_several_hosts("partition", "monitor"))
     expected = "The old leader is 10.0.0.1:6379 on node-1. The new leader is 10.0.0.3:6379 on node-3."
-    return not (alerts and expected in alerts[0]["description"] and "you must choose" in alerts[0]["first_step"]) and f"has the wrong leaders: {alerts}"
+    return (
+        not (alerts and expected in alerts[0]["description"] and "you must choose" in alerts[0]["first_step"])
+        and f"has the wrong leaders: {alerts}"
+    )
 
 
 def without_first_step():
     """Reads every rule, because an alert can have one for each severity."""
-    rules = [rule for file in Path(ROOT).glob("dashboards/alerts/*.rules.yml")
-             for group in yaml.safe_load(file.read_text(encoding="utf-8"))["groups"] for rule in group["rules"] if "alert" in rule]
-    return {rule["alert"].removeprefix("Quorumwatch") for rule in rules if not rule["annotations"].get("first_step")
-            and (rule["labels"]["severity"] == "critical" or re.search(r"quorumwatch_cause(_level)?\{", rule["expr"]))}
+    rules = [
+        rule
+        for file in Path(ROOT).glob("dashboards/alerts/*.rules.yml")
+        for group in yaml.safe_load(file.read_text(encoding="utf-8"))["groups"]
+        for rule in group["rules"]
+        if "alert" in rule
+    ]
+    return {
+        rule["alert"].removeprefix("Quorumwatch")
+        for rule in rules
+        if not rule["annotations"].get("first_step")
+        and (rule["labels"]["severity"] == "critical" or re.search(r"quorumwatch_cause(_level)?\{", rule["expr"]))
+    }
 
 
 def problem(name):
@@ -145,7 +169,7 @@ def excerpts(recording, alert):
         start = sum(int(head[4]) <= (alert.start + 1) * 10**9 for _, head, _ in own)
         for before, after in ((10, 0), (10, -1), (10, 3), (60, 10), (300, 10), (300, 60)):
             text, current = "quorumwatch-recording 1\n", None
-            for run, _, lines in own[max(0, start - before):start + after]:
+            for run, _, lines in own[max(0, start - before) : start + after]:
                 text += ("" if run == current else run) + lines
                 current = run
             yield text
@@ -155,7 +179,10 @@ def add(file):
     """Keeps an excerpt for each alert that has no recording yet and fires on this one."""
     data = file.read_bytes()
     recording = (gzip.decompress(data) if data.startswith(b"\x1f\x8b") else data).decode()
-    overrides = {"Quorumwatch" + name: {"enabled": False} if path(name).exists() or name in EXCEPTIONS else {"for": "0s"} for name in ALERTS}
+    overrides = {
+        "Quorumwatch" + name: {"enabled": False} if path(name).exists() or name in EXCEPTIONS else {"for": "0s"}
+        for name in ALERTS
+    }
     # A test ends as soon as it has seen its alert.
     for alert in raised(continued(recording, STEP_SECONDS), overrides, "1s"):
         if path(alert.name).exists():
@@ -171,8 +198,12 @@ def main():
     for file in parser.parse_args().add:
         add(file)
     listed = set(EXCEPTIONS) | set(SUBJECTS) | {file.name.split(".")[0] for file in HERE.glob("alerts/*.rec.gz")}
-    problems = {name: text for name in ALERTS if (text := problem(name))} | dict.fromkeys(listed - set(ALERTS), "is not a shipped alert")
-    problems |= dict.fromkeys(without_first_step(), "is critical or reports a cause, and has no `first_step` annotation")
+    problems = {name: text for name in ALERTS if (text := problem(name))} | dict.fromkeys(
+        listed - set(ALERTS), "is not a shipped alert"
+    )
+    problems |= dict.fromkeys(
+        without_first_step(), "is critical or reports a cause, and has no `first_step` annotation"
+    )
     for name, text in problems.items():
         print(f"Quorumwatch{name} {text}")
     print(f"{len(ALERTS)} alerts: {len(EXCEPTIONS)} exceptions, {len(problems)} problems")

@@ -1,4 +1,5 @@
 """The daemon under test."""
+
 import html
 import json
 import os
@@ -12,8 +13,13 @@ from support.paths import DAEMON
 from support.waiting import PATIENCE, until
 
 # The alerts that every set-up may raise, and why.
-_ALWAYS_ALLOWED = {"Watchdog": "it always fires",
-                   **dict.fromkeys(("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow"), "other tests share the CPU")}
+_ALWAYS_ALLOWED = {
+    "Watchdog": "it always fires",
+    **dict.fromkeys(
+        ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow"),
+        "other tests share the CPU",
+    ),
+}
 
 
 class Daemon:
@@ -33,37 +39,60 @@ class Daemon:
 
     def values(self, query):
         parameters = urllib.parse.urlencode({"query": re.sub(r"\bq_", "quorumwatch_", query)})
-        return sorted(float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + parameters))["data"]["result"])
+        return sorted(
+            float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + parameters))["data"]["result"]
+        )
 
     def page(self):
         body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get("/"))
         return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", body)).split())
 
     def shows(self, query, *values):
-        until(lambda: self.values(query) == sorted(values), PATIENCE, lambda: f"{query} is {self.values(query)}, not {values}\n{self.page()[:3000]}")
+        until(
+            lambda: self.values(query) == sorted(values),
+            PATIENCE,
+            lambda: f"{query} is {self.values(query)}, not {values}\n{self.page()[:3000]}",
+        )
 
     def says(self, words):
-        until(lambda: re.search(words, self.page()), PATIENCE, lambda: f"the page does not say {words}\n{self.page()[:3000]}")
+        until(
+            lambda: re.search(words, self.page()),
+            PATIENCE,
+            lambda: f"the page does not say {words}\n{self.page()[:3000]}",
+        )
 
     def alerts(self, name=None):
         """Those that are pending or firing."""
-        return [one for one in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
-                if name is None or one["labels"]["alertname"] == "Quorumwatch" + name]
+        return [
+            one
+            for one in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
+            if name is None or one["labels"]["alertname"] == "Quorumwatch" + name
+        ]
 
     def raises(self, name, mentioning=""):
         """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
-        until(lambda: any(mentioning in one["annotations"]["description"] for one in self.alerts(name)), PATIENCE,
-              lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}")
+        until(
+            lambda: any(mentioning in one["annotations"]["description"] for one in self.alerts(name)),
+            PATIENCE,
+            lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
+        )
 
     def resolves(self, **allowed):
         """Waits until no alert is pending or firing, before and after a whole round. `allowed`: exceptions, each with its reason.
 
         An alert that is pending for a moment, as after one slow reply, never fires; one that stays pending would, and fails the test."""
+
         def active():
             ignored = allowed | _ALWAYS_ALLOWED
             if not self.values("q_member_up == 0"):
-                ignored["MemberUnanswered"] = "it stays pending for two minutes after the member is back, which is less than its `for:` period"
-            return [one["labels"] for one in self.alerts() if one["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored]
+                ignored["MemberUnanswered"] = (
+                    "it stays pending for two minutes after the member is back, which is less than its `for:` period"
+                )
+            return [
+                one["labels"]
+                for one in self.alerts()
+                if one["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored
+            ]
 
         def stays_quiet():
             if active():
@@ -82,11 +111,13 @@ class Daemon:
     def fired(self):
         """All that have fired since it started."""
         events = json.loads(self.get("/api/v1/journal?kind=alert&limit=1000"))["data"]["events"]
-        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - set(_ALWAYS_ALLOWED)
+        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - set(
+            _ALWAYS_ALLOWED
+        )
 
     def rounds(self, count):
         query = "min(q_probe_rounds_total)"
-        first, = until(lambda: self.values(query), PATIENCE, "a round")
+        (first,) = until(lambda: self.values(query), PATIENCE, "a round")
         until(lambda: self.values(query) >= [first + count], PATIENCE, f"{count} rounds")
 
 
@@ -99,7 +130,12 @@ class LocalDaemon(Daemon, Program):
         log = Path(folder, "quorumwatch.log")
         # An earlier daemon's address may be in the same log.
         earlier = os.path.getsize(log) if log.exists() else 0
-        Program.__init__(self, [*program, "run", f"--config.file={config}", "--web.listen-address=127.0.0.1:0", *storage, *flags], log, env)
+        Program.__init__(
+            self,
+            [*program, "run", f"--config.file={config}", "--web.listen-address=127.0.0.1:0", *storage, *flags],
+            log,
+            env,
+        )
 
         def output():
             return log.read_bytes()[earlier:].decode(errors="replace")

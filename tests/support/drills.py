@@ -1,4 +1,5 @@
 """Repair drills: cause a fault on real servers, take the steps that the daemon serves, and check the outcome."""
+
 import html
 import itertools
 import json
@@ -77,8 +78,11 @@ class Drill(unittest.TestCase):
 
     def watch(self, servers, **keys):
         target = {"system": self.system, "name": "shop", "members": list(map(self.member, servers)), **keys}
-        config = {"defaults": {"interval": "1s", "timeout": "1s"}, "targets": [target],
-                  "rules": {"files": [runbook_pages.RULES], "interval": "1s"}}
+        config = {
+            "defaults": {"interval": "1s", "timeout": "1s"},
+            "targets": [target],
+            "rules": {"files": [runbook_pages.RULES], "interval": "1s"},
+        }
         (self.home / "quorumwatch.yml").write_text(json.dumps(config))
         self.daemon = LocalDaemon(self.home, self.home / "quorumwatch.yml")
         self.addCleanup(self.daemon.stop)
@@ -97,22 +101,31 @@ class Drill(unittest.TestCase):
 
     def replicated(self, *servers):
         expected = set(self.written)
-        until(lambda: all(expected <= self.rows(one) for one in servers), PATIENCE, "the rows to be replicated",
-              ignoring=AssertionError)
+        until(
+            lambda: all(expected <= self.rows(one) for one in servers),
+            PATIENCE,
+            "the rows to be replicated",
+            ignoring=AssertionError,
+        )
 
     def shows(self, path, *texts):
         """Waits until the page has all texts, and returns it."""
+
         def read():
             page = self.daemon.get(path)
             return all(text in page for text in texts) and page
+
         return until(read, PATIENCE, lambda: f"{path} to show {texts}: {self.daemon.alerts()}")
 
     def report(self):
         return subprocess.check_output([DAEMON, "report", f"--storage.path={self.home}"], text=True)
 
     def first_step(self, alert, text):
-        until(lambda: any(text in one["annotations"]["first_step"] for one in self.daemon.alerts(alert)), PATIENCE,
-              lambda: f"the first step of {alert} to say '{text}': {self.daemon.alerts()}")
+        until(
+            lambda: any(text in one["annotations"]["first_step"] for one in self.daemon.alerts(alert)),
+            PATIENCE,
+            lambda: f"the first step of {alert} to say '{text}': {self.daemon.alerts()}",
+        )
 
     def open_runbook(self, alert, *texts, **labels):
         query = urllib.parse.urlencode({"system": self.system, "target": "shop", **labels})
@@ -122,8 +135,7 @@ class Drill(unittest.TestCase):
         """The alert, the incident report, the cluster's page and the runbook all say to keep this server."""
         advice = f"Keep {self.member(server)}"
         self.first_step("SplitBrain", advice + ", which")
-        until(lambda: "First step: " + advice in self.report(), PATIENCE, self.report,
-              pause=0.5)
+        until(lambda: "First step: " + advice in self.report(), PATIENCE, self.report, pause=0.5)
         page = self.shows(f"/target/{self.system}/shop", "Keep this primary")
         self.assertEqual(re.search(r'(?s)"tree new".*?<strong>(.*?)<', page)[1], self.member(server))
         self.open_runbook("SplitBrain", f"<strong>{advice}.")
@@ -139,14 +151,23 @@ class Drill(unittest.TestCase):
     def paste(self, alert, step, variables):
         """Runs a block of the open runbook as a terminal would: a line that fails does not stop the next."""
         page = self.pages[alert]
-        text, = (one.text for one in PAGES["Quorumwatch" + alert].blocks
-                 if (one.subsection, one.drill) == (self.title, step))
+        (text,) = (
+            one.text for one in PAGES["Quorumwatch" + alert].blocks if (one.subsection, one.drill) == (self.title, step)
+        )
         self.assertIn(text, html.unescape(page))
         setup = html.unescape(re.search(r'(?s)<p id="variables">.*?<code>(export.*?)</code></pre>', page)[1])
         script = "\n".join([setup, self.administrator, *(f"{name}={value}" for name, value in variables.items()), text])
-        return subprocess.run([*self.shell, "-c", script], cwd=self.work, env={"PATH": os.environ["PATH"]}, text=True,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              timeout=PATIENCE, check=False)
+        return subprocess.run(
+            [*self.shell, "-c", script],
+            cwd=self.work,
+            env={"PATH": os.environ["PATH"]},
+            text=True,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            timeout=PATIENCE,
+            check=False,
+        )
 
     def take(self, alert, step, **variables):
         done = self.paste(alert, step, variables)
@@ -162,13 +183,18 @@ class Drill(unittest.TestCase):
         self.write(primary)
         kept = self.rows(primary)
         self.assertEqual(self.written - kept - saved, set())
-        until(lambda: all(self.rows(one) == kept for one in replicas), PATIENCE, "the replicas to match the primary",
-              ignoring=AssertionError)
+        until(
+            lambda: all(self.rows(one) == kept for one in replicas),
+            PATIENCE,
+            "the replicas to match the primary",
+            ignoring=AssertionError,
+        )
         self.daemon.resolves(**allowed)
         if "DivergedWrites" in allowed:
             self.first_step("DivergedWrites", "no server needs a repair")
             self.assertNotIn("leader is", self.daemon.alerts("DivergedWrites")[0]["annotations"]["description"])
-        until(lambda: not re.search("First step: .*(Stop|Copy|choose)", self.report()), PATIENCE, self.report,
-              pause=0.5)
+        until(
+            lambda: not re.search("First step: .*(Stop|Copy|choose)", self.report()), PATIENCE, self.report, pause=0.5
+        )
         self.open_runbook("SplitBrain", "unset")
         self.assertNotRegex(self.pages["SplitBrain"], r"export \w+_OLD=")

@@ -1,4 +1,5 @@
 """Makes a server of the lab reachable on [::1], because the lab's network has only IPv4."""
+
 import contextlib
 import select
 import socket
@@ -9,6 +10,7 @@ import threading
 
 class Forwarder(socketserver.ThreadingTCPServer):
     """Forwards each connection to `server`, a (host, port) pair. With an SSL context, it also terminates TLS."""
+
     address_family = socket.AF_INET6
     daemon_threads = True
 

@@ -1,4 +1,5 @@
 """Follows the #include lines of the project's C++ files. Paths are relative to the top of the checkout."""
+
 import functools
 import os
 import re

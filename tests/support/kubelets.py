@@ -1,4 +1,5 @@
 """A Kubernetes cluster with real nodes (`lab up kubelets`), used with kubectl and Helm as docs/kubernetes.md describes."""
+
 import contextlib
 import ctypes
 import json
@@ -56,9 +57,14 @@ class Cluster(contextlib.ExitStack):
             self._cgroups = shown["nodes"][self.nodes[0]]["cgroups"]
             api_server = shown["nodes"]["kube-apiserver"]
             # A copy, because an edit of a rule during the test would replace the Pods.
-            shutil.copytree(Path(ROOT, "deploy/helm"), self.folder / "deploy/helm", ignore=shutil.ignore_patterns("node_modules"))
-            self._environment = {"PATH": f"{Path(helm).parent}:{Path(api_server['kubectl']).parent}:/usr/sbin:/usr/bin", "HOME": str(self.folder),
-                                 "KUBECONFIG": api_server["kubeconfig"]}
+            shutil.copytree(
+                Path(ROOT, "deploy/helm"), self.folder / "deploy/helm", ignore=shutil.ignore_patterns("node_modules")
+            )
+            self._environment = {
+                "PATH": f"{Path(helm).parent}:{Path(api_server['kubectl']).parent}:/usr/sbin:/usr/bin",
+                "HOME": str(self.folder),
+                "KUBECONFIG": api_server["kubeconfig"],
+            }
             self.callback(_enter_network, self.enter_context(open("/proc/thread-self/ns/net", "rb")))
             with open("/run/netns/" + shown["hosts"][kubelets.CONTROL]["namespace"], "rb") as network:
                 _enter_network(network)
@@ -71,8 +77,16 @@ class Cluster(contextlib.ExitStack):
 
     def attempt(self, command, text=None):
         """Runs a command line in a directory that has the source tree's deploy/helm. The result's `stdout` includes the errors."""
-        return subprocess.run(shlex.split(command), input=text, cwd=self.folder, env=self._environment, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, check=False)
+        return subprocess.run(
+            shlex.split(command),
+            input=text,
+            cwd=self.folder,
+            env=self._environment,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
 
     def run(self, command, text=None):
         done = self.attempt(command, text)
@@ -81,7 +95,10 @@ class Cluster(contextlib.ExitStack):
         return done.stdout
 
     def describe(self):
-        return self.attempt("kubectl get nodes,pods -A -o wide").stdout + self.attempt("kubectl events -A --types=Warning").stdout[-4000:]
+        return (
+            self.attempt("kubectl get nodes,pods -A -o wide").stdout
+            + self.attempt("kubectl events -A --types=Warning").stdout[-4000:]
+        )
 
     def apply(self, *objects):
         self.run("kubectl apply -f -", yaml.safe_dump_all(objects))
@@ -106,15 +123,26 @@ class Cluster(contextlib.ExitStack):
     def daemons(self):
         """Waits for the rollout, and returns the daemons by node."""
         self.run(f"kubectl -n {NAMESPACE} rollout status daemonset/quorumwatch --timeout={_ROLLOUT_SECONDS}s")
-        until(lambda: "deletionTimestamp" not in str(self.get("pods -l app.kubernetes.io/name=quorumwatch")), PATIENCE, "the old Pods to disappear", pause=1)
+        until(
+            lambda: "deletionTimestamp" not in str(self.get("pods -l app.kubernetes.io/name=quorumwatch")),
+            PATIENCE,
+            "the old Pods to disappear",
+            pause=1,
+        )
         return {node: Daemon(pod["status"]["podIP"]) for node, pod in self.pods().items()}
 
     def open_link(self, url):
         """Returns the page, which is fetched through the manual's port-forward."""
-        forward = subprocess.Popen(shlex.split(documented("kubectl -n quorumwatch port-forward")), env=self._environment, stdout=subprocess.PIPE)
+        forward = subprocess.Popen(
+            shlex.split(documented("kubectl -n quorumwatch port-forward")),
+            env=self._environment,
+            stdout=subprocess.PIPE,
+        )
         with forward:
             try:
-                assert forward.stdout.readline().startswith(b"Forwarding from 127.0.0.1:"), "the port-forward did not start"
+                assert forward.stdout.readline().startswith(b"Forwarding from 127.0.0.1:"), (
+                    "the port-forward did not start"
+                )
                 with urllib.request.urlopen(url, timeout=PATIENCE) as reply:
                     return reply.read().decode()
             finally:

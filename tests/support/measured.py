@@ -1,4 +1,5 @@
 """Measures a program's resource use from the kernel's counters, which other processes hardly affect."""
+
 import base64
 import contextlib
 import json
@@ -15,7 +16,10 @@ from support.labs import lab
 from support.paths import ROOT
 
 # The headers of a Prometheus scrape.
-AS_PROMETHEUS = {"Accept": "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5", "Accept-Encoding": "gzip"}
+AS_PROMETHEUS = {
+    "Accept": "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5",
+    "Accept-Encoding": "gzip",
+}
 
 
 def cpu_of(pid):
@@ -41,7 +45,18 @@ class LoopHolds:
 
     def __init__(self, folder):
         shim = os.path.join(folder, "loop_hold.so")
-        subprocess.run([shutil.which("clang-19") or "cc", "-O2", "-shared", "-fPIC", "-o", shim, os.path.join(ROOT, "tests/bench/loop_hold.c")], check=True)
+        subprocess.run(
+            [
+                shutil.which("clang-19") or "cc",
+                "-O2",
+                "-shared",
+                "-fPIC",
+                "-o",
+                shim,
+                os.path.join(ROOT, "tests/bench/loop_hold.c"),
+            ],
+            check=True,
+        )
         with open(os.path.join(folder, "loop_hold"), "w+b") as file:
             file.truncate(24)
             self.counters = mmap.mmap(file.fileno(), 24)
@@ -77,7 +92,9 @@ class Program:
         """RSS and private memory (RssAnon) in MB. The rest of RSS is mapped files, mostly code, which the kernel can reclaim."""
         with open(f"/proc/{self.pid}/status", encoding="ascii") as file:
             status = file.read()
-        return tuple(int(re.search(rf"^{name}:\s+(\d+)", status, re.M).group(1)) / 1024 for name in ("VmRSS", "RssAnon"))
+        return tuple(
+            int(re.search(rf"^{name}:\s+(\d+)", status, re.M).group(1)) / 1024 for name in ("VmRSS", "RssAnon")
+        )
 
     def take_peak(self):
         """The highest RSS in MiB since the last call."""
@@ -124,9 +141,17 @@ class Servers(contextlib.ExitStack):
 
 def declare_queues(broker, count):
     """queue-0, queue-1, ... on a RabbitMQ node of the lab."""
-    queues = [{"name": f"queue-{i}", "vhost": "/", "durable": False, "auto_delete": False, "arguments": {}} for i in range(count)]
-    headers = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode(), "Content-Type": "application/json"}
-    request = urllib.request.Request(f"http://{broker}/api/definitions", json.dumps({"queues": queues}).encode(), headers)
+    queues = [
+        {"name": f"queue-{i}", "vhost": "/", "durable": False, "auto_delete": False, "arguments": {}}
+        for i in range(count)
+    ]
+    headers = {
+        "Authorization": "Basic " + base64.b64encode(b"guest:guest").decode(),
+        "Content-Type": "application/json",
+    }
+    request = urllib.request.Request(
+        f"http://{broker}/api/definitions", json.dumps({"queues": queues}).encode(), headers
+    )
     urllib.request.urlopen(request, timeout=600).close()
 
 

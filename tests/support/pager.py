@@ -1,4 +1,5 @@
 """Stands in for the receivers of the shipped Alertmanager configuration."""
+
 import http.server
 import json
 import re
@@ -37,12 +38,22 @@ class Pager(http.server.ThreadingHTTPServer):
         """deploy/alertmanager.yml with every webhook pointing here, and without the delays for grouping."""
         text = Path(ROOT, "deploy/alertmanager.yml").read_text(encoding="utf-8")
         text = text.replace("[quorumwatch.tmpl]", json.dumps([f"{ROOT}/deploy/quorumwatch.tmpl"]))
-        text = text.replace("https://hooks.example", "http://{}:{}".format(*self.server_address)).replace("group_wait: 10s", "group_wait: 0s")
+        text = text.replace("https://hooks.example", "http://{}:{}".format(*self.server_address)).replace(
+            "group_wait: 10s", "group_wait: 0s"
+        )
         return re.sub(r"group_interval: \w+", "group_interval: 1s", text)
 
     def alerts(self, receiver, status="firing", **labels):
         """The labels of the alerts that the receiver has got with this status and these labels."""
-        return [got for to, state, got in self.received if (to, state) == (receiver, status) and labels.items() <= got.items()]
+        return [
+            got
+            for to, state, got in self.received
+            if (to, state) == (receiver, status) and labels.items() <= got.items()
+        ]
 
     def notified(self, receiver, status="firing", **labels):
-        until(lambda: self.alerts(receiver, status, **labels), self._patience, lambda: f"{receiver} did not get {status} {labels}: {self.received}")
+        until(
+            lambda: self.alerts(receiver, status, **labels),
+            self._patience,
+            lambda: f"{receiver} did not get {status} {labels}: {self.received}",
+        )

@@ -1,4 +1,5 @@
 """Computes the text and colours of dashboard panels with @grafana/data. The Node.js side is in tests/e2e/dashboards/display."""
+
 import fcntl
 import hashlib
 import json
@@ -20,6 +21,7 @@ class Unavailable(Exception):
 
 class Item(NamedTuple):
     """One value of a stat, one state of a timeline, one line of a graph, one cell of a table, or one annotation."""
+
     name: str
     text: str
     color: str
@@ -37,7 +39,9 @@ def install():
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.isdir(folder):
             new = shutil.copytree(SOURCE, f"{folder}.new", ignore=shutil.ignore_patterns("*.js"), dirs_exist_ok=True)
-            done = subprocess.run(["npm", "ci", "--ignore-scripts", "--no-progress"], cwd=new, capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                ["npm", "ci", "--ignore-scripts", "--no-progress"], cwd=new, capture_output=True, text=True, check=False
+            )
             if done.returncode != 0 and re.search(_NETWORK_ERROR, done.stderr):
                 raise Unavailable("the npm registry is unreachable")
             assert done.returncode == 0, f"npm ci failed:\n{done.stdout}{done.stderr}"
@@ -49,8 +53,13 @@ class Display:
     """A Node.js process that has the library loaded. Each result is the list `data.result` of a Prometheus response."""
 
     def __init__(self):
-        self._process = subprocess.Popen(["node", os.path.join(SOURCE, "main.js")], env={**os.environ, "NODE_PATH": install()},
-                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
+        self._process = subprocess.Popen(
+            ["node", os.path.join(SOURCE, "main.js")],
+            env={**os.environ, "NODE_PATH": install()},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            encoding="utf-8",
+        )
 
     def close(self):
         self._process.communicate()

@@ -1,4 +1,5 @@
 """Where the checkout and the build under test are."""
+
 import os
 
 ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))

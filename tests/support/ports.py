@@ -1,4 +1,5 @@
 """Ports for servers that cannot choose their own."""
+
 import socket
 
 

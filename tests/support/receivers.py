@@ -1,4 +1,5 @@
 """Local stand-ins for a webhook, PagerDuty, Slack and a mail server, for the example receivers of deploy/alertmanager.yml."""
+
 import contextlib
 import email
 import email.policy
@@ -10,7 +11,9 @@ import threading
 
 class _Http(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
-        self.server.received.append((self.path.lstrip("/"), json.loads(self.rfile.read(int(self.headers["Content-Length"])))))
+        self.server.received.append(
+            (self.path.lstrip("/"), json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+        )
         self.send_response(200)
         self.send_header("Content-Length", "2")
         self.end_headers()
@@ -34,7 +37,9 @@ class _Smtp(socketserver.StreamRequestHandler):
         lines = []
         for line in self.rfile:
             if line == b".\r\n":
-                self.server.received.append(("email", email.message_from_bytes(b"".join(lines), policy=email.policy.default)))
+                self.server.received.append(
+                    ("email", email.message_from_bytes(b"".join(lines), policy=email.policy.default))
+                )
                 return
             lines.append(line.removeprefix(b"."))
 

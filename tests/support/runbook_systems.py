@@ -1,5 +1,6 @@
 """Which systems can raise which alert, and the rules that follow for runbooks: each of these systems has a section, and a system's
 commands appear only in its own section."""
+
 import re
 
 from support import system_files
@@ -9,9 +10,26 @@ SYSTEMS = {name: system for name, system in system_files.ALL.items() if system.d
 
 # The runbooks of these alerts are the same for all systems.
 _WITHOUT_SECTIONS = {
-    "ClockOutlier", "ClockSkewed", "ClockStepped", "ClockUnproved", "ClockUnsynchronised", "ClocksApart", "HeavyPacketLoss", "HostClockSkewed",
-    "HostPartitioned", "HostUnreachable", "LeaderStalled", "LeaderWithoutLock", "MethodDegraded", "MonitorIsolated", "OwnClockOutlier", "PacketLoss",
-    "RoundTripSlow", "DiskFault", "LinkFault", "ProbingBlocked",
+    "ClockOutlier",
+    "ClockSkewed",
+    "ClockStepped",
+    "ClockUnproved",
+    "ClockUnsynchronised",
+    "ClocksApart",
+    "HeavyPacketLoss",
+    "HostClockSkewed",
+    "HostPartitioned",
+    "HostUnreachable",
+    "LeaderStalled",
+    "LeaderWithoutLock",
+    "MethodDegraded",
+    "MonitorIsolated",
+    "OwnClockOutlier",
+    "PacketLoss",
+    "RoundTripSlow",
+    "DiskFault",
+    "LinkFault",
+    "ProbingBlocked",
 }
 
 
@@ -19,7 +37,9 @@ def _by_signals(alert):
     """Signals know no system, so each system.toml declares the alerts on signals that its system can raise."""
     if alert == "QuorumwatchTargetDown":
         return set(SYSTEMS)
-    return {name for name, system in system_files.ALL.items() if alert.removeprefix("Quorumwatch") in system.raised_alerts()}
+    return {
+        name for name, system in system_files.ALL.items() if alert.removeprefix("Quorumwatch") in system.raised_alerts()
+    }
 
 
 def raised_by(alerts, exporters):
@@ -37,19 +57,32 @@ def applies_to(alerts, exporters, kinds, of_every_target, of_the_daemon):
     found = {}
     for name, systems in raised_by(alerts, exporters).items():
         first = re.search(r"\bquorumwatch_[a-z_0-9]+", alerts[name]["expr"])[0].removesuffix("_bucket")
-        found[name] = kinds if first in of_every_target and systems in (set(), set(SYSTEMS)) else systems or exporters.get(first) or _by_signals(name)
+        found[name] = (
+            kinds
+            if first in of_every_target and systems in (set(), set(SYSTEMS))
+            else systems or exporters.get(first) or _by_signals(name)
+        )
         if not found[name] and first not in of_the_daemon:
-            raise SystemExit(f"{name}: add it to `alerts` in the system.toml of each system that can raise it, or to SIGNALS in tests/support/system_files.py")
+            raise SystemExit(
+                f"{name}: add it to `alerts` in the system.toml of each system that can raise it, or to SIGNALS in tests/support/system_files.py"
+            )
     return found
 
 
 def check_tables(alerts):
     """A renamed or misspelt alert must not go unnoticed."""
-    named = {"tests/support/runbook_systems.py": _WITHOUT_SECTIONS,
-             "tests/support/system_files.py": set().union(*(names for _, names in system_files.SIGNALS.values())),
-             **{f"system.toml of {name}": {*system.alerts, *system.except_alerts} for name, system in system_files.ALL.items()}}
+    named = {
+        "tests/support/runbook_systems.py": _WITHOUT_SECTIONS,
+        "tests/support/system_files.py": set().union(*(names for _, names in system_files.SIGNALS.values())),
+        **{
+            f"system.toml of {name}": {*system.alerts, *system.except_alerts}
+            for name, system in system_files.ALL.items()
+        },
+    }
     for source, names in named.items():
-        yield from (f"{source}: there is no alert {name}" for name in sorted(names) if "Quorumwatch" + name not in alerts)
+        yield from (
+            f"{source}: there is no alert {name}" for name in sorted(names) if "Quorumwatch" + name not in alerts
+        )
 
 
 def check_page(page, systems):
@@ -60,5 +93,11 @@ def check_page(page, systems):
             yield f"{page.name}: 'First commands' has no section '### {heading}' with a command"
     for block in page.blocks:
         for name, system in SYSTEMS.items():
-            if block.info.startswith("sh") and system.tools and re.search(system.tools, block.text) and block.subsection != system.title and systems != {name}:
+            if (
+                block.info.startswith("sh")
+                and system.tools
+                and re.search(system.tools, block.text)
+                and block.subsection != system.title
+                and systems != {name}
+            ):
                 yield f"{block.where()}: a command for {system.title} outside a section '### {system.title}'"

@@ -3,6 +3,7 @@
 
 Prints one line for each build that is needed: the preset, a pattern for ctest, and the targets to build.
 """
+
 import argparse
 import os
 import re
@@ -92,7 +93,12 @@ def for_changes(paths, names, sources):
 
 
 def cpp_sources():
-    listed = subprocess.run(["git", "-C", ROOT, "ls-files", "-co", "--exclude-standard", "*.cpp"], capture_output=True, text=True, check=True)
+    listed = subprocess.run(
+        ["git", "-C", ROOT, "ls-files", "-co", "--exclude-standard", "*.cpp"],
+        capture_output=True,
+        text=True,
+        check=True,
+    )
     return [path for path in listed.stdout.splitlines() if os.path.exists(os.path.join(ROOT, path))]
 
 
@@ -101,7 +107,9 @@ def main():
     parser.add_argument("list", help="tests.tsv of a build directory")
     parser.add_argument("words", nargs="*", help="systems, directories or files")
     parser.add_argument("--changed", action="store_true", help="the words are changed files, which need not have tests")
-    parser.add_argument("--full", action="store_true", help="select the tests of the full tier instead of those of the default tier")
+    parser.add_argument(
+        "--full", action="store_true", help="select the tests of the full tier instead of those of the default tier"
+    )
     options = parser.parse_intermixed_args()
     needs = read_list(options.list)
     chosen = for_changes(options.words, needs, cpp_sources()) if options.changed else set()
@@ -113,7 +121,10 @@ def main():
             known = sorted({name.split(".")[-1] for name in needs if name.startswith(("unit.", "integration."))})
             sys.exit(f"tests/run: no tests match '{word}'. Name a directory or a file, or one of: {' '.join(known)}")
         chosen |= found
-    for preset, names in ("dev", set(filter(is_default, chosen))), ("release", {name for name in chosen if not is_default(name)}):
+    for preset, names in (
+        ("dev", set(filter(is_default, chosen))),
+        ("release", {name for name in chosen if not is_default(name)}),
+    ):
         if names:
             # The names of scripts are complete, and those of programs are followed by a suite, which begins with a capital.
             pattern = "^(" + "|".join(sorted(name.replace(".", "[.]") for name in names)) + ")($|[.][A-Z])"

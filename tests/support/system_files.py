@@ -1,4 +1,5 @@
 """Reads each probe's system.toml, from which the lints and the manual take what they know about a system. probes/README.md lists the keys."""
+
 import dataclasses
 import pathlib
 import tomllib
@@ -14,10 +15,27 @@ SIGNALS = {
     "quorum": ("Quorum", {"QuorumLost", "QuorumAtRisk", "HostPartitioned"}),
     "replication_lag": ("Replication lag", {"ReplicationLag", "ReplicationLagLong"}),
     "service": ("Reads and writes", {"WritesFailing", "ServiceSlow", "DiskFault"}),
-    "consumer_lag": ("Consumer lag", {"ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"}),
+    "consumer_lag": (
+        "Consumer lag",
+        {"ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"},
+    ),
     "locks": ("Locks", {"LockNotInUse"}),
-    "round_trip": ("Round-trip time", {"RoundTripSlow", "HostUnreachable", "MonitorIsolated", "LinkFault", "ProbingBlocked"}),
-    "clock": ("Clock", {"ClockSkewed", "ClockUnproved", "ClockStepped", "HostClockSkewed", "ClocksApart", "ClockOutlier", "OwnClockOutlier"}),
+    "round_trip": (
+        "Round-trip time",
+        {"RoundTripSlow", "HostUnreachable", "MonitorIsolated", "LinkFault", "ProbingBlocked"},
+    ),
+    "clock": (
+        "Clock",
+        {
+            "ClockSkewed",
+            "ClockUnproved",
+            "ClockStepped",
+            "HostClockSkewed",
+            "ClocksApart",
+            "ClockOutlier",
+            "OwnClockOutlier",
+        },
+    ),
 }
 
 
@@ -53,5 +71,10 @@ def _read(directory: pathlib.Path) -> System:
         raise SystemExit(f"{path.relative_to(ROOT)}: {error}; see probes/README.md") from None
 
 
-_DIRECTORIES = [path for pattern in ("systems/*", "network/*", "host") for path in pathlib.Path(ROOT, "probes").glob(pattern) if path.is_dir()]
+_DIRECTORIES = [
+    path
+    for pattern in ("systems/*", "network/*", "host")
+    for path in pathlib.Path(ROOT, "probes").glob(pattern)
+    if path.is_dir()
+]
 ALL = {directory.name: _read(directory) for directory in sorted(_DIRECTORIES, key=lambda path: path.name)}

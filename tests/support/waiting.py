@@ -1,4 +1,5 @@
 """Tests wait for a state, not for a duration."""
+
 import os
 import time
 from collections.abc import Callable

@@ -1,4 +1,5 @@
 """What the set-ups share: a lab, the documented accounts, and a daemon with the shipped rules."""
+
 import contextlib
 import os
 import re
@@ -30,10 +31,24 @@ class Watching(Pasting):
 
     def watch(self, targets, name="daemon", at=None, prefix=(), interval="2s"):
         self.shell(f"cp {ROOT}/dashboards/alerts/*.rules.yml .; mkdir -p -m 777 {name}-state")
-        self.write("quorumwatch.yml", f"defaults: {{interval: {interval}}}\nrules: {{files: ['*.rules.yml'], interval: 1s}}\ntargets:\n{targets}")
+        self.write(
+            "quorumwatch.yml",
+            f"defaults: {{interval: {interval}}}\nrules: {{files: ['*.rules.yml'], interval: 1s}}\ntargets:\n{targets}",
+        )
         self.shell("./quorumwatch check --config.file=quorumwatch.yml")
-        started = self.lab("run", "--at", at or name, name, "--", *prefix, self.daemon, "run", "--config.file=" + self.path("quorumwatch.yml"),
-                           "--web.listen-address=0.0.0.0:10979", "--storage.path=" + self.path(name + "-state"))
+        started = self.lab(
+            "run",
+            "--at",
+            at or name,
+            name,
+            "--",
+            *prefix,
+            self.daemon,
+            "run",
+            "--config.file=" + self.path("quorumwatch.yml"),
+            "--web.listen-address=0.0.0.0:10979",
+            "--storage.path=" + self.path(name + "-state"),
+        )
         if directory := os.environ.get("QW_RECORD_TRACES"):
             self.addCleanup(self.keep_recording, name, started["pid"], directory)
         return Daemon(started["address"])
@@ -44,11 +59,15 @@ class Watching(Pasting):
             os.kill(pid, signal.SIGTERM)
         until(lambda: not os.path.exists(f"/proc/{pid}/exe"), PATIENCE, "the daemon to stop")
         parts = sorted(Path(self.path(name + "-state")).glob("recording/*.rec.gz"))
-        Path(directory, f"{self._testMethodName}-{name}.rec.gz").write_bytes(b"".join(part.read_bytes() for part in parts))
+        Path(directory, f"{self._testMethodName}-{name}.rec.gz").write_bytes(
+            b"".join(part.read_bytes() for part in parts)
+        )
 
     def assert_metrics_are_sound(self, daemon):
         """No clock is held to more than a Date can prove, promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
-        daemon.shows('q_clock_state{state="cannot_prove"} == 1 and ignoring (state, source) q_clock_bound_seconds{source="http_date"}')
+        daemon.shows(
+            'q_clock_state{state="cannot_prove"} == 1 and ignoring (state, source) q_clock_bound_seconds{source="http_date"}'
+        )
         names = set(re.findall(r"(?m)^quorumwatch_\w+", daemon.get("/metrics")))
         boards = dashboards.load()
         for board in ("queues", "databases", "infrastructure"):
@@ -56,7 +75,9 @@ class Watching(Pasting):
                 text = query.filled({"__rate_interval": "1m"})
                 if set() < set(re.findall(r"quorumwatch_\w+", text)) <= names and not re.search("[<>]|==", text):
                     self.assertTrue(daemon.values(text), f"{query} shows nothing: {text}")
-        done = subprocess.run(["promtool", "check", "metrics"], input=daemon.get("/metrics"), capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            ["promtool", "check", "metrics"], input=daemon.get("/metrics"), capture_output=True, text=True, check=False
+        )
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 

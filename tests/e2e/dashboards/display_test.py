@@ -1,8 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Checks the text and colours of the panels for given query results, including those that the demo never produces.
 
-    tests/e2e/dashboards/display_test.py
+tests/e2e/dashboards/display_test.py
 """
+
 import os
 import sys
 import unittest
@@ -19,13 +20,18 @@ def series(value, **labels):
 
 
 def every_panel(*types):
-    found = [(f"{name}: {panel['title']}", panel) for name, board in BOARDS.items() for panel in dashboards.panels(board) if panel["type"] in types]
+    found = [
+        (f"{name}: {panel['title']}", panel)
+        for name, board in BOARDS.items()
+        for panel in dashboards.panels(board)
+        if panel["type"] in types
+    ]
     assert found, f"no panel has the type {types}"
     return found
 
 
 def find(board, title, kind):
-    panel, = (panel for name, panel in every_panel(kind) if name == f"{board}: {title}")
+    (panel,) = (panel for name, panel in every_panel(kind) if name == f"{board}: {title}")
     return panel
 
 
@@ -46,30 +52,41 @@ class Panels(unittest.TestCase):
         return {item.name: (item.text, item.color) for item in self.items(panel, *result)}
 
     def annotation(self, name, **labels):
-        annotation, = (one for one in BOARDS["overview"]["annotations"]["list"] if one["name"] == name)
-        item, = self.display.annotation(annotation, [series(1, **labels)])
+        (annotation,) = (one for one in BOARDS["overview"]["annotations"]["list"] if one["name"] == name)
+        (item,) = self.display.annotation(annotation, [series(1, **labels)])
         return item.name, item.text
 
     def test_every_state_of_every_timeline_has_its_word_and_colour(self):
         for name, panel in every_panel("state-timeline"):
             with self.subTest(name):
                 words = panel["fieldConfig"]["defaults"]["mappings"][0]["options"]
-                self.assertEqual(self.shown(panel, *map(series, words)), [(word["text"], word["color"]) for word in words.values()])
+                self.assertEqual(
+                    self.shown(panel, *map(series, words)), [(word["text"], word["color"]) for word in words.values()]
+                )
 
     def test_a_timeline_shows_a_member_that_goes_down(self):
-        history = {"metric": {"system": "etcd", "target": "main", "member": "a:2379"}, "values": [[0, "1"], [15, "1"], [30, "0"]]}
-        self.assertEqual([item[:3] for item in self.items(find("self", "Members", "state-timeline"), history)],
-                         [("etcd main a:2379", "up", "green"), ("etcd main a:2379", "DOWN", "red")])
+        history = {
+            "metric": {"system": "etcd", "target": "main", "member": "a:2379"},
+            "values": [[0, "1"], [15, "1"], [30, "0"]],
+        }
+        self.assertEqual(
+            [item[:3] for item in self.items(find("self", "Members", "state-timeline"), history)],
+            [("etcd main a:2379", "up", "green"), ("etcd main a:2379", "DOWN", "red")],
+        )
 
     def test_followers_are_grey(self):
-        self.assertEqual(self.shown(find("leader-elections", "Leadership claims", "state-timeline"), series(0), series(1)),
-                         [("no", GREY), ("leader", "green")])
+        self.assertEqual(
+            self.shown(find("leader-elections", "Leadership claims", "state-timeline"), series(0), series(1)),
+            [("no", GREY), ("leader", "green")],
+        )
 
     def test_a_stat_without_data_is_neither_good_nor_bad(self):
         for name, panel in every_panel("stat"):
             for result in ([], [series("NaN")]):
                 with self.subTest(name, result=result):
-                    self.assertEqual(self.shown(panel, *result), [(panel["fieldConfig"]["defaults"]["noValue"], "text")])
+                    self.assertEqual(
+                        self.shown(panel, *result), [(panel["fieldConfig"]["defaults"]["noValue"], "text")]
+                    )
 
     def test_stats_have_units_and_the_colours_of_their_alerts(self):
         for board, title, value, expected in [
@@ -109,19 +126,35 @@ class Panels(unittest.TestCase):
         self.assertEqual([(step["value"], step["color"]) for step in steps], [(None, "green"), (0.25, "orange")])
 
     def test_the_host_grid_shows_every_state(self):
-        states = [("NO REPLY", "red"), ("ok", "green"), ("PARTITIONED", "red"), ("CLOCK SKEWED", "red"), ("DISK FAULT", "red"), ("LINK FAULT", "orange")]
+        states = [
+            ("NO REPLY", "red"),
+            ("ok", "green"),
+            ("PARTITIONED", "red"),
+            ("CLOCK SKEWED", "red"),
+            ("DISK FAULT", "red"),
+            ("LINK FAULT", "orange"),
+        ]
         # The hosts have the same names as the values, which the mappings must not replace.
         result = [series(value, host=str(value), column="etcd main") for value in range(len(states))]
-        cells = self.cells(find("overview", "Hosts by target", "table"), *result, series(1, host="0", column="redis cache"))
+        cells = self.cells(
+            find("overview", "Hosts by target", "table"), *result, series(1, host="0", column="redis cache")
+        )
         self.assertEqual([cells[f"{value} / etcd main"] for value in range(len(states))], states)
         self.assertEqual(cells["0 / host\\column"], ("0", ""))
         self.assertEqual(cells["1 / redis cache"], ("-", "transparent"))
 
     def test_a_matrix_colours_only_measured_cells(self):
-        for board, title, text in [("overview", "Round-trip time (p99)", "1 ms"), ("round-trip", "Round-trip time matrix (p99)", "1 ms"),
-                                   ("round-trip", "Packet loss", "0.100%")]:
+        for board, title, text in [
+            ("overview", "Round-trip time (p99)", "1 ms"),
+            ("round-trip", "Round-trip time matrix (p99)", "1 ms"),
+            ("round-trip", "Packet loss", "0.100%"),
+        ]:
             with self.subTest(title):
-                cells = self.cells(find(board, title, "table"), series(0, member="a", instance="x"), series(0.001, member="b", instance="y"))
+                cells = self.cells(
+                    find(board, title, "table"),
+                    series(0, member="a", instance="x"),
+                    series(0.001, member="b", instance="y"),
+                )
                 self.assertEqual(cells["a / member\\instance"], ("a", ""))
                 self.assertEqual(cells["a / y"], ("unknown", "transparent"))
                 self.assertEqual(cells["b / y"][0], text)
@@ -129,26 +162,46 @@ class Panels(unittest.TestCase):
 
     def test_the_colour_of_packet_loss_does_not_depend_on_other_links(self):
         panel = find("round-trip", "Packet loss", "table")
-        self.assertEqual([self.cells(panel, series(value, member="a", instance="x"))["a / x"] for value in (0, 0.1, 0.5)],
-                         [("0%", "green"), ("10%", "yellow"), ("50%", "red")])
+        self.assertEqual(
+            [self.cells(panel, series(value, member="a", instance="x"))["a / x"] for value in (0, 0.1, 0.5)],
+            [("0%", "green"), ("10%", "yellow"), ("50%", "red")],
+        )
 
     def test_the_alert_table_shows_labels_unchanged_and_links_to_the_runbook(self):
         panel = find("overview", "Firing alerts", "table")
         self.assertEqual(self.shown(panel), [("no alerts firing", "")])
-        items = self.items(panel, series(1, severity="critical", alertname="QuorumwatchNoLeader", target="007"),
-                           series(1, severity="warning", alertname="QuorumwatchLoopLag"))
-        self.assertEqual([item.text for item in items], ["critical", "warning", "QuorumwatchNoLeader", "QuorumwatchLoopLag", "007", "-"])
+        items = self.items(
+            panel,
+            series(1, severity="critical", alertname="QuorumwatchNoLeader", target="007"),
+            series(1, severity="warning", alertname="QuorumwatchLoopLag"),
+        )
+        self.assertEqual(
+            [item.text for item in items],
+            ["critical", "warning", "QuorumwatchNoLeader", "QuorumwatchLoopLag", "007", "-"],
+        )
         self.assertEqual(items[2].links, [f"{STATUS_URL}/runbooks/QuorumwatchNoLeader"])
 
     def test_a_leader_links_to_its_target(self):
-        items = self.items(find("overview", "Leaders", "table"), series(1, system="etcd", target="eu/main", member="a:2379"))
+        items = self.items(
+            find("overview", "Leaders", "table"), series(1, system="etcd", target="eu/main", member="a:2379")
+        )
         self.assertEqual([link for item in items for link in item.links], [f"{STATUS_URL}/target/etcd/eu%2Fmain"])
 
     def test_annotations_leave_out_missing_labels(self):
-        self.assertEqual(self.annotation("Leader changes", system="etcd", target="main", cause="planned"), ("Election in etcd main", "Cause: planned"))
-        self.assertEqual(self.annotation("Firing alerts", alertname="QuorumwatchLoopLag", severity="warning"), ("QuorumwatchLoopLag", "Severity: warning"))
-        self.assertEqual(self.annotation("Firing alerts", alertname="QuorumwatchNoLeader", severity="critical", system="etcd", target="main"),
-                         ("QuorumwatchNoLeader", "Severity: critical [etcd] [main]"))
+        self.assertEqual(
+            self.annotation("Leader changes", system="etcd", target="main", cause="planned"),
+            ("Election in etcd main", "Cause: planned"),
+        )
+        self.assertEqual(
+            self.annotation("Firing alerts", alertname="QuorumwatchLoopLag", severity="warning"),
+            ("QuorumwatchLoopLag", "Severity: warning"),
+        )
+        self.assertEqual(
+            self.annotation(
+                "Firing alerts", alertname="QuorumwatchNoLeader", severity="critical", system="etcd", target="main"
+            ),
+            ("QuorumwatchNoLeader", "Severity: critical [etcd] [main]"),
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Checks the words and colours that the dashboards display with the data in the demo's Prometheus. Used by dashboards_test.py."""
+
 import json
 import re
 import time
@@ -55,7 +56,10 @@ EXPECTED = {
         ("overview", "Hosts by target", ".* / clocks time", "CLOCK SKEWED", "red"),
         ("overview", "Current incidents", ".*", "The clock of host .* ahead.*", ""),
     ],
-    "postgres-cut": [("replication-lag", "Replication link", ".*", "DOWN", "red"), ("replication-lag", "Links down", "postgres .*", "1", "orange")],
+    "postgres-cut": [
+        ("replication-lag", "Replication link", ".*", "DOWN", "red"),
+        ("replication-lag", "Links down", "postgres .*", "1", "orange"),
+    ],
     "kafka-broker": [("consumer-lag", "Brokers", ".*", "DOWN", "red")],
     "link-delay": [("overview", "Round-trip time (p99)", "10.63.0.2 / .*", r"[\d.]+ m?s", "#.*")],
 }
@@ -63,7 +67,13 @@ EXPECTED = {
 
 class LivePanels:
     def __init__(self, display, boards, prometheus, status_url, windows):
-        self.display, self.boards, self.prometheus, self.status_url, self.windows = display, boards, prometheus, status_url, windows
+        self.display, self.boards, self.prometheus, self.status_url, self.windows = (
+            display,
+            boards,
+            prometheus,
+            status_url,
+            windows,
+        )
 
     def wait_for(self, state):
         """Waits until each item that is expected in this state of the demo is displayed."""
@@ -76,7 +86,10 @@ class LivePanels:
         for name, board in self.boards.items():
             for panel in dashboards.panels(board):
                 items = self._panel(panel)
-                problems += [f"{name}: {panel['title']}: {item.name}: no word for {item.text}" for item in _values_without_word(panel, items)]
+                problems += [
+                    f"{name}: {panel['title']}: {item.name}: no word for {item.text}"
+                    for item in _values_without_word(panel, items)
+                ]
                 links |= {link for item in items for link in item.links}
         assert not problems, "\n".join(problems)
         for link in sorted(links):
@@ -96,21 +109,33 @@ class LivePanels:
         return items
 
     def _wait_for_item(self, board, title, *patterns):
-        until(lambda: any(all(map(re.fullmatch, patterns, item)) for item in self.items(board, title)), PATIENCE,
-              lambda: f"{board}: {title} to display {patterns}. It displays {self.items(board, title)}", pause=0.5)
+        until(
+            lambda: any(all(map(re.fullmatch, patterns, item)) for item in self.items(board, title)),
+            PATIENCE,
+            lambda: f"{board}: {title} to display {patterns}. It displays {self.items(board, title)}",
+            pause=0.5,
+        )
 
     def _panel(self, panel):
-        return self.display.panel(panel, [self._query(target) for target in panel["targets"]], {"status_url": self.status_url})
+        return self.display.panel(
+            panel, [self._query(target) for target in panel["targets"]], {"status_url": self.status_url}
+        )
 
     def _query(self, target, seconds=10):
         path, arguments = "query", {"query": dashboards.fill(target["expr"], self.windows)}
         if not target.get("instant"):
             now = time.time()
             path, arguments = "query_range", {**arguments, "start": now - seconds, "end": now, "step": 2}
-        with urllib.request.urlopen(f"{self.prometheus}/api/v1/{path}?{urllib.parse.urlencode(arguments)}", timeout=PATIENCE) as response:
+        with urllib.request.urlopen(
+            f"{self.prometheus}/api/v1/{path}?{urllib.parse.urlencode(arguments)}", timeout=PATIENCE
+        ) as response:
             return json.load(response)["data"]["result"]
 
 
 def _values_without_word(panel, items):
     """In a panel that has words for its values, the items that are displayed as a number. In a table, only the coloured cells are values."""
-    return [item for item in items if dashboards.has_words(panel) and item.color and re.match(r"-?(\d|Infinity)|NaN", item.text)]
+    return [
+        item
+        for item in items
+        if dashboards.has_words(panel) and item.color and re.match(r"-?(\d|Infinity)|NaN", item.text)
+    ]

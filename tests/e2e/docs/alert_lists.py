@@ -1,4 +1,5 @@
 """The order of the manual's lists of alerts: by topic in docs/alerts.md, and by importance on a system's page. Names omit the prefix Quorumwatch."""
+
 from collections.abc import Iterable
 
 PREFIX = "Quorumwatch"
@@ -6,13 +7,25 @@ SEVERITIES = ("critical", "warning", "info")
 
 # Topic: the rule files whose alerts belong to it, and the alerts that it takes from other files.
 TOPICS: dict[str, tuple[str, str]] = {
-    "Split brain and lost data": ("", "SplitBrain SplitBrainAcrossDaemons IsolatedLeader UnfencedTakeover DivergedWrites ErrantTransactions ClusterReset "
-                                      "MemberDiverged ClusterIdentitySplit MembersOfAnotherCluster EpochRegression"),
-    "Outages": ("service", "TargetDown NoLeader QuorumLost CommitsHang AlarmActive SlotsUnserved RangesUnavailable PartitionsLeaderless "
-                           "PartitionsUnderMinIsr CloneStopped"),
-    "Causes": ("", "HostUnreachable HostPartitioned LinkFault DiskFault HostClockSkewed MonitorIsolated ProbingBlocked"),
+    "Split brain and lost data": (
+        "",
+        "SplitBrain SplitBrainAcrossDaemons IsolatedLeader UnfencedTakeover DivergedWrites ErrantTransactions ClusterReset "
+        "MemberDiverged ClusterIdentitySplit MembersOfAnotherCluster EpochRegression",
+    ),
+    "Outages": (
+        "service",
+        "TargetDown NoLeader QuorumLost CommitsHang AlarmActive SlotsUnserved RangesUnavailable PartitionsLeaderless "
+        "PartitionsUnderMinIsr CloneStopped",
+    ),
+    "Causes": (
+        "",
+        "HostUnreachable HostPartitioned LinkFault DiskFault HostClockSkewed MonitorIsolated ProbingBlocked",
+    ),
     "Leaders and locks": ("leadership", ""),
-    "Cluster members": ("databases", "MemberUnanswered MemberRestarting ServiceSlow QuorumAtRisk NodeUnclean PartitionWithoutQuorum FencingUnavailable MaintenanceForgotten"),
+    "Cluster members": (
+        "databases",
+        "MemberUnanswered MemberRestarting ServiceSlow QuorumAtRisk NodeUnclean PartitionWithoutQuorum FencingUnavailable MaintenanceForgotten",
+    ),
     "Replication": ("replication", "PartitionsUnderReplicated ShardWithoutReplica FlowControl StaleReads"),
     "Consumers and queues": ("consumers queues", ""),
     "Network": ("round_trip", ""),
@@ -22,12 +35,35 @@ TOPICS: dict[str, tuple[str, str]] = {
 }
 
 # Alert: the general alert that reports the same fault.
-DUPLICATES = {"GroupSplit": "SplitBrain", "MetadataSplit": "SplitBrain", "NoMajority": "QuorumLost", "GossipViewsDiffer": "ViewsDiffer"}
+DUPLICATES = {
+    "GroupSplit": "SplitBrain",
+    "MetadataSplit": "SplitBrain",
+    "NoMajority": "QuorumLost",
+    "GossipViewsDiffer": "ViewsDiffer",
+}
 
 # A system's page starts with those of these alerts that apply to it.
-MOST_IMPORTANT = ("TargetDown", "SplitBrain", "NoLeader", "QuorumLost", "WritesFailing", "DivergedWrites", "CommitsHang", "AlarmActive",
-                  "PartitionsLeaderless", "PartitionsUnderMinIsr", "SlotsUnserved", "NoFailOver", "ReplicationLinkDown", "ReplicationLag", "SlotLost",
-                  "ConsumerStopped", "ConsumerLagging", "QuorumAtRisk", "ClockSkewed")
+MOST_IMPORTANT = (
+    "TargetDown",
+    "SplitBrain",
+    "NoLeader",
+    "QuorumLost",
+    "WritesFailing",
+    "DivergedWrites",
+    "CommitsHang",
+    "AlarmActive",
+    "PartitionsLeaderless",
+    "PartitionsUnderMinIsr",
+    "SlotsUnserved",
+    "NoFailOver",
+    "ReplicationLinkDown",
+    "ReplicationLag",
+    "SlotLost",
+    "ConsumerStopped",
+    "ConsumerLagging",
+    "QuorumAtRisk",
+    "ClockSkewed",
+)
 
 Alerts = dict[str, dict[str, str]]
 
@@ -54,12 +90,17 @@ def by_topic(alerts: Alerts) -> dict[str, list[str]]:
         if rule["file"] not in topic_of:
             raise SystemExit(f"{rule['file']}: add it to TOPICS in tests/e2e/docs/alert_lists.py")
         found[topic_of[rule["file"]]].append(name)
-    return {topic: sorted(names, key=lambda name: SEVERITIES.index(alerts[name]["severity"])) for topic, names in found.items()}
+    return {
+        topic: sorted(names, key=lambda name: SEVERITIES.index(alerts[name]["severity"]))
+        for topic, names in found.items()
+    }
 
 
 def by_importance(system: str, alerts: Alerts, applies: dict[str, set[str]]) -> list[str]:
     """The system's alerts that are not duplicates. After MOST_IMPORTANT come the alerts that the fewest other systems share."""
     first = _full(MOST_IMPORTANT, alerts)
-    rest = sorted(set(alerts) - set(first) - set(duplicates(alerts)),
-                  key=lambda name: (len(applies[name]), SEVERITIES.index(alerts[name]["severity"]), name))
+    rest = sorted(
+        set(alerts) - set(first) - set(duplicates(alerts)),
+        key=lambda name: (len(applies[name]), SEVERITIES.index(alerts[name]["severity"]), name),
+    )
     return [name for name in first + rest if system in applies[name]]

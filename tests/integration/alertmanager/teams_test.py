@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Two teams share a daemon. The daemon and a real Prometheus evaluate the shipped rules, and one Alertmanager routes by team."""
+
 import http.server
 import json
 import signal
@@ -84,7 +85,10 @@ class Teams(Watching):
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_POST(self):
                 body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-                pages.extend((body["receiver"], one["labels"]["alertname"], one["labels"]["consumer_group"]) for one in body["alerts"])
+                pages.extend(
+                    (body["receiver"], one["labels"]["alertname"], one["labels"]["consumer_group"])
+                    for one in body["alerts"]
+                )
                 self.send_response(200)
                 self.end_headers()
 
@@ -99,12 +103,17 @@ class Teams(Watching):
 
     def fill_streams(self, address):
         """The ID of a stream entry is its time. `billing` keeps working through its backlog; the nightly jobs have run once and left."""
+
         def work(redis, stream, group):
-            (_, entries), = redis.ask("XREADGROUP", "GROUP", group, "worker", "COUNT", 1, "STREAMS", stream, ">")
+            ((_, entries),) = redis.ask("XREADGROUP", "GROUP", group, "worker", "COUNT", 1, "STREAMS", stream, ">")
             redis.ask("XACK", stream, group, entries[0][0])
 
         with ask.Redis(address, 6379, timeout=30) as redis:
-            for stream, group, age in (("payments", "billing", 3 * MINUTE), ("exports", "nightly-export", 5 * HOUR), ("archive", "nightly-archive", 8 * HOUR)):
+            for stream, group, age in (
+                ("payments", "billing", 3 * MINUTE),
+                ("exports", "nightly-export", 5 * HOUR),
+                ("archive", "nightly-archive", 8 * HOUR),
+            ):
                 for number in range(1, 1001):
                     redis.ask("XADD", stream, f"{int(time.time() - age) * 1000}-{number}", "n", number)
                 redis.ask("XGROUP", "CREATE", stream, group, "0")
@@ -124,38 +133,79 @@ class Teams(Watching):
 
     def alerts(self, server, state):
         found = json.loads(self.get(server, "/api/v1/alerts"))["data"]["alerts"]
-        return sorted((one["labels"] for one in found if one["state"] == state), key=lambda labels: labels["consumer_group"])
+        return sorted(
+            (one["labels"] for one in found if one["state"] == state), key=lambda labels: labels["consumer_group"]
+        )
 
     def both_fire_for(self, *groups):
         for server in ("daemon", "prometheus"):
-            until(lambda server=server: [one["consumer_group"] for one in self.alerts(server, "firing")] == list(groups), PATIENCE,
-                  lambda server=server: f"{server} fires {self.alerts(server, 'firing')}, not for {groups}")
+            until(
+                lambda server=server: [one["consumer_group"] for one in self.alerts(server, "firing")] == list(groups),
+                PATIENCE,
+                lambda server=server: f"{server} fires {self.alerts(server, 'firing')}, not for {groups}",
+            )
         self.assertEqual(self.alerts("daemon", "firing"), self.alerts("prometheus", "firing"))
 
     def test_each_team_is_paged_once_at_its_own_threshold(self):
-        redis, = self.servers("redis", "--sentinels", "0", "--replicas", "0")
+        (redis,) = self.servers("redis", "--sentinels", "0", "--replicas", "0")
         self.fill_streams(redis)
-        self.at = {"root": ROOT, "redis": f"{redis}:6379"} | {server: free_address() for server in ("daemon", "prometheus", "alertmanager")}
+        self.at = {"root": ROOT, "redis": f"{redis}:6379"} | {
+            server: free_address() for server in ("daemon", "prometheus", "alertmanager")
+        }
         pages = self.start_pager()
         self.write("alertmanager.yml", ALERTMANAGER.format(**self.at))
         self.write("prometheus.yml", PROMETHEUS.format(**self.at))
         self.write("quorumwatch.yml", DAEMON.format(critical="2m", **self.at))
-        self.launch("alertmanager", "prometheus-alertmanager", "--config.file=alertmanager.yml", "--storage.path=alertmanager",
-                    "--cluster.listen-address=", "--log.level=warn", f"--web.listen-address={self.at['alertmanager']}")
-        self.launch("prometheus", "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=prometheus", "--log.level=warn",
-                    f"--web.listen-address={self.at['prometheus']}")
-        daemon = self.launch("daemon", self.daemon, "run", "--config.file=quorumwatch.yml", f"--web.listen-address={self.at['daemon']}")
+        self.launch(
+            "alertmanager",
+            "prometheus-alertmanager",
+            "--config.file=alertmanager.yml",
+            "--storage.path=alertmanager",
+            "--cluster.listen-address=",
+            "--log.level=warn",
+            f"--web.listen-address={self.at['alertmanager']}",
+        )
+        self.launch(
+            "prometheus",
+            "prometheus",
+            "--config.file=prometheus.yml",
+            "--storage.tsdb.path=prometheus",
+            "--log.level=warn",
+            f"--web.listen-address={self.at['prometheus']}",
+        )
+        daemon = self.launch(
+            "daemon", self.daemon, "run", "--config.file=quorumwatch.yml", f"--web.listen-address={self.at['daemon']}"
+        )
 
         self.both_fire_for("billing", "nightly-archive")
         until(lambda: len(pages) >= 2, PATIENCE, lambda: f"pages: {pages}")
         self.assertNotIn("nightly-export", [one["consumer_group"] for one in self.alerts("daemon", "pending")])
         eventually(lambda: self.assertIn("lag exceeds the threshold of 2 min", self.get("daemon", "/")))
-        self.assertEqual([line for line in self.get("daemon", "/metrics").splitlines() if 'target="jobs"' in line and 'team="' not in line], [])
-        until(lambda: 'prometheus_notifications_sent_total{' in (text := self.get("prometheus", "/metrics"))
-              and f'prometheus_notifications_sent_total{{alertmanager="http://{self.at["alertmanager"]}/api/v2/alerts"}} 0\n' not in text,
-              PATIENCE, "Prometheus to notify Alertmanager")
+        self.assertEqual(
+            [
+                line
+                for line in self.get("daemon", "/metrics").splitlines()
+                if 'target="jobs"' in line and 'team="' not in line
+            ],
+            [],
+        )
+        until(
+            lambda: (
+                "prometheus_notifications_sent_total{" in (text := self.get("prometheus", "/metrics"))
+                and f'prometheus_notifications_sent_total{{alertmanager="http://{self.at["alertmanager"]}/api/v2/alerts"}} 0\n'
+                not in text
+            ),
+            PATIENCE,
+            "Prometheus to notify Alertmanager",
+        )
         self.assertEqual(len(json.loads(self.get("alertmanager", "/api/v2/alerts"))), 2)
-        self.assertCountEqual(pages, [("payments", "QuorumwatchConsumerLagLong", "billing"), ("data", "QuorumwatchConsumerLagLong", "nightly-archive")])
+        self.assertCountEqual(
+            pages,
+            [
+                ("payments", "QuorumwatchConsumerLagLong", "billing"),
+                ("data", "QuorumwatchConsumerLagLong", "nightly-archive"),
+            ],
+        )
 
         # One changed line reaches both evaluators, and the target keeps running.
         def round_number():

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A ring of Cassandra through a cut with a change of schema, the replacement of a node, and the loss of two nodes."""
+
 import functools
 import os
 import unittest
@@ -26,7 +27,7 @@ class Cassandra(Watching):
         until(taken, PATIENCE, lambda: refusals[-1])
 
     def test_least_role(self):
-        address, = self.servers("cassandra", "--members", "1", "--auth")
+        (address,) = self.servers("cassandra", "--members", "1", "--auth")
         self.variables = {"CQLSH": "cat"}
         role, *rest = self.paste("cassandra").replace("': 3", "': 1").split(";")[:-1]
         self.run_until_taken(address, role)
@@ -66,9 +67,14 @@ class Cassandra(Watching):
         daemon.shows("q_members_down", 1, 1)
         daemon.raises("MemberUnanswered")
         self.lab("kill", "daemon")
-        fourth, = self.servers("cassandra", "--replace", "cassandra-3")
+        (fourth,) = self.servers("cassandra", "--replace", "cassandra-3")
         daemon = self.watch(printed("cassandra", [first, second, fourth]), name="after")
-        daemon.shows("q_members_down + q_members_unseen + q_cassandra_schema_odd + q_cassandra_failed_replacements + q_cassandra_stale_seconds", 0, 0, 0)
+        daemon.shows(
+            "q_members_down + q_members_unseen + q_cassandra_schema_odd + q_cassandra_failed_replacements + q_cassandra_stale_seconds",
+            0,
+            0,
+            0,
+        )
         daemon.is_quiet()
 
         for node in ("cassandra-2", "cassandra-4"):

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Web servers that answer as nodes of CockroachDB 19.2 do: the lab has no such server."""
+
 from support.pasting import printed
 from support.watching import Watching, main
 
@@ -7,14 +8,29 @@ from support.watching import Watching, main
 class Cockroachdb(Watching):
     def node_says(self, number, live, offset, tripped=0, unavailable=0):
         self.shell(f"mkdir -p {number}/_status; echo '{{}}' >{number}/health")
-        self.write(f"{number}/_status/vars", f'node_id {number}\nliveness_livenodes {live}\nclock_offset_meannanos {offset}\n'
-                   f'ranges_unavailable{{store="1"}} {unavailable}\nkv_replica_circuit_breaker_num_tripped_replicas{{store="1"}} {tripped}\n')
+        self.write(
+            f"{number}/_status/vars",
+            f"node_id {number}\nliveness_livenodes {live}\nclock_offset_meannanos {offset}\n"
+            f'ranges_unavailable{{store="1"}} {unavailable}\nkv_replica_circuit_breaker_num_tripped_replicas{{store="1"}} {tripped}\n',
+        )
 
     def test_a_node_is_cut_off_and_its_clock_drifts(self):
         addresses = []
         for number in "123":
             self.node_says(number, 3, -14326)
-            addresses.append(self.lab("run", f"node-{number}", "--", "/usr/bin/python3", "-m", "http.server", "-d", self.path(number), "8080")["address"])
+            addresses.append(
+                self.lab(
+                    "run",
+                    f"node-{number}",
+                    "--",
+                    "/usr/bin/python3",
+                    "-m",
+                    "http.server",
+                    "-d",
+                    self.path(number),
+                    "8080",
+                )["address"]
+            )
         daemon = self.watch(printed("cockroachdb", addresses).replace("15s", "1s"))
         daemon.shows("q_members_unseen", 0, 0, 0)
         daemon.is_quiet()

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The faults that only Elasticsearch and OpenSearch have, on real servers."""
+
 import os
 import shutil
 import signal
@@ -16,6 +17,7 @@ deep = unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes; tests/run 
 
 def request(address, method, path, body=None):
     """Repeats the request while the node is starting or has no master."""
+
     def attempt():
         try:
             return opensearch.request(address, method, path, body) or True
@@ -27,10 +29,13 @@ def request(address, method, path, body=None):
 
 class Search(Watching):
     def watch_nodes(self, addresses):
-        return self.watch(f"- {{system: opensearch, name: search, members: [{', '.join(addresses)}], shard_interval: 2s}}", interval="3s")
+        return self.watch(
+            f"- {{system: opensearch, name: search, members: [{', '.join(addresses)}], shard_interval: 2s}}",
+            interval="3s",
+        )
 
     def test_a_yellow_node_is_quiet_and_a_second_cluster_pages(self):
-        first, = self.servers("opensearch", "--members", "1")
+        (first,) = self.servers("opensearch", "--members", "1")
         request(first, "POST", "/logs/_doc", {"text": "one"})
         daemon = self.watch_nodes([first])
         daemon.shows('q_shards_unassigned{system="elasticsearch"}', 1)
@@ -44,7 +49,7 @@ class Search(Watching):
         request(first, "PUT", "/logs/_settings", {"index.blocks.read_only_allow_delete": None})
         daemon.resolves()
 
-        second, = self.servers("opensearch", "--members", "1")
+        (second,) = self.servers("opensearch", "--members", "1")
         self.lab("kill", "daemon")
         self.watch_nodes([first, second]).raises("ClusterIdentitySplit")
 
@@ -61,7 +66,11 @@ class Search(Watching):
             daemon.shows("q_replication_link_up", 1, 1)
 
         def master():
-            return until(lambda: [one for one in addresses if daemon.values(f'q_leader_claim{{member="{one}:9200"}} == 1')], PATIENCE, "a master")[0]
+            return until(
+                lambda: [one for one in addresses if daemon.values(f'q_leader_claim{{member="{one}:9200"}} == 1')],
+                PATIENCE,
+                "a master",
+            )[0]
 
         for name in names.values():
             settle()
@@ -81,19 +90,35 @@ class Search(Watching):
         settle()
 
         # A write waits for a replica that is cut off, until the master removes that node.
-        primary = next(shard["node"] for shard in request(addresses[0], "GET", "/_cat/shards/logs?format=json") if shard["prirep"] == "p")
+        primary = next(
+            shard["node"]
+            for shard in request(addresses[0], "GET", "/_cat/shards/logs?format=json")
+            if shard["prirep"] == "p"
+        )
         writer = next(one for one in addresses if names[one] == primary)
         request(writer, "POST", "/logs/_doc", {"text": "creates the mapping"})
         replica = next(one for one in addresses if one not in (writer, master()))
         self.lab("cut", names[replica])
         with self.assertRaises(ask.NotReady):
-            ask.exchange("POST", writer, opensearch.PORT, "/logs/_doc", '{"text": "waits"}', {"Content-Type": "application/json"}, None, 3)
-        daemon.shows(f'q_replication_lag_entries{{member="{replica}:9200"}} == 1 and q_replication_lag_seconds > 0 and q_replication_link_up == 1', 1)
+            ask.exchange(
+                "POST",
+                writer,
+                opensearch.PORT,
+                "/logs/_doc",
+                '{"text": "waits"}',
+                {"Content-Type": "application/json"},
+                None,
+                3,
+            )
+        daemon.shows(
+            f'q_replication_lag_entries{{member="{replica}:9200"}} == 1 and q_replication_lag_seconds > 0 and q_replication_link_up == 1',
+            1,
+        )
         daemon.raises("ReplicationLinkDown", replica)
         self.lab("heal")
         settle()
 
-        elections, = daemon.values("sum(q_leader_elections_total)")
+        (elections,) = daemon.values("sum(q_leader_elections_total)")
         old = master()
         self.lab("cut", names[old])
         daemon.shows(f'q_leader_claim{{member!="{old}:9200"}} == 1', 1)
@@ -102,7 +127,12 @@ class Search(Watching):
         settle()
         self.assertLessEqual(daemon.fired(), {"ReplicationLinkDown", "ReplicationLag"})
 
-        request(addresses[0], "PUT", "/unreplicated", {"settings": {"number_of_replicas": 0, "routing.allocation.require._name": "opensearch-3"}})
+        request(
+            addresses[0],
+            "PUT",
+            "/unreplicated",
+            {"settings": {"number_of_replicas": 0, "routing.allocation.require._name": "opensearch-3"}},
+        )
         self.lab("kill", "opensearch-3")
         daemon.raises("PartitionsLeaderless", "1 shard(s)")
         daemon.says("unreplicated")
@@ -111,7 +141,12 @@ class Search(Watching):
 
     def run_runbook_commands(self, addresses):
         self.variables = {"CURL": "curl -sS -m 10", "ES_NODES": " ".join(f"http://{one}:9200" for one in addresses)}
-        blocks = {block.text for page in runbook_pages.pages().values() for block in page.blocks if block.subsection == "Elasticsearch"}
+        blocks = {
+            block.text
+            for page in runbook_pages.pages().values()
+            for block in page.blocks
+            if block.subsection == "Elasticsearch"
+        }
         self.assertTrue(blocks)
         for text in blocks:
             self.assertNotRegex(self.shell(text), r'^\s*$|"root_cause"', text)
@@ -131,18 +166,25 @@ class Search(Watching):
 
     @deep
     def test_the_documented_user_and_api_key(self):
-        address, = self.servers("elasticsearch")
+        (address,) = self.servers("elasticsearch")
         shutil.copy(self.path("lab/certs/ca.crt"), self.path("http_ca.crt"))
         self.write(".netrc", "default login {} password {}\n".format(*elasticsearch.ADMIN.split(":")))
         self.variables = {"ES_URL": f"https://{address}:9200", "HOME": self.folder, "CURL_CA_BUNDLE": "http_ca.crt"}
         self.paste("elasticsearch")
         self.paste("elasticsearch-key")
         with_user = printed("elasticsearch", [address] * 3).replace(f", {address}:9200", "")
-        with_key = with_user.replace("name: search", "name: key").partition("  username:")[0] + "  api_key_file: elasticsearch.key\n"
+        with_key = (
+            with_user.replace("name: search", "name: key").partition("  username:")[0]
+            + "  api_key_file: elasticsearch.key\n"
+        )
         daemon = self.watch(with_user + with_key, interval="3s")
         daemon.shows("q_leaders", 1, 1)
         daemon.shows("q_shards_leaderless", 0, 0)
-        daemon.is_quiet(**dict.fromkeys(("CertificateExpires", "CertificateOverdue"), "the lab's certificates are valid for two days"))
+        daemon.is_quiet(
+            **dict.fromkeys(
+                ("CertificateExpires", "CertificateOverdue"), "the lab's certificates are valid for two days"
+            )
+        )
         self.assertRegex(self.shell("./quorumwatch discover"), rf"(?s)system: elasticsearch.*{address}:9200")
 
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """What stands between clients and a leader: HAProxy, names, certificates."""
+
 import contextlib
 import os
 import signal
@@ -99,12 +100,16 @@ while True:
 
 
 def haproxy_config(first, second, socket):
-    check = b"".join(kind + (len(body) + 4).to_bytes(4, "big") + body for kind, body in ((b"", LOGIN), (b"Q", QUESTION), (b"X", b"")))
+    check = b"".join(
+        kind + (len(body) + 4).to_bytes(4, "big") + body for kind, body in ((b"", LOGIN), (b"Q", QUESTION), (b"X", b""))
+    )
     return HAPROXY.format(first, second, check=check.hex(), socket=socket)
 
 
 def dnsmasq(test, name, *options):
-    return test.lab("run", name, "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", *options)
+    return test.lab(
+        "run", name, "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", *options
+    )
 
 
 class FailoverPath(Watching):
@@ -114,10 +119,19 @@ class FailoverPath(Watching):
         proxy = self.lab("run", "proxy", "--", "haproxy", "-W", "-db", "-f", self.path("haproxy.cfg"))
         self.write("hosts", f"{old} orders.db.example\n")
         zone = dnsmasq(self, "zone", "--addn-hosts=" + self.path("hosts"), "--local=/example/", "--local-ttl=1")
-        fresh, stale = (dnsmasq(self, name, "--server=" + zone["address"], f"--min-cache-ttl={ttl}")["address"] for name, ttl in (("fresh", 0), ("stale", 3000)))
-        self.shell(f"until dig +short orders.db.example @{stale} | grep -qx {old}; do sleep 0.2; done", ["timeout", "60"])
-        daemon = self.watch(f"- {{system: postgres, name: orders, members: [{old}, {new}], username: monitor}}\n" + printed("haproxy", [proxy["address"]])
-                            + f"- {{system: haproxy, name: local, members: [{self.path('socket')}]}}\n" + printed("dns", [fresh, stale, zone["address"]]))
+        fresh, stale = (
+            dnsmasq(self, name, "--server=" + zone["address"], f"--min-cache-ttl={ttl}")["address"]
+            for name, ttl in (("fresh", 0), ("stale", 3000))
+        )
+        self.shell(
+            f"until dig +short orders.db.example @{stale} | grep -qx {old}; do sleep 0.2; done", ["timeout", "60"]
+        )
+        daemon = self.watch(
+            f"- {{system: postgres, name: orders, members: [{old}, {new}], username: monitor}}\n"
+            + printed("haproxy", [proxy["address"]])
+            + f"- {{system: haproxy, name: local, members: [{self.path('socket')}]}}\n"
+            + printed("dns", [fresh, stale, zone["address"]])
+        )
         daemon.shows("q_dns_behind_seconds", 0, 0, 0)
         daemon.shows('q_leader_claim{member="pg1"}', 1)
         daemon.shows("q_backend_usable_servers", 1, 1, 2, 2)
@@ -138,11 +152,15 @@ class FailoverPath(Watching):
         os.kill(zone["pid"], signal.SIGHUP)
         daemon.raises("DnsBehind", stale)
         daemon.shows("count(q_dns_behind_seconds == 0)", 2)
-        for words in (rf"{stale}:53 orders.db.example: DNS record is out of date: the server returns {old}, but the leader is {new}:5432; stale for at least \d+",
-                      "haproxy front pg .{0,30}pg2"):
+        for words in (
+            rf"{stale}:53 orders.db.example: DNS record is out of date: the server returns {old}, but the leader is {new}:5432; stale for at least \d+",
+            "haproxy front pg .{0,30}pg2",
+        ):
             daemon.says(words)
         eventually(lambda: self.assertEqual(daemon.fired(), {"DnsBehind"}))
-        self.assertIn("DNS record is out of date", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true"))
+        self.assertIn(
+            "DNS record is out of date", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true")
+        )
         daemon.raises("DnsTtlTooLong")
 
         self.lab("start", "postgres-1")
@@ -155,7 +173,9 @@ class FailoverPath(Watching):
         zone = dnsmasq(self, "zone", "--addn-hosts=" + self.path("hosts"), "--local=/example/")
         self.write("haproxy.cfg", BROKEN_BACKENDS.format(zone=zone["address"]) + BLOCKS["conf haproxy haproxy.cfg"])
         proxy = self.lab("run", "proxy", "--", "haproxy", "-db", "-f", self.path("haproxy.cfg"))["address"]
-        daemon = self.watch(f"- {{system: haproxy, name: front, members: ['{proxy}:8404'], backends: [{{match: 'idle-.*', expect: ignore}}]}}\n")
+        daemon = self.watch(
+            f"- {{system: haproxy, name: front, members: ['{proxy}:8404'], backends: [{{match: 'idle-.*', expect: ignore}}]}}\n"
+        )
         daemon.shows("q_backend_usable_servers", 1, 1, 1)
         self.shell(f"curl -s 'http://{proxy}/{{discovered,sorry,broken,idle-blue}}/[1-20]'")
         daemon.raises("BackendOnBackup", "backend sorry")
@@ -165,7 +185,10 @@ class FailoverPath(Watching):
         os.kill(zone["pid"], signal.SIGHUP)
         daemon.raises("BackendDown", "backend discovered")
         daemon.says("service discovery returns no address")
-        self.assertEqual(sorted(one["labels"]["backend"] for one in daemon.alerts() if "backend" in one["labels"]), ["broken", "discovered", "sorry"])
+        self.assertEqual(
+            sorted(one["labels"]["backend"] for one in daemon.alerts() if "backend" in one["labels"]),
+            ["broken", "discovered", "sorry"],
+        )
 
     def test_names_that_are_missing_stale_weighted_or_large(self):
         def zone(name, serial, record):
@@ -176,44 +199,103 @@ class FailoverPath(Watching):
         new, old, twin = zone("new", 8, "10.0.0.2"), zone("old", 7, "10.0.0.1"), zone("twin", 8, "10.0.0.1")
         weighted = self.lab("run", "weighted", "--", "/usr/bin/python3", "-c", WEIGHTED)["address"]
         self.write("hosts", "".join(f"10.0.1.{n} large.example\n" for n in range(1, 121)))
-        resolver = dnsmasq(self, "resolver", "--local=/example/", "--addn-hosts=" + self.path("hosts"), "--local-ttl=5", "--host-record=db.example,10.0.0.2",
-                           "--cname=alias.example,db.example,300")["address"]
+        resolver = dnsmasq(
+            self,
+            "resolver",
+            "--local=/example/",
+            "--addn-hosts=" + self.path("hosts"),
+            "--local-ttl=5",
+            "--host-record=db.example,10.0.0.2",
+            "--cname=alias.example,db.example,300",
+        )["address"]
         for server in (new, old, twin, weighted, resolver):
-            self.shell(f"until dig +short +tries=1 +time=1 db.example @{server} | grep -q ^10; do sleep 0.2; done", ["timeout", "60"])
-        targets = {"gone": "names: [gone.example]", "stale": f"names: [db.example], authoritative: [{new}, {old}]",
-                   "twins": f"names: [db.example], authoritative: [{new}, {twin}]", "weighted": f"names: [db.example], authoritative: [{weighted}]",
-                   "managed": "names: [alias.example]", "moved": "names: [alias.example], failover_changes: cname"}
-        daemon = self.watch("".join(f"- {{system: dns, name: {name}, members: [{resolver}], {keys}}}\n" for name, keys in targets.items()), interval="5s")
+            self.shell(
+                f"until dig +short +tries=1 +time=1 db.example @{server} | grep -q ^10; do sleep 0.2; done",
+                ["timeout", "60"],
+            )
+        targets = {
+            "gone": "names: [gone.example]",
+            "stale": f"names: [db.example], authoritative: [{new}, {old}]",
+            "twins": f"names: [db.example], authoritative: [{new}, {twin}]",
+            "weighted": f"names: [db.example], authoritative: [{weighted}]",
+            "managed": "names: [alias.example]",
+            "moved": "names: [alias.example], failover_changes: cname",
+        }
+        daemon = self.watch(
+            "".join(
+                f"- {{system: dns, name: {name}, members: [{resolver}], {keys}}}\n" for name, keys in targets.items()
+            ),
+            interval="5s",
+        )
         daemon.raises("DnsNameMissing", "gone.example")
         daemon.raises("DnsServersDisagree", "twins")
         daemon.raises("DnsTtlTooLong", "moved")
-        daemon.says(rf"{old}:53 db.example: DNS record is out of date: .{{0,60}}its SOA serial is 7, and {new}:53 has 8")
+        daemon.says(
+            rf"{old}:53 db.example: DNS record is out of date: .{{0,60}}its SOA serial is 7, and {new}:53 has 8"
+        )
         daemon.shows('q_dns_behind_seconds{target="weighted"}', 0, 0)
         daemon.shows('q_dns_ttl_seconds{target="managed"}', 5)
-        self.assertEqual(sorted(one["labels"]["target"] for one in daemon.alerts()
-                                if "Dns" in one["labels"]["alertname"] and one["labels"]["target"] != "stale"), ["gone", "moved", "twins"])
+        self.assertEqual(
+            sorted(
+                one["labels"]["target"]
+                for one in daemon.alerts()
+                if "Dns" in one["labels"]["alertname"] and one["labels"]["target"] != "stale"
+            ),
+            ["gone", "moved", "twins"],
+        )
 
         self.assertIn(" tc ", self.shell(f"dig +ignore +bufsize=1232 large.example @{resolver}"))
-        self.write("quorumwatch.yml", f"targets: [{{system: dns, name: large, names: [large.example], members: [{resolver}]}}]")
-        self.until(lambda one: any("and 115 more" in reading["detail"] for reading in one.all["facts"]["readings"] if "detail" in reading), "all addresses")
+        self.write(
+            "quorumwatch.yml", f"targets: [{{system: dns, name: large, names: [large.example], members: [{resolver}]}}]"
+        )
+        self.until(
+            lambda one: any(
+                "and 115 more" in reading["detail"] for reading in one.all["facts"]["readings"] if "detail" in reading
+            ),
+            "all addresses",
+        )
 
     def test_a_clock_three_days_ahead_refuses_a_good_certificate(self):
         address, *_ = self.servers("chrony", "--offset", str(3 * 86400))
         for name, days in (("served", 2), ("api", 90)):
-            self.shell(f"openssl req -x509 -newkey ed25519 -nodes -subj /CN=api.example -days {days} -keyout {name}.key -out {name}.crt")
-        self.lab("run", "--at", "chrony-1", "api", "--", "openssl", "s_server", "-www", "-accept", "443", "-Verify", "1",
-                 "-cert", self.path("served.crt"), "-key", self.path("served.key"))
-        daemon = self.watch(printed("certificates", [address]) + f"- {{system: clocks, name: time, members: ['ntp://{address}']}}\n")
+            self.shell(
+                f"openssl req -x509 -newkey ed25519 -nodes -subj /CN=api.example -days {days} -keyout {name}.key -out {name}.crt"
+            )
+        self.lab(
+            "run",
+            "--at",
+            "chrony-1",
+            "api",
+            "--",
+            "openssl",
+            "s_server",
+            "-www",
+            "-accept",
+            "443",
+            "-Verify",
+            "1",
+            "-cert",
+            self.path("served.crt"),
+            "-key",
+            self.path("served.key"),
+        )
+        daemon = self.watch(
+            printed("certificates", [address]) + f"- {{system: clocks, name: time, members: ['ntp://{address}']}}\n"
+        )
         daemon.raises("CertificateRefused", f"by the clock of {address}:443")
-        daemon.says(r"clock is [23] d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2 d|1 d 23 h) by the local clock")
+        daemon.says(
+            r"clock is [23] d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2 d|1 d 23 h) by the local clock"
+        )
         daemon.shows("q_certificate_file_newer", 1)
         daemon.raises("CertificateNotLoaded")
         daemon.raises("ClockSkewed")
         self.assert_metrics_are_sound(daemon)
 
     def test_a_target_with_tls_watches_its_certificates(self):
-        address, = self.servers("postgres", "--standbys", "0", "--tls")
-        daemon = self.watch(f"- {{system: postgres, name: orders, members: [{address}], username: monitor, tls: {{ca_file: lab/certs/ca.crt}}}}\n")
+        (address,) = self.servers("postgres", "--standbys", "0", "--tls")
+        daemon = self.watch(
+            f"- {{system: postgres, name: orders, members: [{address}], username: monitor, tls: {{ca_file: lab/certs/ca.crt}}}}\n"
+        )
         daemon.shows("round(q_certificate_expiry_seconds / 3600)", 48, 48)
         daemon.is_quiet()
 

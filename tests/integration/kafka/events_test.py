@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A producer writes 100,000 events with known faults to Kafka and to a Redis stream: exactly these are counted."""
+
 import json
 import random
 import subprocess
@@ -17,18 +18,28 @@ STREAMS, LENGTH = 100, 1000
 
 def faulty_events():
     """Stream, number and id. Each fault has four numbers of a stream to itself."""
-    fours = [[(f"v{stream}", number, f"secret-{stream}-{number}") for number in range(first, first + 4)]
-             for first in range(0, LENGTH, 4) for stream in range(STREAMS)]
+    fours = [
+        [(f"v{stream}", number, f"secret-{stream}-{number}") for number in range(first, first + 4)]
+        for first in range(0, LENGTH, 4)
+        for stream in range(STREAMS)
+    ]
     kinds = [kind for kind, count in FAULTS.items() for _ in range(count)]
     for kind, four in zip(kinds, random.Random(1).sample(fours, len(kinds)), strict=True):
         a, b, c, d = four
-        four[:] = {"out_of_order": [a, c, b, d], "missing": [a, c, d], "duplicated": [a, b, c, b, d], "id_collisions": [a, (*b[:2], a[2]), c, d]}[kind]
+        four[:] = {
+            "out_of_order": [a, c, b, d],
+            "missing": [a, c, d],
+            "duplicated": [a, b, c, b, d],
+            "id_collisions": [a, (*b[:2], a[2]), c, d],
+        }[kind]
     return [event for four in fours for event in four]
 
 
 class Events(Watching):
     def to_kafka(self, events, settings=None, end=None):
-        producer = confluent_kafka.Producer({"bootstrap.servers": self.broker, "enable.idempotence": True, **(settings or {})})
+        producer = confluent_kafka.Producer(
+            {"bootstrap.servers": self.broker, "enable.idempotence": True, **(settings or {})}
+        )
         if end:
             producer.init_transactions(60)
             producer.begin_transaction()
@@ -41,22 +52,31 @@ class Events(Watching):
             getattr(producer, end)(60)
 
     def to_redis(self, events):
-        lines = "".join(f"XADD videos * video {stream} body '{json.dumps({'seq': number, 'id': name})}'\r\n" for stream, number, name in events)
-        subprocess.run(["redis-cli", "-h", self.redis, "--pipe"], input=lines, text=True, check=True, capture_output=True)
+        lines = "".join(
+            f"XADD videos * video {stream} body '{json.dumps({'seq': number, 'id': name})}'\r\n"
+            for stream, number, name in events
+        )
+        subprocess.run(
+            ["redis-cli", "-h", self.redis, "--pipe"], input=lines, text=True, check=True, capture_output=True
+        )
 
     def test_counts(self):
-        self.broker, = self.servers("kafka", "--nodes", "1")
-        self.redis, = self.servers("redis", "--replicas", "0", "--sentinels", "0")
+        (self.broker,) = self.servers("kafka", "--nodes", "1")
+        (self.redis,) = self.servers("redis", "--replicas", "0", "--sentinels", "0")
         self.variables = {"REDIS_NODES": f"{self.redis}:6379"}
         self.paste("redis")
         self.paste("redis-streams")
         # The documented target also names this stream, and a missing stream raises an alert.
-        subprocess.run(["redis-cli", "-h", self.redis, "XADD", "jobs", "*", "job", "1"], check=True, capture_output=True)
+        subprocess.run(
+            ["redis-cli", "-h", self.redis, "XADD", "jobs", "*", "job", "1"], check=True, capture_output=True
+        )
         admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": self.broker})
         admin.create_topics([confluent_kafka.admin.NewTopic("video.events", 3, 1)])["video.events"].result(60)
         for send in (self.to_kafka, self.to_redis):
             send([("before", 1, "twice")] * 2)
-        targets = (printed("kafka-events", [self.broker]) + printed("redis-streams", [self.redis])).replace("}]", ", missing_after: 15s}]")
+        targets = (printed("kafka-events", [self.broker]) + printed("redis-streams", [self.redis])).replace(
+            "}]", ", missing_after: 15s}]"
+        )
         daemon = self.watch(targets)
         daemon.rounds(2)
         daemon.shows("q_events_behind_seconds", 0, 0)
@@ -82,14 +102,18 @@ class Events(Watching):
         for end in ("abort_transaction", "commit_transaction"):
             self.to_kafka(later, {"transactional.id": "uploads"}, end)
         self.to_redis(later)
-        daemon = self.watch(targets.replace("stream: /videoId", "stream: key").replace("id: /eventId", "id: 'header:ce_id'"))
+        daemon = self.watch(
+            targets.replace("stream: /videoId", "stream: key").replace("id: /eventId", "id: 'header:ce_id'")
+        )
         daemon.shows("q_events_read_total", 3, 3)
         daemon.shows("q_events_out_of_order_total", 1, 1)
 
         self.lab("kill", "daemon")
         for send in (self.to_kafka, self.to_redis):
             send([(f"many-{number % 9}", number // 9, f"many-{number}") for number in range(20000)])
-        daemon = self.watch(targets.replace("missing_after: 15s", "missing_after: 0s, window: 5s, max_bytes_per_second: 100"))
+        daemon = self.watch(
+            targets.replace("missing_after: 15s", "missing_after: 0s, window: 5s, max_bytes_per_second: 100")
+        )
         daemon.says("skipped because the check was (behind for a whole window|a full window behind)")
         daemon.shows("q_events_skips_total", 1, 1)
         daemon.shows("q_events_missing_total", 0, 0)

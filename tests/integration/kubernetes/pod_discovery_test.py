@@ -3,6 +3,7 @@
 
 There is no kubelet: the test writes each Pod's status, and a Pod that is deleted in order stays terminating. QW_DEEP=1 adds 5,000 Pods.
 """
+
 import http.client
 import json
 import os
@@ -24,7 +25,10 @@ from support.paths import ROOT
 from support.waiting import PATIENCE, until
 from support.watching import Watching, main
 
-RECIPES = {block.info.split()[-1]: block.text for block in blocks.of(os.path.join(ROOT, "docs/discovery.md"), "docs/discovery.md")}
+RECIPES = {
+    block.info.split()[-1]: block.text
+    for block in blocks.of(os.path.join(ROOT, "docs/discovery.md"), "docs/discovery.md")
+}
 PODS = "/api/v1/namespaces/shop/pods"
 ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
 
@@ -33,10 +37,15 @@ class Api:
     """The lab's API server, as its administrator."""
 
     def __init__(self, address, ca_file):
-        self.connection = http.client.HTTPSConnection(address, kubernetes.PORT, context=ssl.create_default_context(cafile=ca_file), timeout=PATIENCE)
+        self.connection = http.client.HTTPSConnection(
+            address, kubernetes.PORT, context=ssl.create_default_context(cafile=ca_file), timeout=PATIENCE
+        )
 
     def call(self, method, path, body=None):
-        headers = {"Authorization": f"Bearer {kubernetes.TOKEN}", "Content-Type": "application/" + ("merge-patch+json" if method == "PATCH" else "json")}
+        headers = {
+            "Authorization": f"Bearer {kubernetes.TOKEN}",
+            "Content-Type": "application/" + ("merge-patch+json" if method == "PATCH" else "json"),
+        }
         self.connection.request(method, path, body and json.dumps(body), headers)
         reply = self.connection.getresponse()
         text = reply.read().decode()
@@ -45,10 +54,20 @@ class Api:
         return text
 
     def create(self, name, labels, address=None, node="node-a", annotations=None):
-        self.call("POST", PODS, {"metadata": {"name": name, "labels": labels, "annotations": annotations},
-                                 "spec": {"nodeName": node, "containers": [{"name": "server", "image": "server"}]}})
+        self.call(
+            "POST",
+            PODS,
+            {
+                "metadata": {"name": name, "labels": labels, "annotations": annotations},
+                "spec": {"nodeName": node, "containers": [{"name": "server", "image": "server"}]},
+            },
+        )
         if address:
-            self.call("PATCH", f"{PODS}/{name}/status", {"status": {"phase": "Running", "podIP": address, "podIPs": [{"ip": address}]}})
+            self.call(
+                "PATCH",
+                f"{PODS}/{name}/status",
+                {"status": {"phase": "Running", "podIP": address, "podIPs": [{"ip": address}]}},
+            )
 
     def delete(self, name, grace=0):
         self.call("DELETE", f"{PODS}/{name}?gracePeriodSeconds={grace}")
@@ -56,8 +75,11 @@ class Api:
     def lists(self):
         """The number of requests for lists of a namespace's Pods."""
         self.connection.close()  # the server may have closed it as idle
-        return sum(int(count) for labels, count in re.findall(r"(?m)^apiserver_request_total{(.*)} (\d+)$", self.call("GET", "/metrics"))
-                   if all(label in labels for label in ('resource="pods"', 'scope="namespace"', 'verb="LIST"')))
+        return sum(
+            int(count)
+            for labels, count in re.findall(r"(?m)^apiserver_request_total{(.*)} (\d+)$", self.call("GET", "/metrics"))
+            if all(label in labels for label in ('resource="pods"', 'scope="namespace"', 'verb="LIST"'))
+        )
 
 
 def instance(cluster):
@@ -67,7 +89,7 @@ def instance(cluster):
 class PodDiscovery(Watching):
     def setUp(self):
         super().setUp()
-        self.api_address, = self.servers("kubernetes")
+        (self.api_address,) = self.servers("kubernetes")
         self.api = Api(self.api_address, self.path("lab/certs/ca.crt"))
         self.addCleanup(self.api.connection.close)
         for namespace in ("shop", rendering.NAMESPACE):
@@ -75,21 +97,36 @@ class PodDiscovery(Watching):
         self.api.call("POST", "/api/v1/namespaces/shop/serviceaccounts", {"metadata": {"name": "default"}})
         accounts = f"/api/v1/namespaces/{rendering.NAMESPACE}/serviceaccounts"
         self.api.call("POST", accounts, {"metadata": {"name": rendering.RELEASE}})
-        self.token = json.loads(self.api.call("POST", f"{accounts}/{rendering.RELEASE}/token", {"spec": {}}))["status"]["token"]
+        self.token = json.loads(self.api.call("POST", f"{accounts}/{rendering.RELEASE}/token", {"spec": {}}))["status"][
+            "token"
+        ]
         self.write("token", self.token)
-        self.in_a_pod = ["env", f"KUBERNETES_SERVICE_HOST={self.api_address}", f"KUBERNETES_SERVICE_PORT={kubernetes.PORT}", "unshare", "-m", "sh", "-ec",
-                         f'mount -t tmpfs none /var/run; mkdir -p {ACCOUNT}; cp {self.path("lab/certs/ca.crt")} {self.path("token")} {ACCOUNT}; exec "$@"', "sh"]
+        self.in_a_pod = [
+            "env",
+            f"KUBERNETES_SERVICE_HOST={self.api_address}",
+            f"KUBERNETES_SERVICE_PORT={kubernetes.PORT}",
+            "unshare",
+            "-m",
+            "sh",
+            "-ec",
+            f'mount -t tmpfs none /var/run; mkdir -p {ACCOUNT}; cp {self.path("lab/certs/ca.crt")} {self.path("token")} {ACCOUNT}; exec "$@"',
+            "sh",
+        ]
 
     def recipe(self, name):
         """With the lab's paths, and the name in the lab's certificates."""
-        return RECIPES[name].replace("/etc/quorumwatch/secrets", self.path("secrets")).replace("$(group)-rw", "localhost")
+        return (
+            RECIPES[name].replace("/etc/quorumwatch/secrets", self.path("secrets")).replace("$(group)-rw", "localhost")
+        )
 
     def grant(self):
         """What the chart makes of the recipe."""
-        done = rendering.helm("default", "--set-json", "config=" + json.dumps(yaml.safe_load(RECIPES["cloudnative-pg"])))
+        done = rendering.helm(
+            "default", "--set-json", "config=" + json.dumps(yaml.safe_load(RECIPES["cloudnative-pg"]))
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         for kind in ("Role", "RoleBinding"):
-            one, = rendering.of_kind(rendering.objects(done.stdout), kind)
+            (one,) = rendering.of_kind(rendering.objects(done.stdout), kind)
             self.api.call("POST", f"/apis/rbac.authorization.k8s.io/v1/namespaces/shop/{kind.lower()}s", one)
 
     def add_secrets(self, cluster, system="postgres"):
@@ -101,20 +138,36 @@ class PodDiscovery(Watching):
         return self.servers("postgres", "--standbys", str(standbys), "--tls", "--password", f"password-of-{cluster}")
 
     def start_daemon(self, name):
-        started = self.lab("run", "--at", "daemon", name, "--", *self.in_a_pod, self.daemon, "run", "--config.file=" + self.path("quorumwatch.yml"),
-                           "--web.listen-address=0.0.0.0:10979", "--storage.path=" + self.path("state"))
+        started = self.lab(
+            "run",
+            "--at",
+            "daemon",
+            name,
+            "--",
+            *self.in_a_pod,
+            self.daemon,
+            "run",
+            "--config.file=" + self.path("quorumwatch.yml"),
+            "--web.listen-address=0.0.0.0:10979",
+            "--storage.path=" + self.path("state"),
+        )
         return Daemon(started["address"])
 
     def node(self, name):
         return self.lab("show")["nodes"][name]
 
     def command(self, *words):
-        return subprocess.run([*self.in_a_pod, self.daemon, *words, "--config.file=quorumwatch.yml"], cwd=self.folder, capture_output=True, text=True,
-                              check=False)
+        return subprocess.run(
+            [*self.in_a_pod, self.daemon, *words, "--config.file=quorumwatch.yml"],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     def test_clusters_come_and_go(self):
         primary, standby, spare = self.postgres("orders", 2)
-        billing, = self.postgres("billing", 0)
+        (billing,) = self.postgres("billing", 0)
         self.add_secrets("orders")
         self.api.create("orders-1", instance("orders"), primary)
         self.api.create("orders-2", instance("orders"), standby, "node-b")
@@ -122,14 +175,22 @@ class PodDiscovery(Watching):
         os.mkdir(self.path("state"))
         os.mkdir(self.path("teams"))
         self.write("quorumwatch.yml", "defaults: {interval: 1s}\nrules: {interval: 1s}\ntarget_files: [teams/*.yml]\n")
-        self.write("teams/shop.yml", self.recipe("cloudnative-pg").replace("username: quorumwatch", "username: monitor\n    labels: {team: shop}"))
+        self.write(
+            "teams/shop.yml",
+            self.recipe("cloudnative-pg").replace(
+                "username: quorumwatch", "username: monitor\n    labels: {team: shop}"
+            ),
+        )
 
         refused = self.command("once")
         self.assertEqual(refused.returncode, 1, refused.stderr)
         self.assertIn("grant the account list and watch", refused.stderr)
         daemon = self.start_daemon("first")
         daemon.raises("MembersNotFound", "lacks permission")
-        self.assertEqual([("cloudnative-pg", "shop")], [(one["labels"]["target"], one["labels"]["team"]) for one in daemon.alerts("MembersNotFound")])
+        self.assertEqual(
+            [("cloudnative-pg", "shop")],
+            [(one["labels"]["target"], one["labels"]["team"]) for one in daemon.alerts("MembersNotFound")],
+        )
         self.grant()
         daemon.shows('q_member_up{target="orders"}', 1, 1)
         daemon.shows('q_replication_link_up{target="orders", member="orders-2:5432"}', 1)
@@ -152,7 +213,7 @@ class PodDiscovery(Watching):
 
         # A Pod is deleted in order, and returns with another address.
         probes = 'q_member_probes_total{member="orders-2:5432"}'
-        before, = daemon.values(probes)
+        (before,) = daemon.values(probes)
         self.api.delete("orders-2", grace=600)
         daemon.shows('q_member_up{target="orders"}', 1)
         self.lab("kill", "--in-order", "postgres-2")
@@ -203,12 +264,17 @@ class PodDiscovery(Watching):
         daemon.shows('q_probe_success{target="orders"}', 1)
 
     def test_the_kafka_write_check_works_with_discovered_pods(self):
-        broker, = self.servers("kafka", "--nodes", "1")
-        self.shell(f"{ROOT}/tests/support/lab/kafka-client --bootstrap {broker}:9092 topic create quorumwatch-canary --partitions 1 --copies 1")
+        (broker,) = self.servers("kafka", "--nodes", "1")
+        self.shell(
+            f"{ROOT}/tests/support/lab/kafka-client --bootstrap {broker}:9092 topic create quorumwatch-canary --partitions 1 --copies 1"
+        )
         self.grant()
         self.api.create("events-0", {"app": "kafka"}, broker)
-        self.write("quorumwatch.yml", "defaults: {interval: 2s}\ntargets:\n- {system: kafka, name: events, write_check: true, "
-                   "bootstrap: {kubernetes: {namespace: shop, selector: app=kafka, port: 9092}}}\n")
+        self.write(
+            "quorumwatch.yml",
+            "defaults: {interval: 2s}\ntargets:\n- {system: kafka, name: events, write_check: true, "
+            "bootstrap: {kubernetes: {namespace: shop, selector: app=kafka, port: 9092}}}\n",
+        )
         daemon = self.start_daemon("daemon")
         daemon.shows("q_kafka_canary_received_total > bool 0", 1)
         daemon.shows('min(q_service_up{operation="write"})', 1)
@@ -220,12 +286,18 @@ class PodDiscovery(Watching):
     def check_commands(self, daemon):
         self.assertIn("good, 0 targets and 1 entry with group_by", self.command("check").stdout)
         one = self.command("once", "orders", "--output=json")
-        self.assertEqual((0, ["orders"]), (one.returncode, [json.loads(line)["target"] for line in one.stdout.splitlines()]), one.stdout + one.stderr)
+        self.assertEqual(
+            (0, ["orders"]),
+            (one.returncode, [json.loads(line)["target"] for line in one.stdout.splitlines()]),
+            one.stdout + one.stderr,
+        )
         self.assertEqual(2, len(self.command("once", "cloudnative-pg", "--output=json").stdout.splitlines()))
         self.assertEqual(2, self.command("once", "odrers").returncode)
         self.assertIn("postgres/billing", daemon.get("/runbooks/QuorumwatchTargetDown?system=postgres&target=billing"))
         self.write("record.yml", "defaults: {interval: 1s}\ntarget_files: [teams/*.yml]\n")
-        self.shell("./quorumwatch record --config.file=record.yml --for=6s orders | zcat >orders.recording", self.in_a_pod)
+        self.shell(
+            "./quorumwatch record --config.file=record.yml --for=6s orders | zcat >orders.recording", self.in_a_pod
+        )
         self.assertIn("orders-2%3A5432:node-b:1", self.read("orders.recording"))
         replayed = self.command("replay", "orders.recording")
         self.assertEqual(0, replayed.returncode, replayed.stderr)
@@ -233,10 +305,32 @@ class PodDiscovery(Watching):
     def check_other_recipes(self):
         """The labels of each operator's server Pods, and of other Pods of the same cluster. No Pod has an address."""
         name, instance_of, component = (f"app.kubernetes.io/{key}" for key in ("name", "instance", "component"))
-        pods = {"zalando": ("postgres", [5432], {"cluster-name": "x", "application": "spilo"}, {"application": "db-connection-pooler"}),
-                "strimzi": ("kafka", [9093], {"strimzi.io/cluster": "x", "strimzi.io/broker-role": "true"}, {"strimzi.io/broker-role": "false"}),
-                "rabbitmq-operator": ("rabbitmq", [15672], {name: "x", component: "rabbitmq"}, {component: "rabbitmq-operator"}),
-                "bitnami-redis": ("redis", [26379, 6379], {name: "redis", instance_of: "x", component: "node"}, {name: "other"})}
+        pods = {
+            "zalando": (
+                "postgres",
+                [5432],
+                {"cluster-name": "x", "application": "spilo"},
+                {"application": "db-connection-pooler"},
+            ),
+            "strimzi": (
+                "kafka",
+                [9093],
+                {"strimzi.io/cluster": "x", "strimzi.io/broker-role": "true"},
+                {"strimzi.io/broker-role": "false"},
+            ),
+            "rabbitmq-operator": (
+                "rabbitmq",
+                [15672],
+                {name: "x", component: "rabbitmq"},
+                {component: "rabbitmq-operator"},
+            ),
+            "bitnami-redis": (
+                "redis",
+                [26379, 6379],
+                {name: "redis", instance_of: "x", component: "node"},
+                {name: "other"},
+            ),
+        }
         for recipe, (system, ports, labels, other) in pods.items():
             self.api.create(recipe, labels)
             self.api.create(recipe + "-other", labels | other)
@@ -244,7 +338,9 @@ class PodDiscovery(Watching):
             self.write("quorumwatch.yml", self.recipe(recipe))
             done = self.command("once", "--output=json")
             unanswered = json.loads(done.stdout)["facts"]["unanswered"]
-            self.assertEqual([f"{recipe}:{port}" for port in ports], sorted(one["member"] for one in unanswered), done.stderr)
+            self.assertEqual(
+                [f"{recipe}:{port}" for port in ports], sorted(one["member"] for one in unanswered), done.stderr
+            )
 
     @unittest.skipUnless(os.environ.get("QW_DEEP"), "takes five minutes; tests/run deep runs it")
     def test_a_large_namespace_costs_nothing_at_rest(self):
@@ -252,11 +348,21 @@ class PodDiscovery(Watching):
         for number in range(5000):
             matches = number % 100 == 0
             # The annotation gives the Pod the size of a real one.
-            self.api.create(f"pod-{number}", {"app": "db" if matches else "other"}, annotations={"padding": "x" * 12_000} if matches else None)
+            self.api.create(
+                f"pod-{number}",
+                {"app": "db" if matches else "other"},
+                annotations={"padding": "x" * 12_000} if matches else None,
+            )
         os.mkdir(self.path("state"))
         resident = {}
-        for name, members in (("listed", json.dumps([f"127.0.0.1:{port}" for port in range(1, 51)])), ("discovered", "{kubernetes: {namespace: shop, selector: app=db}}")):
-            self.write("quorumwatch.yml", f"targets: [{{system: postgres, name: db, username: monitor, interval: 2s, members: {members}}}]")
+        for name, members in (
+            ("listed", json.dumps([f"127.0.0.1:{port}" for port in range(1, 51)])),
+            ("discovered", "{kubernetes: {namespace: shop, selector: app=db}}"),
+        ):
+            self.write(
+                "quorumwatch.yml",
+                f"targets: [{{system: postgres, name: db, username: monitor, interval: 2s, members: {members}}}]",
+            )
             daemon = self.start_daemon(name)
             daemon.shows("count(q_member_up)", 50)
             lists = self.api.lists()

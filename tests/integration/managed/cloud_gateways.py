@@ -1,4 +1,5 @@
 """Stand-ins for the logins of managed services. Each checks the login, then relays to a real server. For managed_test.py."""
+
 import base64
 import selectors
 import socket
@@ -34,6 +35,7 @@ def _relay(client, server, from_client=lambda client: client.recv(65536)):
 
 class Gateway(socketserver.ThreadingTCPServer):
     """`passwords` are all that clients sent, and `accepted` the key IDs of valid ones. `denies` rejects valid ones too."""
+
     daemon_threads = allow_reuse_address = True
 
     def __init__(self, identity, tls, backend, port=0):
@@ -80,7 +82,9 @@ class RdsPostgres(Gateway):
             words = startup[8:].decode().split("\0")
             client.sendall(b"R" + struct.pack(">II", 8, 3))  # AuthenticationCleartextPassword
             password = _read(client, int.from_bytes(_read(client, 5)[1:]) - 4)[:-1].decode()
-            if self.check(password, "rds-db", self.address, {"Action": "connect", "DBUser": words[words.index("user") + 1]}):
+            if self.check(
+                password, "rds-db", self.address, {"Action": "connect", "DBUser": words[words.index("user") + 1]}
+            ):
                 server.sendall(startup)
                 _relay(client, server)
             else:
@@ -90,6 +94,7 @@ class RdsPostgres(Gateway):
 
 class RdsMysql(Gateway):
     """Requests mysql_clear_password, also from a client without TLS. The server behind it checks no passwords."""
+
     CLIENT_SSL = 0x800
     offers_tls = True
 
@@ -117,7 +122,12 @@ class RdsMysql(Gateway):
             self.send(client, number + 1, b"\xfemysql_clear_password\0")
             number, password = self.receive(client)
             password = password.rstrip(b"\0").decode()
-            if self.check(password, "rds-db", self.address, {"Action": "connect", "DBUser": response[32:response.index(0, 32)].decode()}):
+            if self.check(
+                password,
+                "rds-db",
+                self.address,
+                {"Action": "connect", "DBUser": response[32 : response.index(0, 32)].decode()},
+            ):
                 self.send(server, 1, response)
                 self.send(client, number + 1, self.receive(server)[1])
                 _relay(client, server)
@@ -128,6 +138,7 @@ class RdsMysql(Gateway):
 class ElastiCache(Gateway):
     def serve(self, plain, server):
         with self.tls.wrap_socket(plain, server_side=True) as client:
+
             def line():
                 text = b""
                 while not text.endswith(b"\r\n"):
@@ -142,6 +153,7 @@ class ElastiCache(Gateway):
 
 class KafkaGateway(Gateway):
     """Adds TLS to a listener, and records each SaslAuthenticate. The real broker validates the token."""
+
     SASL_AUTHENTICATE = 36
     rejected_client = last_rejection = None
 
@@ -162,18 +174,24 @@ class KafkaGateway(Gateway):
             # After a rejection, librdkafka sends an acknowledgement without a token.
             if api == self.SASL_AUTHENTICATE and b"n,,\x01" in frame:
                 flexible = version >= 2
-                message = frame[frame.index(b"n,,\x01"):len(frame) - flexible].decode()
+                message = frame[frame.index(b"n,,\x01") : len(frame) - flexible].decode()
                 fields = dict(field.split("=", 1) for field in message.split("\x01")[1:-2])
                 token = fields.pop("auth").removeprefix("Bearer ")
-                client_id = frame[10:10 + id_length].decode()
+                client_id = frame[10 : 10 + id_length].decode()
                 self.logins.append((client_id, earlier, fields))
                 earlier += 1
                 if client_id == self.rejected_client:
                     self.last_rejection = time.monotonic()
-                data = message.replace(token, unsecured_jwt("expired", -60) if client_id == self.rejected_client else self.translate(token)).encode()
+                data = message.replace(
+                    token, unsecured_jwt("expired", -60) if client_id == self.rejected_client else self.translate(token)
+                ).encode()
                 size = len(data) + 1  # as a varint of two bytes: every message here has 128 to 16,382 bytes
-                body = bytes([0, size & 0x7f | 0x80, size >> 7]) + data + b"\0" if flexible else struct.pack(">i", len(data)) + data
-                frame = frame[:10 + id_length] + body
+                body = (
+                    bytes([0, size & 0x7F | 0x80, size >> 7]) + data + b"\0"
+                    if flexible
+                    else struct.pack(">i", len(data)) + data
+                )
+                frame = frame[: 10 + id_length] + body
             return struct.pack(">i", len(frame)) + frame
 
         with self.tls.wrap_socket(plain, server_side=True) as client:
@@ -186,5 +204,14 @@ class Msk(KafkaGateway):
     def translate(self, token):
         self.identity.confidential.append(token)
         url, _, agent = base64.urlsafe_b64decode(token + "==").decode().partition("&User-Agent=")
-        key_id = agent and self.check(url.removeprefix("https://"), "kafka-cluster", f"kafka.{REGION}.amazonaws.com", {"Action": "kafka-cluster:Connect"})
-        return unsecured_jwt(f"session-{list(self.identity.keys).index(key_id)}", 20) if key_id else unsecured_jwt("expired", -60)
+        key_id = agent and self.check(
+            url.removeprefix("https://"),
+            "kafka-cluster",
+            f"kafka.{REGION}.amazonaws.com",
+            {"Action": "kafka-cluster:Connect"},
+        )
+        return (
+            unsecured_jwt(f"session-{list(self.identity.keys).index(key_id)}", 20)
+            if key_id
+            else unsecured_jwt("expired", -60)
+        )

@@ -1,4 +1,5 @@
 """Stand-ins for an OAuth token endpoint and for AWS's credential services, on loopback. For managed_test.py."""
+
 import base64
 import collections
 import datetime
@@ -19,7 +20,10 @@ CLIENT_ID = "quorumwatch"
 def unsecured_jwt(subject, lifetime):
     """What Kafka's default OAUTHBEARER validator accepts."""
     claims = {"sub": subject, "iat": int(time.time()), "exp": int(time.time()) + lifetime, "jti": secrets.token_hex(16)}
-    return "".join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") + "." for part in ({"alg": "none"}, claims))
+    return "".join(
+        base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") + "."
+        for part in ({"alg": "none"}, claims)
+    )
 
 
 class Identity(http.server.ThreadingHTTPServer):
@@ -56,7 +60,11 @@ class Identity(http.server.ThreadingHTTPServer):
         return self.confidential[-1]
 
     def issue_keys(self, temporary=True):
-        keys = {"AccessKeyId": self.secret(), "SecretAccessKey": self.secret("/+"), "Token": self.secret("/+=" * 300) if temporary else ""}
+        keys = {
+            "AccessKeyId": self.secret(),
+            "SecretAccessKey": self.secret("/+"),
+            "Token": self.secret("/+=" * 300) if temporary else "",
+        }
         expires = time.time() + (self.lifetime if temporary else 86400)
         keys["Expiration"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(expires))
         self.keys[keys["AccessKeyId"]] = (keys, expires)
@@ -77,11 +85,22 @@ class Identity(http.server.ThreadingHTTPServer):
         canonical = "&".join(f"{name}={urllib.parse.quote(value, safe='')}" for name, value in sorted(given.items()))
         request = f"GET\n/\n{canonical}\nhost:{host}\n\nhost\n{hashlib.sha256().hexdigest()}"
         key = ("AWS4" + keys["SecretAccessKey"]).encode()
-        for part in (date[:8], REGION, service, "aws4_request", f"AWS4-HMAC-SHA256\n{date}\n{scope}\n{hashlib.sha256(request.encode()).hexdigest()}"):
+        for part in (
+            date[:8],
+            REGION,
+            service,
+            "aws4_request",
+            f"AWS4-HMAC-SHA256\n{date}\n{scope}\n{hashlib.sha256(request.encode()).hexdigest()}",
+        ):
             key = hmac.digest(key, part.encode(), "sha256")
-        valid = (signature == key.hex() and address == host and time.time() < expires and 0 <= age < int(given["X-Amz-Expires"]) <= 900
-                 and given.get("X-Amz-Security-Token", "") == keys["Token"]
-                 and {name: value for name, value in given.items() if not name.startswith("X-Amz-")} == expected)
+        valid = (
+            signature == key.hex()
+            and address == host
+            and time.time() < expires
+            and 0 <= age < int(given["X-Amz-Expires"]) <= 900
+            and given.get("X-Amz-Security-Token", "") == keys["Token"]
+            and {name: value for name, value in given.items() if not name.startswith("X-Amz-")} == expected
+        )
         return key_id if valid else None
 
 
@@ -110,24 +129,43 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def oauth(self, form, _body):
         basic = self.headers.get("Authorization", "").removeprefix("Basic ")
-        client = ([urllib.parse.unquote_plus(part) for part in base64.b64decode(basic).decode().split(":")] if basic
-                  else [form.get("client_id"), form.get("client_secret")])
+        client = (
+            [urllib.parse.unquote_plus(part) for part in base64.b64decode(basic).decode().split(":")]
+            if basic
+            else [form.get("client_id"), form.get("client_secret")]
+        )
         if basic:
             self.server.confidential.append(basic)
-        if self.server.mode == "rejecting" or client != [CLIENT_ID, self.server.client_secret] or form["grant_type"] != "client_credentials":
+        if (
+            self.server.mode == "rejecting"
+            or client != [CLIENT_ID, self.server.client_secret]
+            or form["grant_type"] != "client_credentials"
+        ):
             return 401, {"error": "invalid_client", "error_description": f"Unknown client {client[1]} {basic}"}
         token = unsecured_jwt(CLIENT_ID, self.server.lifetime)
         self.server.confidential.append(token)
         return 200, {"access_token": token, "token_type": "Bearer", "expires_in": self.server.lifetime}
 
     def sts(self, form, body):
-        expected = {"Action": "AssumeRoleWithWebIdentity", "Version": "2011-06-15", "RoleArn": ROLE, "RoleSessionName": "quorumwatch",
-                    "WebIdentityToken": self.server.pod_token}
+        expected = {
+            "Action": "AssumeRoleWithWebIdentity",
+            "Version": "2011-06-15",
+            "RoleArn": ROLE,
+            "RoleSessionName": "quorumwatch",
+            "WebIdentityToken": self.server.pod_token,
+        }
         if self.server.mode == "rejecting" or form != expected:
-            return 403, f"<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized: {body.rpartition('&')[2]}</Message></Error></ErrorResponse>"
-        fields = "".join(f"<{name}>{value}</{name}>\n" for name, value in self.server.issue_keys().items()).replace("Token>", "SessionToken>")
-        return 200, ('<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>'
-                     f"<Credentials>{fields}</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>")
+            return (
+                403,
+                f"<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized: {body.rpartition('&')[2]}</Message></Error></ErrorResponse>",
+            )
+        fields = "".join(f"<{name}>{value}</{name}>\n" for name, value in self.server.issue_keys().items()).replace(
+            "Token>", "SessionToken>"
+        )
+        return 200, (
+            '<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>'
+            f"<Credentials>{fields}</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>"
+        )
 
     def container(self, _form, _body):
         if self.server.mode == "rejecting" or self.headers["Authorization"] != self.server.pod_token:
@@ -136,7 +174,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def latest(self, _form, _body):
         """The instance metadata service, with IMDSv2 required."""
-        if (self.command, self.path) == ("PUT", "/latest/api/token") and self.headers["X-aws-ec2-metadata-token-ttl-seconds"]:
+        if (self.command, self.path) == ("PUT", "/latest/api/token") and self.headers[
+            "X-aws-ec2-metadata-token-ttl-seconds"
+        ]:
             return 200, self.server.metadata_token
         if self.headers["X-aws-ec2-metadata-token"] != self.server.metadata_token:
             return 401, ""

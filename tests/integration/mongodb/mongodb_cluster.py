@@ -1,4 +1,5 @@
 """What the MongoDB tests share: servers with the documented account, and ways to break them."""
+
 import json
 import shutil
 from pathlib import Path
@@ -27,8 +28,20 @@ class MongoCluster(Watching):
         self.paste("mongodb")
 
     def target(self, addresses=None, **keys):
-        return "- " + json.dumps({"system": "mongodb", "name": "catalog", "members": addresses or self.addresses, "username": "quorumwatch",
-                                  "password_file": "mongodb.password", **keys}) + "\n"
+        return (
+            "- "
+            + json.dumps(
+                {
+                    "system": "mongodb",
+                    "name": "catalog",
+                    "members": addresses or self.addresses,
+                    "username": "quorumwatch",
+                    "password_file": "mongodb.password",
+                    **keys,
+                }
+            )
+            + "\n"
+        )
 
     def probe(self, target):
         self.write("quorumwatch.yml", "defaults: {interval: 20s, timeout: 20s}\ntargets:\n" + target)

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """MongoDB replica sets and a sharded cluster. One short test always runs, and the others with QW_DEEP=1."""
+
 import os
 import socketserver
 import struct
@@ -22,6 +23,7 @@ def message(request_id, document, size=None):
 class Mongodb(MongoCluster):
     def impostor(self, reply):
         """A server on loopback that answers each command with reply(request ID, command)."""
+
         class Handler(socketserver.StreamRequestHandler):
             def handle(self):
                 while header := self.rfile.read(16):
@@ -36,14 +38,22 @@ class Mongodb(MongoCluster):
         return f"127.0.0.1:{server.server_address[1]}"
 
     def check_bad_replies(self):
-        secondary = mongodb_wire.encode({"ok": 1, "maxWireVersion": 25, "setName": "rs0", "secondary": True, "me": "a:1", "passive": True})
+        secondary = mongodb_wire.encode(
+            {"ok": 1, "maxWireVersion": 25, "setName": "rs0", "secondary": True, "me": "a:1", "passive": True}
+        )
         errors = {
             self.impostor(lambda *_: b"HTTP/1.1 400 Bad Request\r\n\r\n"): "not a MongoDB message",
             self.impostor(lambda number, _: message(number, b"", size=2**30)): "exceeds the limit of 1 MiB",
-            self.impostor(lambda number, _: message(number, secondary[:-9] + b"\x02x\0\xff\xff\xff\x7f\0\0")): "not valid BSON",
-            self.impostor(lambda number, _: message(number, mongodb_wire.encode({"ok": 1}))): "no valid 'maxWireVersion'",
+            self.impostor(
+                lambda number, _: message(number, secondary[:-9] + b"\x02x\0\xff\xff\xff\x7f\0\0")
+            ): "not valid BSON",
+            self.impostor(
+                lambda number, _: message(number, mongodb_wire.encode({"ok": 1}))
+            ): "no valid 'maxWireVersion'",
         }
-        half = self.impostor(lambda number, command: message(number, secondary, size=None if "hello" in command else 2**30))
+        half = self.impostor(
+            lambda number, command: message(number, secondary, size=None if "hello" in command else 2**30)
+        )
         one = self.probe(self.target([*self.addresses, *errors, half]))
         reasons = {entry["member"]: entry["reason"] for entry in one.all["facts"]["unanswered"]}
         self.assertEqual(set(reasons), set(errors))
@@ -53,8 +63,12 @@ class Mongodb(MongoCluster):
         self.assertEqual((one.values("leaders"), one.values("quorum_members")), ([1], [3]))
 
     def test_primary_secondary_arbiter_with_a_delayed_member(self):
-        *_, arbiter, delayed = self.start_set("--members", "2", "--arbiters", "1", "--delayed", "3600", *ELECTION_TIMEOUT)
-        self.assertEqual(self.probe(printed("mongodb", self.addresses)).warned(f"add {delayed}:27017 to 'members'"), {""})
+        *_, arbiter, delayed = self.start_set(
+            "--members", "2", "--arbiters", "1", "--delayed", "3600", *ELECTION_TIMEOUT
+        )
+        self.assertEqual(
+            self.probe(printed("mongodb", self.addresses)).warned(f"add {delayed}:27017 to 'members'"), {""}
+        )
         self.check_bad_replies()
         daemon = self.watch(self.target(), interval="1s")
         daemon.shows("q_quorum_failures_tolerated", 1)
@@ -105,7 +119,9 @@ class Mongodb(MongoCluster):
                 self.lab("start", name)
         daemon.shows("q_split_brain_overlaps_total{kind='unfenced'}", 0)
         daemon.shows("q_leader_epoch_regressions_total", 0)
-        self.assertLessEqual(daemon.fired(), {"UnplannedElections", "ElectionStorm", "MemberUnanswered", "MemberRestarting"})
+        self.assertLessEqual(
+            daemon.fired(), {"UnplannedElections", "ElectionStorm", "MemberUnanswered", "MemberRestarting"}
+        )
 
     @deep
     def test_faults_of_the_primary(self):
@@ -160,7 +176,7 @@ class Mongodb(MongoCluster):
             mongodb.write(self.primary())
             daemon.raises("ReplicationLag", mentioning=secondary)
             daemon.shows(f"q_replication_link_up{of(secondary)}", 1)
-            lag, = self.probe(self.target()).values("replication_lag_seconds", member=f"{secondary}:27017")
+            (lag,) = self.probe(self.target()).values("replication_lag_seconds", member=f"{secondary}:27017")
             self.assertGreater(lag, 0, "a new daemon knows a lower bound from the oplog")
             backup.run({"fsyncUnlock": 1})
         daemon.resolves()
@@ -204,7 +220,9 @@ class Mongodb(MongoCluster):
         daemon.shows('q_split_brain{kind="identity"}', 1)
         # And for a daemon that has no login at all.
         self.lab("kill", "--in-order", "daemon")
-        self.watch(f"- {{system: mongodb, name: catalog, members: {self.addresses}}}\n", "anonymous").raises("ClusterIdentitySplit")
+        self.watch(f"- {{system: mongodb, name: catalog, members: {self.addresses}}}\n", "anonymous").raises(
+            "ClusterIdentitySplit"
+        )
 
     @deep
     def test_a_forced_reconfiguration_during_a_partition(self):
@@ -215,7 +233,10 @@ class Mongodb(MongoCluster):
         alone = self.secondaries()[0]
         self.lab("cut", self.name_of(alone))
         config = mongodb.run(alone, {"replSetGetConfig": 1})["config"]
-        mongodb.run(alone, {"replSetReconfig": config | {"members": [config["members"][self.addresses.index(alone)]]}, "force": True})
+        mongodb.run(
+            alone,
+            {"replSetReconfig": config | {"members": [config["members"][self.addresses.index(alone)]]}, "force": True},
+        )
         daemon.raises("SplitBrain")
         self.lab("heal")
         daemon.raises("MemberNotServing")
@@ -223,7 +244,9 @@ class Mongodb(MongoCluster):
 
     @deep
     def test_sharded_cluster(self):
-        router, config, *shards = self.servers("mongodb", "--shards", "2", "--members", "2", "--delayed", "1", *ELECTION_TIMEOUT)
+        router, config, *shards = self.servers(
+            "mongodb", "--shards", "2", "--members", "2", "--delayed", "1", *ELECTION_TIMEOUT
+        )
         self.add_account(router)
         first = self.probe(self.target([router]))
         self.assertEqual(first.labels("leaders", "scope"), {"settings", "shard1", "shard2"})
@@ -236,7 +259,9 @@ class Mongodb(MongoCluster):
             self.add_account(mongodb.primaries(members)[0])
         daemon.shows("count(q_member_up == 1)", 8)
         daemon.is_quiet()
-        self.assertEqual(len(self.probe(self.target([router])).values("member_up")), 8, "one round finds the hidden members")
+        self.assertEqual(
+            len(self.probe(self.target([router])).values("member_up")), 8, "one round finds the hidden members"
+        )
 
         mongodb.run(mongodb.primaries(shards[:2])[0], {"replSetStepDown": 15})
         daemon.shows('q_leader_elections_total{cause="planned", scope="shard1"}', 1)
@@ -251,33 +276,93 @@ class Mongodb(MongoCluster):
 
     @deep
     def test_logins_seed_list_and_runbooks(self):
-        address, = self.start_set("--members", "1", "--tls")
-        mongodb.run(address, {"createUser": "old", "pwd": "secret", "roles": [{"role": "clusterMonitor", "db": "admin"}], "mechanisms": ["SCRAM-SHA-1"]}, "shop")
+        (address,) = self.start_set("--members", "1", "--tls")
+        mongodb.run(
+            address,
+            {
+                "createUser": "old",
+                "pwd": "secret",
+                "roles": [{"role": "clusterMonitor", "db": "admin"}],
+                "mechanisms": ["SCRAM-SHA-1"],
+            },
+            "shop",
+        )
         self.write("old.password", "secret")
-        old = self.probe(self.target(username="old", password_file="old.password", auth_source="shop", tls={"ca_file": "lab/certs/ca.crt"}))
-        self.assertEqual((old.all["facts"]["warnings"], old.values("leaders"), old.values("quorum_members")), ([], [1], [1]))
+        old = self.probe(
+            self.target(
+                username="old", password_file="old.password", auth_source="shop", tls={"ca_file": "lab/certs/ca.crt"}
+            )
+        )
+        self.assertEqual(
+            (old.all["facts"]["warnings"], old.values("leaders"), old.values("quorum_members")), ([], [1], [1])
+        )
         self.assertEqual(len(old.values("mongodb_oplog_window_seconds")), 1)
         wrong = self.probe(self.target(password_file="old.password"))
-        self.assertEqual((wrong.warned("check 'username', 'password_file' and 'auth_source'"), wrong.values("leaders")), ({f"{address}:27017"}, [1]))
+        self.assertEqual(
+            (wrong.warned("check 'username', 'password_file' and 'auth_source'"), wrong.values("leaders")),
+            ({f"{address}:27017"}, [1]),
+        )
 
-        dns = self.lab("run", "dns", "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/example/",
-                       "--srv-host=_mongodb._tcp.catalog.db.example,a.db.example,27017", f"--host-record=a.db.example,{address}",
-                       "--srv-host=_mongodb._tcp.catalog.other.example,a.db.example,27017")
+        dns = self.lab(
+            "run",
+            "dns",
+            "--",
+            "dnsmasq",
+            "--no-daemon",
+            "--conf-file=/dev/null",
+            "--no-resolv",
+            "--no-hosts",
+            "--local=/example/",
+            "--srv-host=_mongodb._tcp.catalog.db.example,a.db.example,27017",
+            f"--host-record=a.db.example,{address}",
+            "--srv-host=_mongodb._tcp.catalog.other.example,a.db.example,27017",
+        )
         self.write("resolv.conf", f"nameserver {dns['address']}\n")
-        with_dns = ["unshare", "--mount", "sh", "-c", f'mount --bind {self.path("resolv.conf")} /etc/resolv.conf && exec "$@"', "sh"]
+        with_dns = [
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            f'mount --bind {self.path("resolv.conf")} /etc/resolv.conf && exec "$@"',
+            "sh",
+        ]
         self.write("quorumwatch.yml", "targets:\n" + printed("mongodb-srv", []))
         self.until(lambda one: "certificate" in one.reasons, "TLS to be implied", with_dns)
-        self.write("quorumwatch.yml", "targets:\n" + BLOCKS["yaml mongodb-srv"].replace("}", f", tls: {{ca_file: lab/certs/ca.crt, server_name: {address}}}}}"))
+        self.write(
+            "quorumwatch.yml",
+            "targets:\n"
+            + BLOCKS["yaml mongodb-srv"].replace(
+                "}", f", tls: {{ca_file: lab/certs/ca.crt, server_name: {address}}}}}"
+            ),
+        )
         seeded = self.all_answered(with_dns)
-        self.assertEqual((seeded.labels("leader_claim", "member"), seeded.all["facts"]["warnings"]), ({"a.db.example:27017"}, []))
+        self.assertEqual(
+            (seeded.labels("leader_claim", "member"), seeded.all["facts"]["warnings"]), ({"a.db.example:27017"}, [])
+        )
         self.write("quorumwatch.yml", "targets:\n" + printed("mongodb-srv", []).replace("catalog.db", "catalog.other"))
-        self.until(lambda one: "outside its domain other.example" in one.stderr and not one.success, "the foreign host to be rejected", with_dns)
+        self.until(
+            lambda one: "outside its domain other.example" in one.stderr and not one.success,
+            "the foreign host to be rejected",
+            with_dns,
+        )
 
-        commands = {line for page in runbook_pages.pages().values() for block in page.blocks
-                    if (block.section, block.subsection) == ("First commands", "MongoDB") for line in block.text.splitlines()}
+        commands = {
+            line
+            for page in runbook_pages.pages().values()
+            for block in page.blocks
+            if (block.section, block.subsection) == ("First commands", "MongoDB")
+            for line in block.text.splitlines()
+        }
         self.assertTrue(commands)
         for command in commands:
-            self.assertTrue(self.shell(command.replace('echo "$n"; ', "").replace("$MONGOSH", mongodb.shell()).replace("$MONGODB_NODES", address)).strip(), command)
+            self.assertTrue(
+                self.shell(
+                    command.replace('echo "$n"; ', "")
+                    .replace("$MONGOSH", mongodb.shell())
+                    .replace("$MONGODB_NODES", address)
+                ).strip(),
+                command,
+            )
 
     @deep
     def test_standalone(self):

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A daemon runs on every node, and the primary's node is cut off. No daemon reaches both sides, but Prometheus does."""
+
 import json
 import subprocess
 import urllib.request
@@ -20,9 +21,19 @@ scrape_configs: [{{job_name: quorumwatch, static_configs: [{{targets: {daemons}}
 class EveryNode(Watching):
     def start_prometheus(self, daemons):
         """Returns a function that gives the descriptions of an alert, pending or firing."""
-        self.write("prometheus.yml", PROMETHEUS.format(root=ROOT, daemons=json.dumps([one.url.removeprefix("http://") for one in daemons])))
-        started = self.lab("run", "prometheus", "--", "prometheus", "--config.file=" + self.path("prometheus.yml"),
-                           "--storage.tsdb.path=" + self.path("prometheus"), "--web.listen-address=0.0.0.0:9090")
+        self.write(
+            "prometheus.yml",
+            PROMETHEUS.format(root=ROOT, daemons=json.dumps([one.url.removeprefix("http://") for one in daemons])),
+        )
+        started = self.lab(
+            "run",
+            "prometheus",
+            "--",
+            "prometheus",
+            "--config.file=" + self.path("prometheus.yml"),
+            "--storage.tsdb.path=" + self.path("prometheus"),
+            "--web.listen-address=0.0.0.0:9090",
+        )
 
         def descriptions(name):
             try:
@@ -30,7 +41,11 @@ class EveryNode(Watching):
                     alerts = json.load(reply)["data"]["alerts"]
             except OSError:
                 return []
-            return [one["annotations"]["description"] for one in alerts if one["labels"]["alertname"] == "Quorumwatch" + name]
+            return [
+                one["annotations"]["description"]
+                for one in alerts
+                if one["labels"]["alertname"] == "Quorumwatch" + name
+            ]
 
         return descriptions
 
@@ -50,23 +65,40 @@ class EveryNode(Watching):
         isolated.raises("IsolatedLeader", f"{members[0]} accepts writes while it is cut off")
         isolated.raises("QuorumLost", "as seen from ")
         isolated.says("accepts writes while cut off from the majority")
-        panels = [query.filled({}) for query in dashboards.queries("split-brain", dashboards.load()["split-brain"])
-                  if "_leader_isolated" in query.expression or "_leader_unfenced" in query.expression]
+        panels = [
+            query.filled({})
+            for query in dashboards.queries("split-brain", dashboards.load()["split-brain"])
+            if "_leader_isolated" in query.expression or "_leader_unfenced" in query.expression
+        ]
         self.assertEqual(len(panels), 2)
         for query in panels:
             isolated.shows(query, 1)
-        joined, = until(lambda: in_prometheus("SplitBrainAcrossDaemons"), PATIENCE, "Prometheus to find two leaders")
+        (joined,) = until(lambda: in_prometheus("SplitBrainAcrossDaemons"), PATIENCE, "Prometheus to find two leaders")
         self.assertIn(f"{members[0]} is the leader as seen from {hosts[0]}.", joined)
         for daemon in daemons:
             self.assertEqual(daemon.values("q_split_brain"), [], "no daemon can rule a split brain out")
             self.assertEqual(daemon.alerts("SplitBrainAcrossDaemons"), [])
         self.assertEqual([daemon.alerts("IsolatedLeader") for daemon in others], [[], []])
-        once = subprocess.run(["nsenter", "--net=/proc/%d/ns/net" % self.lab("show")["nodes"]["redis-1"]["pid"], self.daemon, "once",
-                               "--config.file=" + self.path("quorumwatch.yml")], capture_output=True, text=True, check=False)
+        once = subprocess.run(
+            [
+                "nsenter",
+                "--net=/proc/%d/ns/net" % self.lab("show")["nodes"]["redis-1"]["pid"],
+                self.daemon,
+                "once",
+                "--config.file=" + self.path("quorumwatch.yml"),
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertIn("split brain cannot be ruled out", once.stdout, once.stderr)
 
         self.lab("heal")
-        until(lambda: not isolated.alerts("IsolatedLeader") and not in_prometheus("SplitBrainAcrossDaemons"), PATIENCE, "both alerts to resolve")
+        until(
+            lambda: not isolated.alerts("IsolatedLeader") and not in_prometheus("SplitBrainAcrossDaemons"),
+            PATIENCE,
+            "both alerts to resolve",
+        )
         isolated.shows('q_split_brain{kind="unfenced"}', 0)
 
     def test_postgres_has_no_voters(self):

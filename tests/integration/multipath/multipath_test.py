@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A socket that answers as multipathd does, and a folder that stands for sysfs: the lab has no device mapper."""
+
 import json
 import socketserver
 import struct
@@ -8,12 +9,17 @@ import threading
 from support.pasting import printed
 from support.watching import Watching, main
 
-READY, GHOST, FAULTY, PENDING = ("active", "ready"), ("active", "ghost"), ("failed", "faulty"), ("active", "i/o pending")
+READY, GHOST, FAULTY, PENDING = (
+    ("active", "ready"),
+    ("active", "ghost"),
+    ("failed", "faulty"),
+    ("active", "i/o pending"),
+)
 
 
 class Multipathd(socketserver.StreamRequestHandler):
     def handle(self):
-        size, = struct.unpack("N", self.rfile.read(struct.calcsize("N")))
+        (size,) = struct.unpack("N", self.rfile.read(struct.calcsize("N")))
         text = self.server.text if self.rfile.read(size) == b"show maps json\0" else "fail\n"
         self.wfile.write(struct.pack("N", len(text) + 1) + text.encode() + b"\0")
         self.rfile.read()  # The client hangs up.
@@ -21,8 +27,22 @@ class Multipathd(socketserver.StreamRequestHandler):
 
 def maps(*paths, faults=0):
     groups = [{"paths": [{"dm_st": kernel, "chk_st": checker, "dev_st": "running"}]} for kernel, checker in paths]
-    return json.dumps({"major_version": 0, "minor_version": 1, "maps": [
-        {"name": "mpatha", "uuid": "3600", "sysfs": "dm-0", "queueing": "on", "path_faults": faults, "path_groups": groups}]})
+    return json.dumps(
+        {
+            "major_version": 0,
+            "minor_version": 1,
+            "maps": [
+                {
+                    "name": "mpatha",
+                    "uuid": "3600",
+                    "sysfs": "dm-0",
+                    "queueing": "on",
+                    "path_faults": faults,
+                    "path_groups": groups,
+                }
+            ],
+        }
+    )
 
 
 def serve(test, name):
@@ -41,7 +61,10 @@ class Multipath(Watching):
         self.server = serve(self, "socket")
         self.has(READY)
         self.shell("mkdir -p sys/block/dm-0/holders sys/fs/xfs/dm-0; echo 0 0 | tee sys/block/dm-0/{inflight,stat}")
-        daemon = self.watch(printed("multipath", []).replace("}", f", socket: {self.path('socket')}, sysfs: {self.path('sys')}}}"), interval="500ms")
+        daemon = self.watch(
+            printed("multipath", []).replace("}", f", socket: {self.path('socket')}, sysfs: {self.path('sys')}}}"),
+            interval="500ms",
+        )
 
         self.has(READY, PENDING, GHOST, GHOST)
         daemon.shows("q_multipath_usable_paths == q_multipath_expected_paths", 4)

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Repair drills for MySQL's runbooks, on MariaDB. They run only with QW_DEEP=1."""
+
 import os
 import subprocess
 import unittest
@@ -9,8 +10,13 @@ from support.lab.qwlab.mysql import sql
 
 
 def client(program, server, *arguments, user="lab", text=""):
-    done = subprocess.run([program, "--no-defaults", "-h", server, "-u", user, "-plab", *arguments], input=text,
-                          capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [program, "--no-defaults", "-h", server, "-u", user, "-plab", *arguments],
+        input=text,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert done.returncode == 0, done.stderr
     return done.stdout
 
@@ -42,13 +48,16 @@ class MariaDB(drills.Drill):
         self.take("SplitBrain", "stop", **variables)
         self.assertRaisesRegex(AssertionError, "read-only", self.write, old)
         self.take("SplitBrain", "copy", **variables)
-        copy, = self.work.glob("mysql-old-*.sql")
+        (copy,) = self.work.glob("mysql-old-*.sql")
         client("mariadb", old, text="SET sql_log_bin = 0; DROP DATABASE lab;\n" + copy.read_text())
         saved = self.rows(old)
         dump = client("mariadb-dump", new, "--gtid", "--master-data", "--single-transaction", "--databases", "lab")
-        client("mariadb", old,
-               text=f"RESET MASTER; SET sql_log_bin = 0;\n{dump}\nCHANGE MASTER TO master_host = '{new}', "
-               "master_user = 'lab', master_password = 'lab', master_use_gtid = slave_pos; START REPLICA")
+        client(
+            "mariadb",
+            old,
+            text=f"RESET MASTER; SET sql_log_bin = 0;\n{dump}\nCHANGE MASTER TO master_host = '{new}', "
+            "master_user = 'lab', master_password = 'lab', master_use_gtid = slave_pos; START REPLICA",
+        )
         return saved
 
     def test_mistaken_promotion(self):
@@ -57,8 +66,13 @@ class MariaDB(drills.Drill):
         self.write(stray)
         application = self.application(primary)
         self.recommends(primary)
-        self.refuses("SplitBrain", "stop", "only MYSQL_OLD is receiving writes", MYSQL_OLD=self.member(primary),
-                     MYSQL_NEW=self.member(stray))
+        self.refuses(
+            "SplitBrain",
+            "stop",
+            "only MYSQL_OLD is receiving writes",
+            MYSQL_OLD=self.member(primary),
+            MYSQL_NEW=self.member(stray),
+        )
         saved = self.repair(stray, primary)
         application.stop()
         self.assert_repaired(primary, [stray], saved)

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Galera through a backup, a restart, a network partition, a second primary component and the loss of its quorum."""
+
 import contextlib
 import re
 from pathlib import Path
@@ -17,7 +18,9 @@ class Galera(MysqlCluster):
         for name, node in shown["nodes"].items():
             if node["system"] != "mysql":
                 continue
-            sockets = self.shell(f"ss -N {shown['hosts'][name]['namespace']} -Htn state established 'sport = :4567 or dport = :4567'")
+            sockets = self.shell(
+                f"ss -N {shown['hosts'][name]['namespace']} -Htn state established 'sport = :4567 or dport = :4567'"
+            )
             peers = {line.split()[3].rpartition(":")[0] for line in sockets.splitlines()}
             relaying = re.findall(r"message relay requesting (on|off)", Path(node["log"]).read_text(errors="replace"))
             if peers != set(self.at) - {node["address"]} or relaying[-1:] == ["on"]:

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Probing must not use up the connections of MariaDB or PostgreSQL, or get the daemon's host blocked."""
+
 import subprocess
 from pathlib import Path
 
@@ -46,20 +47,40 @@ class Harmless(Watching):
 
     def test_a_blocked_statement_is_not_repeated_and_hides_nothing_else(self):
         primary, replica = self.mariadb("--members", "2")
-        until(lambda: sql(replica, "SELECT user FROM mysql.user WHERE user = 'quorumwatch'"), PATIENCE, "the account to replicate")
+        until(
+            lambda: sql(replica, "SELECT user FROM mysql.user WHERE user = 'quorumwatch'"),
+            PATIENCE,
+            "the account to replicate",
+        )
         # Restart the replica with its relay log on a tiny disk. SHOW REPLICA STATUS blocks once that is full.
         command = Path(f"/proc/{self.lab('show')['nodes']['mysql-2']['pid']}/cmdline").read_text().split("\0")[:-1]
         sql(replica, "STOP REPLICA; RESET REPLICA ALL; SHUTDOWN")
         until(lambda: self.lab("show")["nodes"]["mysql-2"]["state"] == "dead", PATIENCE, "the shutdown")
         disk = self.path("relay")
-        self.lab("run", "--at", "mysql-2", "replica", "--", "unshare", "--mount", "sh", "-c",
-                 f'mkdir {disk} && mount -t tmpfs -o size=1m none {disk} && exec "$@"', "-", *command, f"--relay-log={disk}/relay")
+        self.lab(
+            "run",
+            "--at",
+            "mysql-2",
+            "replica",
+            "--",
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            f'mkdir {disk} && mount -t tmpfs -o size=1m none {disk} && exec "$@"',
+            "-",
+            *command,
+            f"--relay-log={disk}/relay",
+        )
         until(lambda: self.is_up(replica), PATIENCE, "the replica to start")
         mysql.follow(replica, primary)
         daemon = self.watch(target(primary, replica), interval="1s")
         daemon.shows("q_mysql_replication_stopped", 0, 0)
 
-        sql(primary, "SET binlog_format = ROW; CREATE TABLE lab.big (b longblob); INSERT INTO lab.big VALUES (repeat('x', 2000000))")
+        sql(
+            primary,
+            "SET binlog_format = ROW; CREATE TABLE lab.big (b longblob); INSERT INTO lab.big VALUES (repeat('x', 2000000))",
+        )
         daemon.says("STATUS hangs and is not repeated")
         daemon.rounds(6)
         self.assertEqual(sql(replica, SESSIONS + " AND info LIKE 'SHOW ALL%'"), "1")
@@ -68,10 +89,13 @@ class Harmless(Watching):
         daemon.shows("count(q_replication_lag_entries > 0)", 1)
 
     def test_a_rejected_certificate_or_password_backs_off_until_the_file_changes(self):
-        address, = self.mariadb("--members", "1", "--tls")
+        (address,) = self.mariadb("--members", "1", "--tls")
         self.shell("cp lab/certs/other-ca.crt ca.crt; mv mysql.password right.password; echo wrong > mysql.password")
         daemon = self.watch(target(address, keys="tls: {ca_file: ca.crt}"), interval="500ms")
-        for error, fix in (("TLS/SSL error", "cp lab/certs/ca.crt ca.crt"), ("Access denied", "cp right.password mysql.password")):
+        for error, fix in (
+            ("TLS/SSL error", "cp lab/certs/ca.crt ca.crt"),
+            ("Access denied", "cp right.password mysql.password"),
+        ):
             daemon.says(error)
             before = self.status(address, "Aborted_connects")
             daemon.rounds(14)
@@ -101,20 +125,24 @@ class Harmless(Watching):
         self.assertEqual(self.all_answered().labels("galera_state", "state"), {"donor", "synced"})
 
     def test_postgres_logins_that_wait_for_a_lock_do_not_pile_up(self):
-        address, = self.servers("postgres", "--standbys", "0")
+        (address,) = self.servers("postgres", "--standbys", "0")
         postmaster = self.lab("show")["nodes"]["postgres-1"]["pid"]
         locker = self.session("psql", "-X", "-h", address, "-U", "postgres")
         locker.write(f"BEGIN; LOCK pg_catalog.pg_authid;\n\\! touch {self.path('locked')}\n")
         until(Path(self.path("locked")).exists, PATIENCE, "the lock")
-        daemon = self.watch(f"- {{system: postgres, name: orders, members: [{address}], username: monitor}}\n", interval="500ms")
+        daemon = self.watch(
+            f"- {{system: postgres, name: orders, members: [{address}], username: monitor}}\n", interval="500ms"
+        )
         daemon.rounds(8)
-        backends = subprocess.run(["ps", "-o", "args=", "--ppid", str(postmaster)], capture_output=True, text=True, check=True).stdout
+        backends = subprocess.run(
+            ["ps", "-o", "args=", "--ppid", str(postmaster)], capture_output=True, text=True, check=True
+        ).stdout
         self.assertIn(backends.count("monitor"), (1, 2, 3), backends)
         locker.write("ROLLBACK;\n")
         daemon.shows("q_probe_success", 1)
 
     def test_a_frozen_server_sees_few_aborted_handshakes(self):
-        address, = self.mariadb("--members", "1")
+        (address,) = self.mariadb("--members", "1")
         daemon = self.watch(target(address), interval="500ms")
         daemon.shows("q_mysql_writable", 1)
         before = self.status(address, "Aborted_connects")

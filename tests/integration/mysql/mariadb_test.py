@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """MariaDB through switch-overs, a cut, a second writer and TLS. QW_HANDOVERS: the number of switch-overs (default 15)."""
+
 import os
 import socket
 
@@ -25,7 +26,11 @@ class Mariadb(MysqlCluster):
             old, new, other = (self.at[(turn + step) % 3] for step in range(3))
             position = sql(old, WRITE + "SET GLOBAL read_only = 1; SELECT @@gtid_binlog_pos")
             sql(other, f"SELECT MASTER_GTID_WAIT('{position}')")
-            sql(new, f"SELECT MASTER_GTID_WAIT('{position}'); STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0;" + WRITE)
+            sql(
+                new,
+                f"SELECT MASTER_GTID_WAIT('{position}'); STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0;"
+                + WRITE,
+            )
             for replica in (old, other):
                 mysql.follow(replica, new)
             daemon.shows(f'q_leader_claim{{member="{new}:3306"}}', 1)
@@ -67,17 +72,25 @@ class Mariadb(MysqlCluster):
         self.all_answered()
         sql(third, "STOP REPLICA")
         sql(first, WRITE * 4)
-        seen = self.until(lambda one: sorted(one.values("replication_lag_entries")) == [0, 4] and len(one.values("certificate_expiry_seconds")) == 6, "the lag")
+        seen = self.until(
+            lambda one: (
+                sorted(one.values("replication_lag_entries")) == [0, 4]
+                and len(one.values("certificate_expiry_seconds")) == 6
+            ),
+            "the lag",
+        )
         self.assertEqual((seen.values("leaders"), len(seen.warned("REPLICA MONITOR"))), ([1], 3))
         for wrong in ("ca_file: lab/certs/other-ca.crt", "ca_file: lab/certs/ca.crt, server_name: other.example", ""):
             configure(wrong)
             self.until(lambda one: one.reasons.count("TLS/SSL error") == 3, wrong)
 
     def test_mariadb_at_a_unix_socket(self):
-        address, = self.servers("mysql", "--members", "1")
+        (address,) = self.servers("mysql", "--members", "1")
         path = self.lab("show")["nodes"]["mysql-1"]["socket"]
         # The installation creates root with socket authentication.
-        daemon = self.watch(f"- {{system: mysql, name: shop, members: [{path}, {path}.typo], username: root}}\n", interval="500ms")
+        daemon = self.watch(
+            f"- {{system: mysql, name: shop, members: [{path}, {path}.typo], username: root}}\n", interval="500ms"
+        )
         daemon.shows(f'q_leader_claim{{member="{path}"}}', 1)
         daemon.says("cannot connect to the socket: No such file")
         before = int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1])
@@ -89,13 +102,15 @@ class Mariadb(MysqlCluster):
         self.assertLessEqual(int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1]) - before, 3)
 
     def test_a_server_that_freezes_in_the_handshake_holds_nobody(self):
-        address, = self.servers("mysql", "--tls", "--members", "1")
+        (address,) = self.servers("mysql", "--tls", "--members", "1")
         with socket.create_connection((address, 3306)) as real:
             greeting = real.recv(1000)
         frozen = self.lab("run", "frozen", "--", "/usr/bin/python3", "-c", FREEZES, greeting.hex())["address"]
         self.write("mysql.password", "lab")
-        daemon = self.watch(f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"
-                            "   tls: {ca_file: lab/certs/ca.crt}}\n")
+        daemon = self.watch(
+            f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"
+            "   tls: {ca_file: lab/certs/ca.crt}}\n"
+        )
         daemon.says("timed out while connecting")
         daemon.raises("MemberUnanswered")
         for verb, writable in (("stop", []), ("cont", [1])):

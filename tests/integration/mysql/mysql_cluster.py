@@ -1,4 +1,5 @@
 """What the set-ups of MariaDB, Galera and MySQL share."""
+
 from concurrent.futures import ThreadPoolExecutor
 
 from support.lab.qwlab import mysql
@@ -31,7 +32,10 @@ class MysqlCluster(Watching):
         for member, count in ((first, 5), (second, 0), (third, 3)):
             daemon.shows(f'q_split_brain_diverged_transactions{{member="{member}:3306"}}', count)
         # One round cannot tell when these transactions were written, so it reports them and no split brain.
-        single = self.until(lambda one: one.values("split_brain_diverged_transactions", member=f"{third}:3306") == [3], "one round to see the writes")
+        single = self.until(
+            lambda one: one.values("split_brain_diverged_transactions", member=f"{third}:3306") == [3],
+            "one round to see the writes",
+        )
         self.assertEqual(single.values("split_brain", kind="unfenced"), [0])
         sql(third, "SET GLOBAL read_only = 1")
         self.lab("heal")

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """MySQL with a second writer, without GTIDs, and a replication group that loses its primary."""
+
 from integration.mysql.mysql_cluster import WRITE, MysqlCluster, sql
 from support.lab.qwlab import mysql
 from support.watching import main

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Daemons in a mesh fetch each other's observations, and send their login only to the daemons in placement.peers."""
+
 import json
 import os
 import sys
@@ -36,13 +37,26 @@ class Sharing(Watching):
 
     def configure_mesh(self, name, keys="", placement=""):
         members = json.dumps(list(self.addresses.values()))
-        self.write(f"{name}.yml", f"defaults: {{interval: 2s}}\nreflector: {{listen: ['0.0.0.0:10862']}}\n{placement}\n"
-                                  f"targets: [{{system: nodes, name: mesh, members: {members}, port: 10862, methods: [stamp], packets: 20, spacing: 2ms{keys}}}]\n")
+        self.write(
+            f"{name}.yml",
+            f"defaults: {{interval: 2s}}\nreflector: {{listen: ['0.0.0.0:10862']}}\n{placement}\n"
+            f"targets: [{{system: nodes, name: mesh, members: {members}, port: 10862, methods: [stamp], packets: 20, spacing: 2ms{keys}}}]\n",
+        )
 
     def start_daemon(self, name, *flags, listen="0.0.0.0:10979", **configuration):
         self.configure_mesh(name, **configuration)
-        return self.lab("run", "--at", name, name + "-daemon", "--", self.daemon, "run", "--config.file=" + self.path(f"{name}.yml"),
-                        f"--web.listen-address={listen}", *flags)
+        return self.lab(
+            "run",
+            "--at",
+            name,
+            name + "-daemon",
+            "--",
+            self.daemon,
+            "run",
+            "--config.file=" + self.path(f"{name}.yml"),
+            f"--web.listen-address={listen}",
+            *flags,
+        )
 
     def requests(self):
         return Path(self.path("requests")).read_bytes()
@@ -69,10 +83,20 @@ class Sharing(Watching):
 
     def test_tls_and_a_login_for_the_listed_daemons_only(self):
         peer = self.addresses["peer"]
-        self.shell("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=peer "
-                   f"-addext subjectAltName=IP:{peer} -keyout key.pem -out cert.pem; chmod 644 key.pem")
-        self.write("web.yml", f"tls_server_config: {{cert_file: cert.pem, key_file: key.pem}}\nbasic_auth_users: {{mesh: '{bcrypt('correct')}'}}\n")
-        self.start_daemon("peer", "--web.config.file=" + self.path("web.yml"), listen="0.0.0.0:10981", keys=", peer_observations: false")
+        self.shell(
+            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=peer "
+            f"-addext subjectAltName=IP:{peer} -keyout key.pem -out cert.pem; chmod 644 key.pem"
+        )
+        self.write(
+            "web.yml",
+            f"tls_server_config: {{cert_file: cert.pem, key_file: key.pem}}\nbasic_auth_users: {{mesh: '{bcrypt('correct')}'}}\n",
+        )
+        self.start_daemon(
+            "peer",
+            "--web.config.file=" + self.path("web.yml"),
+            listen="0.0.0.0:10981",
+            keys=", peer_observations: false",
+        )
 
         def placement(*peers):
             return f"placement: {{peers: {json.dumps(peers)}, tls: {{ca_file: cert.pem}}, username: mesh, password_file: password}}"

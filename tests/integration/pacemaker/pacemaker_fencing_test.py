@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Two nodes of Pacemaker with fencing lose the link between them."""
+
 from integration.pacemaker.pacemaker_pair import READER, PacemakerPair
 from support.watching import main
 
@@ -11,7 +12,9 @@ class PacemakerFencing(PacemakerPair):
         self.lab("cut", "pacemaker-2")
         daemon.says("the most recently fenced node is pacemaker-2")
         daemon.shows('q_leader_claim{scope="vip", member="pacemaker-1"}', 1)
-        daemon.is_quiet(MemberUnanswered="the daemon of the fenced node is gone with it", HostUnreachable="the fenced node is off")
+        daemon.is_quiet(
+            MemberUnanswered="the daemon of the fenced node is gone with it", HostUnreachable="the fenced node is off"
+        )
         stranger = [*self.inside[0], "env", "-C", self.folder, *READER[:5], "--clear-groups"]
         self.assertIn("haclient", self.once(stranger).reasons)
 

@@ -1,4 +1,5 @@
 """Two nodes of Pacemaker, each with a daemon that has read-only access."""
+
 from support.pasting import printed
 from support.watching import Watching
 
@@ -12,12 +13,20 @@ class PacemakerPair(Watching):
         self.inside = [self.lab("show")["nodes"][f"pacemaker-{number}"]["inside"] for number in (1, 2)]
         self.variables = {"ACCOUNT": "nobody"}
         self.paste("pacemaker", self.inside[0])
-        daemon, _ = (self.watch(printed("pacemaker", addresses), f"daemon-{number}", f"pacemaker-{number}", [*inside, *READER])
-                     for number, inside in enumerate(self.inside, 1))
+        daemon, _ = (
+            self.watch(printed("pacemaker", addresses), f"daemon-{number}", f"pacemaker-{number}", [*inside, *READER])
+            for number, inside in enumerate(self.inside, 1)
+        )
         for node in ("pacemaker-1", "pacemaker-2") * 2:
-            self.shell(f"crm_resource --resource vip --clear; crm_resource --resource vip --ban --node pacemaker-{3 - int(node[-1])}", self.inside[0])
+            self.shell(
+                f"crm_resource --resource vip --clear; crm_resource --resource vip --ban --node pacemaker-{3 - int(node[-1])}",
+                self.inside[0],
+            )
             daemon.shows(f'q_leader_claim{{scope="vip", member="{node}"}}', 1)
-        self.shell("crm_resource --resource vip --meta --set-parameter resource-stickiness --parameter-value 100; crm_resource --resource vip --clear", self.inside[0])
+        self.shell(
+            "crm_resource --resource vip --meta --set-parameter resource-stickiness --parameter-value 100; crm_resource --resource vip --clear",
+            self.inside[0],
+        )
         daemon.shows("q_leaders", 1)
         daemon.is_quiet(**{} if "--fencing" in options else {"FencingUnavailable": "fencing is off"})
         return daemon

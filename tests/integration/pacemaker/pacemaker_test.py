@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Two nodes of Pacemaker without fencing lose the link between them."""
+
 from integration.pacemaker.pacemaker_pair import PacemakerPair
 from support.watching import main
 
@@ -10,8 +11,11 @@ class Pacemaker(PacemakerPair):
         daemon.shows("q_pacemaker_fencing_ready", 0, 0)
         daemon.raises("FencingUnavailable")
         self.stopped_resources(daemon)
-        self.shell("nft 'add table ip link; add chain ip link in { type filter hook input priority 0; }; add chain ip link out { type filter hook output "
-                   "priority 0; }; add rule ip link in iif != lo udp dport 5405 drop; add rule ip link out oif != lo udp dport 5405 drop'", self.inside[0])
+        self.shell(
+            "nft 'add table ip link; add chain ip link in { type filter hook input priority 0; }; add chain ip link out { type filter hook output "
+            "priority 0; }; add rule ip link in iif != lo udp dport 5405 drop; add rule ip link out oif != lo udp dport 5405 drop'",
+            self.inside[0],
+        )
         daemon.raises("SplitBrain", "pacemaker pair vip: two members are confirmed")
         self.assert_metrics_are_sound(daemon)
 
@@ -19,12 +23,16 @@ class Pacemaker(PacemakerPair):
         def run(command):
             self.shell(command, self.inside[0])
 
-        run("""cibadmin --create --scope constraints --xml-text '<rsc_location id="ban" rsc="pings"><rule id="all" score="-INFINITY">"""
-            """<expression id="any" attribute="#uname" operation="defined"/></rule></rsc_location>'""")
+        run(
+            """cibadmin --create --scope constraints --xml-text '<rsc_location id="ban" rsc="pings"><rule id="all" score="-INFINITY">"""
+            """<expression id="any" attribute="#uname" operation="defined"/></rule></rsc_location>'"""
+        )
         daemon.raises("CloneStopped", "ping")
         # Once the clone needs a disabled resource, it is stopped on purpose.
-        run("""cibadmin --create --scope resources --xml-text '<primitive id="off" class="ocf" provider="lab" type="service">"""
-            """<meta_attributes id="meta"><nvpair id="role" name="target-role" value="Stopped"/></meta_attributes></primitive>'""")
+        run(
+            """cibadmin --create --scope resources --xml-text '<primitive id="off" class="ocf" provider="lab" type="service">"""
+            """<meta_attributes id="meta"><nvpair id="role" name="target-role" value="Stopped"/></meta_attributes></primitive>'"""
+        )
         run("""cibadmin --create --scope constraints --xml-text '<rsc_order id="after" first="off" then="pings"/>'""")
         daemon.shows("q_pacemaker_clone_instances")
         daemon.shows("q_member_up", 1, 1)

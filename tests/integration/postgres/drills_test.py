@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Repair drills for PostgreSQL. Those with Patroni run only with QW_DEEP=1, after `tests/packages recipes`."""
+
 import glob
 import os
 import shutil
@@ -16,8 +17,12 @@ os.environ["PATH"] = max(glob.glob("/usr/lib/postgresql/*/bin")) + ":" + os.envi
 
 
 def sql(server, text, database="shop"):
-    done = subprocess.run(["psql", "-XAtq", "-h", server, "-U", "postgres", "-d", database, "-c", text],
-                          capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        ["psql", "-XAtq", "-h", server, "-U", "postgres", "-d", database, "-c", text],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert done.returncode == 0, done.stderr
     return done.stdout.strip()
 
@@ -44,9 +49,12 @@ class PostgresDrill(drills.Drill):
 
     def saved_rows(self):
         """Restores the first copy into an empty server."""
-        server, = self.up("postgres", "--standbys", "0")
-        subprocess.run(["psql", "-Xq", "-h", server, "-U", "postgres", "-f", min(self.work.glob("pg-old-*.sql"))],
-                       capture_output=True, check=True)
+        (server,) = self.up("postgres", "--standbys", "0")
+        subprocess.run(
+            ["psql", "-Xq", "-h", server, "-U", "postgres", "-f", min(self.work.glob("pg-old-*.sql"))],
+            capture_output=True,
+            check=True,
+        )
         return self.rows(server)
 
 
@@ -89,7 +97,7 @@ class Manual(PostgresDrill):
         self.assertRaisesRegex(AssertionError, "read-only", self.write, old)
         self.refuses("SplitBrain", "discard", "no intact copy")
         self.take("SplitBrain", "copy")
-        copy, = self.work.glob("pg-old-*.sql")
+        (copy,) = self.work.glob("pg-old-*.sql")
         complete = copy.read_bytes()
         copy.write_bytes(complete[:-100])
         self.refuses("SplitBrain", "discard", "no intact copy")
@@ -145,13 +153,31 @@ class WithPatroni(PostgresDrill):
         return self.open_shop(self.up("patroni"), "postgres")
 
     def request(self, server, method, path, body="{}"):
-        return subprocess.run(["curl", "-s", "--cacert", self.home / "lab/certs/ca.crt", "-X", method, "-d", body,
-                               f"https://{server}:8008{path}"], capture_output=True, text=True, check=False).stdout
+        return subprocess.run(
+            [
+                "curl",
+                "-s",
+                "--cacert",
+                self.home / "lab/certs/ca.crt",
+                "-X",
+                method,
+                "-d",
+                body,
+                f"https://{server}:8008{path}",
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        ).stdout
 
     def pause(self, servers, paused):
         self.request(servers[0], "PATCH", "/config", '{"pause": true}' if paused else '{"pause": null}')
-        until(lambda: all(('"pause"' in self.request(one, "GET", "/patroni")) == paused for one in servers), PATIENCE,
-              "all members to apply the change", pause=0.5)
+        until(
+            lambda: all(('"pause"' in self.request(one, "GET", "/patroni")) == paused for one in servers),
+            PATIENCE,
+            "all members to apply the change",
+            pause=0.5,
+        )
 
     def freeze_patroni(self, server):
         """Leaves PostgreSQL running."""
@@ -161,8 +187,13 @@ class WithPatroni(PostgresDrill):
         os.kill(int(pid), signal.SIGSTOP)
 
     def wait_for_role(self, server, in_recovery):
-        until(lambda: sql(server, "select pg_is_in_recovery()") == in_recovery, PATIENCE, "Patroni to change the role",
-              pause=0.5, ignoring=AssertionError)
+        until(
+            lambda: sql(server, "select pg_is_in_recovery()") == in_recovery,
+            PATIENCE,
+            "Patroni to change the role",
+            pause=0.5,
+            ignoring=AssertionError,
+        )
 
     def reinitialize(self, server):
         self.wait_for_role(server, "t")

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Workers of RabbitMQ, Redis Streams, NATS and Temporal meet a poison message, hang and die; nodes are cut off."""
+
 import os
 import subprocess
 
@@ -28,17 +29,36 @@ class Queues(Watching):
         return addresses
 
     def test_workers(self):
-        self.at = {system: self.servers(system) for system in ("rabbitmq", "nats", "temporal")} | {"redis": self.redis("--replicas", "0")}
+        self.at = {system: self.servers(system) for system in ("rabbitmq", "nats", "temporal")} | {
+            "redis": self.redis("--replicas", "0")
+        }
         self.variables |= {"RABBITMQ_URL": f"http://{self.at['rabbitmq'][0]}:15672", "RABBITMQ_ADMIN": "guest:guest"}
         self.paste("rabbitmq")
         self.declare()
-        flows = printed("rabbitmq", self.at["rabbitmq"]) + printed("nats", self.at["nats"]) + printed("temporal", self.at["temporal"])
-        daemon = self.watch(flows.replace("}", f", {WINDOW}, timeout: 3s}}") + printed("redis-streams", self.at["redis"]) + f"  {WINDOW}\n", interval="3s")
-        daemon.shows('count by (system) (q_consumer_lag_messages{topic="jobs", consumer_group!~"activity|mirror.*"} == 0)', 1, 1, 1, 1)
+        flows = (
+            printed("rabbitmq", self.at["rabbitmq"])
+            + printed("nats", self.at["nats"])
+            + printed("temporal", self.at["temporal"])
+        )
+        daemon = self.watch(
+            flows.replace("}", f", {WINDOW}, timeout: 3s}}")
+            + printed("redis-streams", self.at["redis"])
+            + f"  {WINDOW}\n",
+            interval="3s",
+        )
+        daemon.shows(
+            'count by (system) (q_consumer_lag_messages{topic="jobs", consumer_group!~"activity|mirror.*"} == 0)',
+            1,
+            1,
+            1,
+            1,
+        )
         daemon.shows('q_leaders{scope=~"jobs|orders"}', 1, 1)
         daemon.says("can access 1 of 2 virtual hosts and has no permissions on shop")
-        daemon.is_quiet(ConsumerStalled="the worker of `orders` hangs from the start",
-                        MonitoringIncomplete="the account has no permission on the virtual host `shop`")
+        daemon.is_quiet(
+            ConsumerStalled="the worker of `orders` hangs from the start",
+            MonitoringIncomplete="the account has no permission on the virtual host `shop`",
+        )
         self.poison(daemon)
         self.death(daemon)
         self.assert_metrics_are_sound(daemon)
@@ -58,12 +78,23 @@ class Queues(Watching):
             self.client("rabbitmq", queue, "send", "4")
         self.work("rabbitmq", "orders", "hang")
         for system in self.at:
-            self.client(system, "jobs", "declare", *{"rabbitmq": dead_letters_to("failed"), "nats": ["num_replicas=3"]}.get(system, []))
+            self.client(
+                system,
+                "jobs",
+                "declare",
+                *{"rabbitmq": dead_letters_to("failed"), "nats": ["num_replicas=3"]}.get(system, []),
+            )
             self.work(system, "jobs")
             self.client(system, "jobs", "send", "3")
         self.client("nats", "copy", "declare", 'mirror={"name": "jobs"}')
         # The management API counts messages some seconds late, which would look like a growing dead-letter queue.
-        until(lambda: '"messages":4,' in self.shell('curl -fsS -u "$RABBITMQ_ADMIN" "$RABBITMQ_URL/api/queues/%2F/failed"'), PATIENCE, "the count")
+        until(
+            lambda: (
+                '"messages":4,' in self.shell('curl -fsS -u "$RABBITMQ_ADMIN" "$RABBITMQ_URL/api/queues/%2F/failed"')
+            ),
+            PATIENCE,
+            "the count",
+        )
 
     def poison(self, daemon):
         for system in self.at:
@@ -83,8 +114,10 @@ class Queues(Watching):
             self.lab("kill", f"{system}-jobs")
             self.client(system, "jobs", "send", "5")
         until(lambda: len(daemon.alerts("ConsumerStopped")) >= 4, PATIENCE, daemon.page)
-        self.assertCountEqual([(one["labels"]["system"], one["labels"]["topic"]) for one in daemon.alerts("ConsumerStopped")],
-                              [(system, "jobs") for system in self.at])
+        self.assertCountEqual(
+            [(one["labels"]["system"], one["labels"]["topic"]) for one in daemon.alerts("ConsumerStopped")],
+            [(system, "jobs") for system in self.at],
+        )
         daemon.shows('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
         daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
         daemon.shows('q_consumer_dead_letters{state="parked"}', 4)
@@ -116,14 +149,21 @@ class Queues(Watching):
     def cut(self, daemon):
         self.lab("cut", "rabbitmq-3")
         self.lab("cut", "nats-3")
-        daemon.shows('q_quorum_failures_tolerated and q_quorum_members == 3 unless q_quorum_members{system="rabbitmq", scope=""}', 0, 0, 0)
+        daemon.shows(
+            'q_quorum_failures_tolerated and q_quorum_members == 3 unless q_quorum_members{system="rabbitmq", scope=""}',
+            0,
+            0,
+            0,
+        )
         daemon.raises("QuorumAtRisk")
         daemon.says(rf"(possible network partition\)|other nodes as down): rabbit@{self.at['rabbitmq'][2]}")
         if not os.environ.get("QW_RABBITMQ_VERSION"):
             self.lab("heal")
             daemon.raises("SplitBrain", "rabbitmq")
             daemon.raises("MetadataSplit")
-        daemon.shows('max_over_time(q_split_brain{kind="unfenced"}[1h]) == 1 unless q_split_brain{system="rabbitmq", scope=""}')
+        daemon.shows(
+            'max_over_time(q_split_brain{kind="unfenced"}[1h]) == 1 unless q_split_brain{system="rabbitmq", scope=""}'
+        )
         self.assertFalse(daemon.fired() & {"ClusterIdentitySplit", "EpochRegression"})
 
     def test_streams_are_counted_by_ids(self):
@@ -135,7 +175,10 @@ class Queues(Watching):
             master.ask("XREADGROUP", "GROUP", "done", "a", "STREAMS", "jobs", ">")
             master.ask("XACK", "jobs", "done", *ids)
             master.ask("XREADGROUP", "GROUP", "slow", "pod-7", "COUNT", 10, "STREAMS", "jobs", ">")
-            daemon = self.watch(printed("redis-streams", [first]).replace(":6379]", f", {second}]") + "  consumer_window: 1s\n", interval="1s")
+            daemon = self.watch(
+                printed("redis-streams", [first]).replace(":6379]", f", {second}]") + "  consumer_window: 1s\n",
+                interval="1s",
+            )
             daemon.shows("q_consumer_lag_messages", 0, 50, 200, 200)
             daemon.says("slow on jobs: stopped; .*?pod-7 has held a message for")
             daemon.raises("ConsumerStopped", "slow")
@@ -164,7 +207,11 @@ class Queues(Watching):
             return entry
 
         take("dead")
-        until(lambda: server.ask("XACK", "jobs", "done", take("a")) and daemon.alerts("MessagesAbandoned"), PATIENCE, daemon.page)
+        until(
+            lambda: server.ask("XACK", "jobs", "done", take("a")) and daemon.alerts("MessagesAbandoned"),
+            PATIENCE,
+            daemon.page,
+        )
 
 
 if __name__ == "__main__":

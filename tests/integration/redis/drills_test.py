@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Repair drills for Redis, with and without Sentinel."""
+
 import subprocess
 
 from support import drills, watching
@@ -34,9 +35,10 @@ class RedisDrill(drills.Drill):
         return set(map(int, redis(server, "SMEMBERS", "orders")))
 
     def start(self, replicas, sentinels=0, *options):
-        nodes = self.up("redis", "--replicas", str(replicas), "--sentinels", str(sentinels), "--sentinels-apart",
-                        *options)
-        servers, self.sentinels = nodes[:replicas + 1], nodes[replicas + 1:]
+        nodes = self.up(
+            "redis", "--replicas", str(replicas), "--sentinels", str(sentinels), "--sentinels-apart", *options
+        )
+        servers, self.sentinels = nodes[: replicas + 1], nodes[replicas + 1 :]
         self.write(servers[0])
         self.replicated(*servers)
         self.watch(servers, **({"sentinels": self.sentinels} if sentinels else {}))
@@ -48,13 +50,29 @@ class RedisDrill(drills.Drill):
     def saved_rows(self):
         """Loads the copy into an empty server."""
         socket = self.work / "socket"
-        server = subprocess.Popen(["redis-server", "--port", "0", "--unixsocket", socket, "--dir", self.work,
-                                   "--dbfilename", "redis-old.rdb"], stdout=subprocess.DEVNULL)
+        server = subprocess.Popen(
+            [
+                "redis-server",
+                "--port",
+                "0",
+                "--unixsocket",
+                socket,
+                "--dir",
+                self.work,
+                "--dbfilename",
+                "redis-old.rdb",
+            ],
+            stdout=subprocess.DEVNULL,
+        )
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
         command = ["redis-cli", "-s", socket, "-n", str(DATABASE), "smembers", "orders"]
-        return until(lambda: set(map(int, subprocess.run(command, capture_output=True, check=False).stdout.split())),
-                     PATIENCE, "the copy to load", ignoring=ValueError)
+        return until(
+            lambda: set(map(int, subprocess.run(command, capture_output=True, check=False).stdout.split())),
+            PATIENCE,
+            "the copy to load",
+            ignoring=ValueError,
+        )
 
     def repair(self, **variables):
         self.take("SplitBrain", "stop", **variables)
@@ -138,8 +156,12 @@ class WithSentinel(RedisDrill):
 
     def fail_over(self, old, new):
         self.lab("cut", old)
-        until(lambda: sentinel(self.sentinels[0], "FAILOVER", "mymaster"), PATIENCE, "a replica to be eligible",
-              ignoring=ask.NotReady)
+        until(
+            lambda: sentinel(self.sentinels[0], "FAILOVER", "mymaster"),
+            PATIENCE,
+            "a replica to be eligible",
+            ignoring=ask.NotReady,
+        )
         until(lambda: new in sentinel(self.sentinels[0], "MASTER", "mymaster"), PATIENCE, "the failover to end")
 
     def test_mistaken_promotion(self):
@@ -176,8 +198,11 @@ class WithSentinel(RedisDrill):
         self.lab("kill", primary)
         self.daemon.shows('q_sentinel_master_down{kind="subjective"}', 1)
         self.take("NoLeader", "promote")
-        new, = until(lambda: set(replicas) & set(sentinel(self.sentinels[0], "MASTER", "mymaster")), PATIENCE,
-                     "the failover to end")
+        (new,) = until(
+            lambda: set(replicas) & set(sentinel(self.sentinels[0], "MASTER", "mymaster")),
+            PATIENCE,
+            "the failover to end",
+        )
         sentinel(self.sentinels[0], "SET", "mymaster", "quorum", 1)
         self.assert_repaired(new, replicas, **drills.DEAD)
 

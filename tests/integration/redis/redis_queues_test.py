@@ -2,6 +2,7 @@
 """Redis as a job queue: a real Celery worker on a list, and streams that are trimmed or emptied by their workers.
 
 QW_REDIS_BINARY selects another Redis or Valkey."""
+
 import json
 import time
 
@@ -23,14 +24,28 @@ def work():
 class RedisQueues(Watching):
     def setUp(self):
         super().setUp()
-        self.address, = self.servers("redis", "--replicas", "0", "--sentinels", "0")
+        (self.address,) = self.servers("redis", "--replicas", "0", "--sentinels", "0")
         self.variables = {"REDIS_NODES": f"{self.address}:6379"}
         self.paste("redis")
         self.redis = self.enterContext(ask.Redis(self.address, 6379, timeout=30))
 
     def start_worker(self, name):
-        self.lab("run", name, "--", "/usr/bin/python3", "-m", "celery", "--workdir", self.folder, "-A", "tasks", "worker", "--pool", "solo",
-                 "--without-mingle")
+        self.lab(
+            "run",
+            name,
+            "--",
+            "/usr/bin/python3",
+            "-m",
+            "celery",
+            "--workdir",
+            self.folder,
+            "-A",
+            "tasks",
+            "worker",
+            "--pool",
+            "solo",
+            "--without-mingle",
+        )
 
     def send_tasks(self, count):
         self.shell(f"/usr/bin/python3 -c 'import tasks; [tasks.work.delay() for _ in range({count})]'")
@@ -62,14 +77,16 @@ class RedisQueues(Watching):
         daemon.raises("ConsumerStalled", "queue:default")
         daemon.rounds(2)
         lag = 'q_consumer_lag_seconds{topic="queue:default"}'
-        before, = daemon.values(lag)
+        (before,) = daemon.values(lag)
         self.lab("kill", "daemon")
         self.redis.ask("RPUSH", "queue:default", "second")
         daemon = self.watch(target, interval="500ms")
-        after, = until(lambda: daemon.values(lag), PATIENCE, "the first probe")
+        (after,) = until(lambda: daemon.values(lag), PATIENCE, "the first probe")
         self.assertGreater(after, before - 1, "a restart must not reset the time without progress")
 
-        self.redis.ask("LPUSH", "queue:default", json.dumps({"jid": "1", "enqueued_at": time.time() - 3600}, separators=(",", ":")))
+        self.redis.ask(
+            "LPUSH", "queue:default", json.dumps({"jid": "1", "enqueued_at": time.time() - 3600}, separators=(",", ":"))
+        )
         daemon.shows('floor(q_consumer_lag_seconds{topic="queue:default"} / 3600)', 1)
         self.redis.ask("SET", "queue:default", "text")
         daemon.says("the list queue:default is not monitored: the key is not a list")
@@ -85,14 +102,20 @@ class RedisQueues(Watching):
         self.redis.ask("XREADGROUP", "GROUP", "workers", "old-pod", "STREAMS", "jobs", ">")
         self.redis.ask("XADD", "jobs", "MAXLEN", 1, "*", "job", 1)
         self.add_event(0)
-        daemon = self.watch(printed("redis-streams", [self.address]).replace("[jobs]", "[{key: jobs, database: 2}]")
-                            .replace("topic: videos", "topic: videos, database: 2, missing_after: 0s"), interval="500ms")
+        daemon = self.watch(
+            printed("redis-streams", [self.address])
+            .replace("[jobs]", "[{key: jobs, database: 2}]")
+            .replace("topic: videos", "topic: videos, database: 2, missing_after: 0s"),
+            interval="500ms",
+        )
         daemon.shows('q_consumer_lag_messages{topic="db2/jobs"}', 2)
         daemon.shows("floor(q_consumer_lag_seconds / 3600)", 0)  # the day-old pending entry was trimmed
 
         # Between two probes, 10 unread entries are trimmed and the group reads on.
-        self.atomically(*[("XADD", "jobs", "MAXLEN", 200, "*", "job", number) for number in range(209)],
-                        ("XREADGROUP", "GROUP", "workers", "pod", "COUNT", 1, "STREAMS", "jobs", ">"))
+        self.atomically(
+            *[("XADD", "jobs", "MAXLEN", 200, "*", "job", number) for number in range(209)],
+            ("XREADGROUP", "GROUP", "workers", "pod", "COUNT", 1, "STREAMS", "jobs", ">"),
+        )
         daemon.shows("q_consumer_unacknowledged_messages", 2)
         if "redis_version:7.0" in self.redis.ask("INFO", "server"):
             daemon.shows("q_consumer_lost_messages_total", 9)  # a lower bound
@@ -103,7 +126,10 @@ class RedisQueues(Watching):
         daemon.shows('q_events_duplicated_total{topic="db2/videos"}', 2)
         # A fast worker deletes its entry before the check reads it.
         first = int(time.time() + 60) * 1000
-        self.atomically(*[("XADD", "videos", f"{first}-{number}", *event(number)) for number in (3, 4, 5)], ("XDEL", "videos", f"{first}-4"))
+        self.atomically(
+            *[("XADD", "videos", f"{first}-{number}", *event(number)) for number in (3, 4, 5)],
+            ("XDEL", "videos", f"{first}-4"),
+        )
         daemon.shows("q_events_skips_total", 1)
         daemon.rounds(2)
         for kind in ("missing", "out_of_order", "id_collisions"):

@@ -1,5 +1,6 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Servers that answer every probe, but do not do their clients' work. The conformance suite has the disk faults."""
+
 import json
 import re
 import struct
@@ -28,8 +29,15 @@ class Service(Watching):
         # SIGINT hands the leadership over, so the other members keep working.
         self.lab("kill", "--in-order", "etcd-3")
         for _ in range(20):
-            until(lambda: ask.post(hosts[0], 2379, "/v3/kv/put", {"key": "YQ=="}, timeout=5), PATIENCE, "a write", ignoring=ask.NotReady)
-        applied = struct.pack(">Q", int(ask.post(hosts[0], 2379, "/v3/maintenance/status", timeout=30)["raftAppliedIndex"]))
+            until(
+                lambda: ask.post(hosts[0], 2379, "/v3/kv/put", {"key": "YQ=="}, timeout=5),
+                PATIENCE,
+                "a write",
+                ignoring=ask.NotReady,
+            )
+        applied = struct.pack(
+            ">Q", int(ask.post(hosts[0], 2379, "/v3/maintenance/status", timeout=30)["raftAppliedIndex"])
+        )
         database = Path(self.path("lab/data/etcd-3/member/snap/db"))
         database.write_bytes(re.sub(rb"(?s)(?<=consistent_index).{8}", lambda _: applied, database.read_bytes()))
         self.lab("start", "etcd-3")
@@ -37,7 +45,7 @@ class Service(Watching):
         daemon.shows("q_member_diverged", 0, 0, 1)
 
     def test_redis_at_its_memory_limit_pages_without_the_write_check(self):
-        host, = self.servers("redis", "--replicas", "0", "--sentinels", "0")
+        (host,) = self.servers("redis", "--replicas", "0", "--sentinels", "0")
         daemon = self.watch(target("redis", [host], 6379))
         daemon.shows("q_probe_success", 1)
         with ask.Redis(host, 6379, timeout=30) as redis:
@@ -54,7 +62,9 @@ class Service(Watching):
         self.variables = {"NATS_HOST": hosts[0]}
         self.paste("nats-write-check")
         daemon.shows('q_service_up{operation="write"}', 1)
-        self.shell(BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("exec 3", "stream=; exec 3"))
+        self.shell(
+            BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("exec 3", "stream=; exec 3")
+        )
         daemon.raises("WritesFailing", "no stream responds")
 
         self.lab("kill", "daemon")
@@ -67,7 +77,12 @@ class Service(Watching):
         self.paste("postgres-write-check")
         daemon = self.watch(target("postgres", hosts, 5432, "username: quorumwatch, write_check: true"))
         daemon.shows('q_service_up{operation="write"}', 1)
-        once = subprocess.run([self.daemon, "once", "--config.file=" + self.path("quorumwatch.yml")], capture_output=True, text=True, check=False)
+        once = subprocess.run(
+            [self.daemon, "once", "--config.file=" + self.path("quorumwatch.yml")],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertIn("writes: verified", once.stdout, once.stderr)
 
         self.lab("kill", "postgres-2")

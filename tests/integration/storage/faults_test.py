@@ -3,6 +3,7 @@
 
 Three daemons watch the same real Redis pair and notify a real Alertmanager. The storage of one is frozen (fsfreeze) while it serves two slow
 queries, that of another is full, and the third is the control."""
+
 import contextlib
 import json
 import os
@@ -21,10 +22,25 @@ from support.watching import Watching, main
 
 INTERVAL = 2
 # Takes minutes of CPU time, with few samples in memory.
-SLOW_QUERY = "sum_over_time(sum_over_time(sum_over_time(vector(1)[1h:1s])[1h:1s])[1h:1s])" + " + sum_over_time(sum_over_time(vector(1)[1d:1s])[1d:1s])"
+SLOW_QUERY = (
+    "sum_over_time(sum_over_time(sum_over_time(vector(1)[1h:1s])[1h:1s])[1h:1s])"
+    + " + sum_over_time(sum_over_time(vector(1)[1d:1s])[1d:1s])"
+)
 # This rule has too many alerts for the event loop, so every evaluation needs a worker.
-LARGE_RULE = {"groups": [{"name": "large", "rules": [
-    {"alert": "Large", "for": "1d", "expr": 'label_replace({__name__=~"quorumwatch_.+"}, "metric", "$1", "__name__", "(.+)") * 0'}]}]}
+LARGE_RULE = {
+    "groups": [
+        {
+            "name": "large",
+            "rules": [
+                {
+                    "alert": "Large",
+                    "for": "1d",
+                    "expr": 'label_replace({__name__=~"quorumwatch_.+"}, "metric", "$1", "__name__", "(.+)") * 0',
+                }
+            ],
+        }
+    ]
+}
 
 
 def run(*command):
@@ -44,7 +60,11 @@ class StorageFaults(Watching):
     @contextlib.contextmanager
     def frozen(self, directory):
         """A process that writes to a frozen file system cannot be killed, so the thaw must happen even if this test is."""
-        with subprocess.Popen(["sh", "-c", 'read -r _; fsfreeze --unfreeze "$0"', directory], stdin=subprocess.PIPE, start_new_session=True):
+        with subprocess.Popen(
+            ["sh", "-c", 'read -r _; fsfreeze --unfreeze "$0"', directory],
+            stdin=subprocess.PIPE,
+            start_new_session=True,
+        ):
             run("fsfreeze", "--freeze", directory)
             yield
 
@@ -52,9 +72,17 @@ class StorageFaults(Watching):
         os.mkdir(self.path(name))
         # The history of the lock is kept in a bookmarks file.
         target = {"system": "redis", "name": name, "members": self.members, "locks": ["lock"]}
-        self.write(name + ".yml", json.dumps({
-            "defaults": {"interval": f"{INTERVAL}s"}, "targets": [target], "rules": {"builtin": True, "files": ["large.yml"]},
-            "alertmanagers": [{"url": f"http://{self.alertmanager}:9093"}]}))
+        self.write(
+            name + ".yml",
+            json.dumps(
+                {
+                    "defaults": {"interval": f"{INTERVAL}s"},
+                    "targets": [target],
+                    "rules": {"builtin": True, "files": ["large.yml"]},
+                    "alertmanagers": [{"url": f"http://{self.alertmanager}:9093"}],
+                }
+            ),
+        )
         daemon = LocalDaemon(self.path(name), self.path(name + ".yml"), "--storage.path=" + storage, stores=False)
         self.addCleanup(daemon.stop)
         return daemon
@@ -97,11 +125,21 @@ class StorageFaults(Watching):
         self.pager = self.enterContext(Pager(self.lab("show")["monitor"]))
         self.write("alertmanager.yml", self.pager.routes())
         self.write("large.yml", json.dumps(LARGE_RULE))
-        self.alertmanager = self.lab("run", "alertmanager", "--", "prometheus-alertmanager", "--config.file=" + self.path("alertmanager.yml"),
-                                     "--cluster.listen-address=", "--storage.path=" + self.path("alertmanager"))["address"]
+        self.alertmanager = self.lab(
+            "run",
+            "alertmanager",
+            "--",
+            "prometheus-alertmanager",
+            "--config.file=" + self.path("alertmanager.yml"),
+            "--cluster.listen-address=",
+            "--storage.path=" + self.path("alertmanager"),
+        )["address"]
         run("mkfs.ext4", "-q", self.path("image"), "32M")
-        storage = {"control": self.path("control"), "frozen": self.mount("frozen", "-o", "loop", self.path("image")),
-                   "full": self.mount("full", "-t", "tmpfs", "-o", "size=1m", "none")}
+        storage = {
+            "control": self.path("control"),
+            "frozen": self.mount("frozen", "-o", "loop", self.path("image")),
+            "full": self.mount("full", "-t", "tmpfs", "-o", "size=1m", "none"),
+        }
         daemons = {name: self.start(name, directory) for name, directory in storage.items()}
         for daemon in daemons.values():
             daemon.shows("q_leaders", 1)
@@ -113,11 +151,17 @@ class StorageFaults(Watching):
             queries_ended = self.keep_querying(frozen)
             self.redis(0, "set", "lock", "holder", "ex", "3600")
             # The queries have taken their workers, and the write of the bookmarks has not returned.
-            until(lambda: "storage directory does not respond" in frozen.get("/api/v1/targets"), PATIENCE, "a warning about the bookmarks")
-            eventually(lambda: self.assertGreater(
-                frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="disk"}'), 5))
-            eventually(lambda: self.assertGreater(
-                frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="http"}'), 0))
+            until(
+                lambda: "storage directory does not respond" in frozen.get("/api/v1/targets"),
+                PATIENCE,
+                "a warning about the bookmarks",
+            )
+            eventually(
+                lambda: self.assertGreater(frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="disk"}'), 5)
+            )
+            eventually(
+                lambda: self.assertGreater(frozen.metric(r'quorumwatch_worker_oldest_job_seconds{kind="http"}'), 0)
+            )
 
             paged = self.seconds_until_paged(daemons)
             print("seconds until the page:", {name: round(seconds, 1) for name, seconds in paged.items()})
@@ -136,5 +180,7 @@ class StorageFaults(Watching):
 
 if __name__ == "__main__":
     if os.geteuid() == 0 and not os.environ.get("QW_PRIVATE_MOUNTS"):
-        os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv], os.environ | {"QW_PRIVATE_MOUNTS": "1"})
+        os.execvpe(
+            "unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv], os.environ | {"QW_PRIVATE_MOUNTS": "1"}
+        )
     main()

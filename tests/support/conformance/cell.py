@@ -1,4 +1,5 @@
 """What one scenario did to one system: the daemons' recordings, and when each phase began."""
+
 import json
 import lzma
 import re
@@ -15,7 +16,9 @@ RECORDINGS = Path(ROOT, "tests/replay/conformance")
 class Cell:
     column: str
     scenario: str
-    subjects: list = field(default_factory=list)  # the address and name of the broken member, or the name of what was deleted
+    subjects: list = field(
+        default_factory=list
+    )  # the address and name of the broken member, or the name of what was deleted
     message: str = ""  # a pattern for the warning or error that explains the fault
     split_brain: bool = False  # both sides of the partition accept writes
     needs_history: bool = False  # only a daemon that saw the fault begin can prove it
@@ -32,7 +35,9 @@ class Cell:
 
     def messages(self):
         """The warnings, errors and details of all probe rounds."""
-        found = re.findall(r"(?m)^(?:warning .*?\btext|reading .*?\bdetail|(?:unanswered|round) .*?\breason)=(\S+)", self.watched)
+        found = re.findall(
+            r"(?m)^(?:warning .*?\btext|reading .*?\bdetail|(?:unanswered|round) .*?\breason)=(\S+)", self.watched
+        )
         return sorted({urllib.parse.unquote(text) for text in found})
 
     def save(self, directory=RECORDINGS):

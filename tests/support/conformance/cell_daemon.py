@@ -1,4 +1,5 @@
 """A daemon that watches a column's cluster during one cell."""
+
 import gzip
 import json
 import os
@@ -20,8 +21,11 @@ def _seconds(duration):
 
 
 # Live, warnings wait a tenth of their `for:`. Pages wait in full, so that "no page" is tested as shipped.
-_QUICK_WARNINGS = {name: {"for": f"{max(10, _seconds(rule['for']) // 10)}s"} for name, rule in replaying.RULES.items()
-                   if rule["labels"]["severity"] != "critical" and _seconds(rule.get("for", "")) > 10}
+_QUICK_WARNINGS = {
+    name: {"for": f"{max(10, _seconds(rule['for']) // 10)}s"}
+    for name, rule in replaying.RULES.items()
+    if rule["labels"]["severity"] != "critical" and _seconds(rule.get("for", "")) > 10
+}
 
 
 class CellDaemon(Daemon):
@@ -33,15 +37,31 @@ class CellDaemon(Daemon):
         self.start()
 
     def configure(self, target):
-        self.column.write(self.config, json.dumps({"defaults": {"interval": f"{INTERVAL}s", "timeout": "1800ms"}, "targets": [target],
-                                                   "rules": replaying.rule_settings(_QUICK_WARNINGS) | {"interval": f"{INTERVAL}s"}}))
+        self.column.write(
+            self.config,
+            json.dumps(
+                {
+                    "defaults": {"interval": f"{INTERVAL}s", "timeout": "1800ms"},
+                    "targets": [target],
+                    "rules": replaying.rule_settings(_QUICK_WARNINGS) | {"interval": f"{INTERVAL}s"},
+                }
+            ),
+        )
         if self.pid:
             os.kill(self.pid, signal.SIGHUP)
 
     def start(self):
         host, prefix = self.column.home_of(self.name)
-        self.column.run(self.name, *prefix, self.column.daemon, "run", f"--config.file={self.config}", f"--storage.path={self.storage}",
-                        f"--web.listen-address=0.0.0.0:{self.port}", at=host)
+        self.column.run(
+            self.name,
+            *prefix,
+            self.column.daemon,
+            "run",
+            f"--config.file={self.config}",
+            f"--storage.path={self.storage}",
+            f"--web.listen-address=0.0.0.0:{self.port}",
+            at=host,
+        )
         self.address = self.column.address(self.name)
         super().__init__(self.address, self.port)
         self.pid = self.column.listener(self.name, self.port)
@@ -61,15 +81,27 @@ class CellDaemon(Daemon):
 
     def active(self, state=None):
         """The pending and firing alerts, each with the time at which it became pending."""
+
         def parsed(labels):
-            rest = " ".join(f"{key}={value}" for key, value in sorted(labels.items()) if key not in ("alertname", "severity", "system", "target"))
+            rest = " ".join(
+                f"{key}={value}"
+                for key, value in sorted(labels.items())
+                if key not in ("alertname", "severity", "system", "target")
+            )
             return replaying.Alert(labels["alertname"].removeprefix("Quorumwatch"), rest)
 
-        return {parsed(alert["labels"]): datetime.fromisoformat(alert["activeAt"]).timestamp() for alert in self.alerts()
-                if alert["labels"]["alertname"] in replaying.RULES and state in (None, alert["state"])}
+        return {
+            parsed(alert["labels"]): datetime.fromisoformat(alert["activeAt"]).timestamp()
+            for alert in self.alerts()
+            if alert["labels"]["alertname"] in replaying.RULES and state in (None, alert["state"])
+        }
 
     def recording(self):
-        done = subprocess.run([self.column.daemon, "record", f"--storage.path={self.storage}", "--since=1d"], capture_output=True, check=True)
+        done = subprocess.run(
+            [self.column.daemon, "record", f"--storage.path={self.storage}", "--since=1d"],
+            capture_output=True,
+            check=True,
+        )
         return gzip.decompress(done.stdout).decode()
 
     def differences_from_replay(self):
@@ -80,8 +112,15 @@ class CellDaemon(Daemon):
 
         def is_borderline(alert):
             """Its `for:` period ended within two rounds of its condition or of the recording, so the phase of the evaluations decides."""
-            return "for" in replaying.RULES["Quorumwatch" + alert.name] and min(alert.end, last_round) - alert.start <= 2 * INTERVAL
+            return (
+                "for" in replaying.RULES["Quorumwatch" + alert.name]
+                and min(alert.end, last_round) - alert.start <= 2 * INTERVAL
+            )
 
         differences = [(alert, "in the replay of") for alert, rest in replaying.rows(replayed) if rest.endswith(" no")]
         differences += [(alert, "in") for alert, _ in replaying.rows(only_live)]
-        return [f"{alert} fired only {where} the {self.name} daemon" for alert, where in differences if not is_borderline(alert)]
+        return [
+            f"{alert} fired only {where} the {self.name} daemon"
+            for alert, where in differences
+            if not is_borderline(alert)
+        ]

@@ -1,4 +1,5 @@
 """What a system supplies to the suite: how to start, break and heal a cluster. The defaults suit three members that elect a leader."""
+
 import contextlib
 import json
 import os
@@ -97,7 +98,9 @@ class Column(Watching):
     def start(self):
         disk = ["--disk", str(self.disk_megabytes)] if self.has_disks else []
         options = self.disk_options.split() if self.has_disks else []
-        self.names = self.lab("up", *disk, *self.up.split(), *options, skip=f"{self.system} is not available")["started"]
+        self.names = self.lab("up", *disk, *self.up.split(), *options, skip=f"{self.system} is not available")[
+            "started"
+        ]
         self.prepare()
 
     def prepare(self):
@@ -117,9 +120,14 @@ class Column(Watching):
     def tls_keys(self):
         """A target that verifies lab/certs/server.crt. By default HAProxy terminates TLS in front of one member."""
         name = self.names[0]
-        self.shell(f"[ -e lab/certs ] || {ROOT}/tests/support/lab/certs lab/certs {self.address(name)}; cat lab/certs/server.{{crt,key}} >tls.pem")
-        self.write("tls.cfg", "global\n maxconn 50\ndefaults\n timeout client 1m\n timeout server 1m\n timeout connect 5s\n"
-                              f"listen tls\n bind :{_TLS_PORT} ssl crt {self.path('tls.pem')}\n server member {self.members()[0]}\n")
+        self.shell(
+            f"[ -e lab/certs ] || {ROOT}/tests/support/lab/certs lab/certs {self.address(name)}; cat lab/certs/server.{{crt,key}} >tls.pem"
+        )
+        self.write(
+            "tls.cfg",
+            "global\n maxconn 50\ndefaults\n timeout client 1m\n timeout server 1m\n timeout connect 5s\n"
+            f"listen tls\n bind :{_TLS_PORT} ssl crt {self.path('tls.pem')}\n server member {self.members()[0]}\n",
+        )
         self.run("tls", "haproxy", "-db", "-f", self.path("tls.cfg"), at=self.node(name)["host"])
         return self.keys() | {"members": [f"{self.address(name)}:{_TLS_PORT}"]}
 
@@ -230,11 +238,22 @@ class Column(Watching):
         return self.lab("run", "--at", at or name, name, "--", *command)
 
     def in_network_of(self, name, *command):
-        return subprocess.run(["nsenter", f"--target={self.node(name)['pid']}", "--net", *command], capture_output=True, text=True, check=True).stdout
+        return subprocess.run(
+            ["nsenter", f"--target={self.node(name)['pid']}", "--net", *command],
+            capture_output=True,
+            text=True,
+            check=True,
+        ).stdout
 
     def listener(self, name, port):
         """The process that listens on a port. The lab may have started it through a wrapper."""
-        return int(wait(lambda: re.search(r"pid=(\d+)", self.in_network_of(name, "ss", "-Htlnp", f"sport = :{port}")), f"{name} to listen", pause=0.2)[1])
+        return int(
+            wait(
+                lambda: re.search(r"pid=(\d+)", self.in_network_of(name, "ss", "-Htlnp", f"sport = :{port}")),
+                f"{name} to listen",
+                pause=0.2,
+            )[1]
+        )
 
     def shut_down(self, name, port, number=signal.SIGTERM):
         ended = Path(f"/proc/{self.node(name)['pid']}/stat")
@@ -248,14 +267,23 @@ class Column(Watching):
                 shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
 
     def probe(self, *flags):
-        self.write("once.yml", json.dumps({"defaults": {"interval": "10s", "timeout": "10s"}, "targets": [self.target()]}))
-        return subprocess.run([*self.home_of("once")[1], self.daemon, "once", f"--config.file={self.path('once.yml')}", *flags],
-                              capture_output=True, text=True, check=False)
+        self.write(
+            "once.yml", json.dumps({"defaults": {"interval": "10s", "timeout": "10s"}, "targets": [self.target()]})
+        )
+        return subprocess.run(
+            [*self.home_of("once")[1], self.daemon, "once", f"--config.file={self.path('once.yml')}", *flags],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     def settle(self):
         """Waits until the cluster is healthy."""
-        wait(lambda: self.probe("--fail-on=warning").returncode == 0, lambda: "a healthy cluster:\n" + "".join(
-            (done := self.probe("--fail-on=warning")).stdout + done.stderr), pause=2)
+        wait(
+            lambda: self.probe("--fail-on=warning").returncode == 0,
+            lambda: "a healthy cluster:\n" + "".join((done := self.probe("--fail-on=warning")).stdout + done.stderr),
+            pause=2,
+        )
 
     def samples(self, metric):
         return Round(json.loads(self.probe("--output=json").stdout)).samples(metric)
@@ -264,12 +292,18 @@ class Column(Watching):
         nodes = self.lab("show")["nodes"]
         self.assertEqual((nodes[producer]["state"], nodes[consumer]["state"]), ("running", "running"))
         self.lab("kill", "--in-order", producer)
-        wait(lambda: {sample["value"] for sample in self.samples("consumer_lag_messages")} == {0}, "the consumer to catch up")
+        wait(
+            lambda: {sample["value"] for sample in self.samples("consumer_lag_messages")} == {0},
+            "the consumer to catch up",
+        )
         self.lab("kill", "--in-order", consumer)
 
     def leaders(self):
-        claimed = [sample["labels"]["member"].split(":")[0] for sample in self.samples("leader_claim")
-                   if sample["value"] == 1 and self.leader_scope in (None, sample["labels"].get("scope", ""))]
+        claimed = [
+            sample["labels"]["member"].split(":")[0]
+            for sample in self.samples("leader_claim")
+            if sample["value"] == 1 and self.leader_scope in (None, sample["labels"].get("scope", ""))
+        ]
         return [name for name in self.names if name in claimed or self.address(name) in claimed]
 
     def leader(self):

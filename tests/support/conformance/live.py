@@ -1,4 +1,5 @@
 """Plays one scenario on a column's real cluster, and checks what a recording cannot show."""
+
 import os
 import random
 import re
@@ -25,7 +26,11 @@ class Play:
     """Each scenario is a method of the same name."""
 
     def __init__(self, column, name, scenario):
-        self.column, self.cell, self.problems = column, Cell(name, scenario, needs_history=scenario in column.needs_history), []
+        self.column, self.cell, self.problems = (
+            column,
+            Cell(name, scenario, needs_history=scenario in column.needs_history),
+            [],
+        )
         self.scenario = scenarios.SCENARIOS[scenario]
         self.daemons = {}
         self.cell.failover_seconds = column.failover_seconds
@@ -99,11 +104,19 @@ class Play:
         name = self.choose_member()
         self.column.hang(name)
         counts = []
-        with repeating(lambda: counts.append(self.open_connections()), 0.7):  # Not a divisor of the interval, so that all phases of a round are sampled.
+        with repeating(
+            lambda: counts.append(self.open_connections()), 0.7
+        ):  # Not a divisor of the interval, so that all phases of a round are sampled.
             time.sleep(HANG_SECONDS)
             self.observe(restart=False)
-        abandoned = len(self.column.in_network_of(name, "ss", "-Htn", "state", "connected", "exclude", "time-wait", "dst", self.watched.address).splitlines())
-        self.expect(max(counts) <= MAX_CONNECTIONS, f"the daemon held {max(counts)} connections to one port of the hung member")
+        abandoned = len(
+            self.column.in_network_of(
+                name, "ss", "-Htn", "state", "connected", "exclude", "time-wait", "dst", self.watched.address
+            ).splitlines()
+        )
+        self.expect(
+            max(counts) <= MAX_CONNECTIONS, f"the daemon held {max(counts)} connections to one port of the hung member"
+        )
         self.expect(abandoned < MAX_ABANDONED, f"the hung member holds {abandoned} connections of the daemon")
         self.restart_daemon()
         self.repair(self.column.heal)
@@ -119,7 +132,9 @@ class Play:
                 coins.extend(chance.sample([reject, ""] * 3, 6))
             self.column.in_network_of(name, "nft", f"flush table ip flaky; {coins.pop()}")
 
-        self.column.in_network_of(name, "nft", "add table ip flaky; add chain ip flaky in { type filter hook input priority 0; }")
+        self.column.in_network_of(
+            name, "nft", "add table ip flaky; add chain ip flaky in { type filter hook input priority 0; }"
+        )
         # Only the daemon sees the resets. Keepalives close the server's side.
         self.column.in_network_of(name, "sysctl", "net.ipv4.tcp_keepalive_time=5", "net.ipv4.tcp_keepalive_intvl=1")
         with repeating(toss, INTERVAL):
@@ -152,7 +167,9 @@ class Play:
 
     def password(self):
         self.cell.message = "(?i)password|authenticat|token|access denied|ACL not found"
-        self.is_rejected(self.column.secret, "6fbe1b2c-0000-4000-8000-000000000000", getattr(self.column, "failed_logins", None))
+        self.is_rejected(
+            self.column.secret, "6fbe1b2c-0000-4000-8000-000000000000", getattr(self.column, "failed_logins", None)
+        )
 
     def ca(self):
         self.cell.message = "certificate"
@@ -193,7 +210,10 @@ class Play:
     # Steps.
 
     def await_verified_writes(self):
-        wait(lambda: self.watched.values('min(q_service_up{operation="write"})') == [1], lambda: "a successful write check: " + self.watched.get("/api/v1/targets"))
+        wait(
+            lambda: self.watched.values('min(q_service_up{operation="write"})') == [1],
+            lambda: "a successful write check: " + self.watched.get("/api/v1/targets"),
+        )
 
     def break_disks(self, fault):
         """A client decides whether the fault is an outage."""
@@ -212,9 +232,16 @@ class Play:
         self.column.lab("disk", fault, *names)
         with repeating(write, 1):
             # A server notices a full disk only when it has used up the space that it had allocated.
-            wait(lambda: time.time() - written[-1] > scenarios.PAGE_SECONDS + self.column.failover_seconds
-                 or (written[-1] > self.cell.broken + scenarios.PAGE_SECONDS and any(scenarios.has_subject(alert, self.cell) for alert in self.watched.active())),
-                 "the client's writes to fail, or an alert about the member")
+            wait(
+                lambda: (
+                    time.time() - written[-1] > scenarios.PAGE_SECONDS + self.column.failover_seconds
+                    or (
+                        written[-1] > self.cell.broken + scenarios.PAGE_SECONDS
+                        and any(scenarios.has_subject(alert, self.cell) for alert in self.watched.active())
+                    )
+                ),
+                "the client's writes to fail, or an alert about the member",
+            )
             if time.time() - written[-1] > scenarios.PAGE_SECONDS:
                 self.cell.writes_failed = written[-1]
             self.column.await_disk_check()
@@ -258,7 +285,9 @@ class Play:
     def stays_quiet(self):
         self.cell.steady = time.time()
         self.watched.rounds(self.rounds_for(FAULT_SECONDS))
-        self.eventually(lambda: not self.watched.active(), lambda: f"nothing to be pending: {list(self.watched.active())}")
+        self.eventually(
+            lambda: not self.watched.active(), lambda: f"nothing to be pending: {list(self.watched.active())}"
+        )
         self.cell.repaired = time.time()
         self.expect(not self.watched.fired(), f"fired live: {self.watched.fired()}")
 
@@ -290,9 +319,15 @@ class Play:
             self.restart_daemon()
 
     def await_alert(self, fresh):
-        self.eventually(lambda: any(self.scenario.reports_fault(alert, self.cell) for alert in self.watched.active("firing"))
-                        and any(scenarios.reports_fault_without_state(alert, self.cell) for alert in fresh.active("firing")),
-                        lambda: f"the expected alert; active: {list(self.watched.active())}, without stored state: {list(fresh.active())}")
+        self.eventually(
+            lambda: (
+                any(self.scenario.reports_fault(alert, self.cell) for alert in self.watched.active("firing"))
+                and any(scenarios.reports_fault_without_state(alert, self.cell) for alert in fresh.active("firing"))
+            ),
+            lambda: (
+                f"the expected alert; active: {list(self.watched.active())}, without stored state: {list(fresh.active())}"
+            ),
+        )
 
     def restart_daemon(self, seconds=FAULT_SECONDS):
         self.watched.rounds(2)
@@ -305,7 +340,11 @@ class Play:
         self.watched.rounds(self.rounds_for(seconds))
         after = self.watched.active("firing")
         if not (self.cell.needs_history and after):
-            self.problems += [f"{alert} resolved after the restart of the daemon" for alert, since in before.items() if abs(after.get(alert, 0) - since) > 1]
+            self.problems += [
+                f"{alert} resolved after the restart of the daemon"
+                for alert, since in before.items()
+                if abs(after.get(alert, 0) - since) > 1
+            ]
         self.cell.repaired = time.time()
 
     def repair(self, action):
@@ -316,24 +355,39 @@ class Play:
         self.column.settle()
 
         def pages():
-            return [alert for alert in self.watched.active() if alert.severity == "critical" and "increase(" not in replaying.RULES["Quorumwatch" + alert.name]["expr"]]
+            return [
+                alert
+                for alert in self.watched.active()
+                if alert.severity == "critical"
+                and "increase(" not in replaying.RULES["Quorumwatch" + alert.name]["expr"]
+            ]
 
-        self.eventually(lambda: self.watched.values("min(q_probe_success)") == [1] and not pages(), lambda: f"the recovery; active: {pages()}")
+        self.eventually(
+            lambda: self.watched.values("min(q_probe_success)") == [1] and not pages(),
+            lambda: f"the recovery; active: {pages()}",
+        )
 
     def open_connections(self):
         """The most connections that the daemon has to one port of the broken member."""
-        lines = self.column.in_network_of("watched", "ss", "-Htnp", "state", "connected", "dst", self.cell.subjects[0]).splitlines()
+        lines = self.column.in_network_of(
+            "watched", "ss", "-Htnp", "state", "connected", "dst", self.cell.subjects[0]
+        ).splitlines()
         ports = [line.split()[4] for line in lines if f"pid={self.watched.pid}," in line]
         return max(map(ports.count, ports), default=0)
 
     def is_rejected(self, file, wrong, count_attempts=None):
         """Replaces the content of a secret or CA file. Unless the server counts failed logins, any request counts as an attempt."""
+
         def requests():
             return re.search(r"packets (\d+)", self.column.in_network_of("watched", "nft", "list table ip sent"))[1]
 
         right = Path(self.column.path(file)).read_text(encoding="ascii")
-        self.column.in_network_of("watched", "nft", "add table ip sent; flush table ip sent; add chain ip sent out { type filter hook output priority 0; }; "
-                                  f"add rule ip sent out tcp sport != {self.watched.port} tcp flags psh counter")
+        self.column.in_network_of(
+            "watched",
+            "nft",
+            "add table ip sent; flush table ip sent; add chain ip sent out { type filter hook output priority 0; }; "
+            f"add rule ip sent out tcp sport != {self.watched.port} tcp flags psh counter",
+        )
         self.column.write(file, wrong)
         counts = []
         with repeating(lambda: counts.append((count_attempts or requests)()), INTERVAL):

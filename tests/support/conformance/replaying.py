@@ -1,4 +1,5 @@
 """Runs `quorumwatch replay` with the rule files of this checkout, and parses the alerts that it prints."""
+
 import bisect
 import json
 import math
@@ -13,13 +14,21 @@ import yaml
 
 from support.paths import DAEMON, ROOT
 
-_ALL_RULES = [rule for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))
-              for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"] for rule in group["rules"] if "alert" in rule]
+_ALL_RULES = [
+    rule
+    for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))
+    for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"]
+    for rule in group["rules"]
+    if "alert" in rule
+]
 RULES = {rule["alert"]: rule for rule in reversed(_ALL_RULES)}
 # A second rule of the same name is the warning for a single member.
 MEMBER_RULES = {rule["alert"]: rule for rule in _ALL_RULES if rule is not RULES[rule["alert"]]}
 # These report that the machine is busy, which it is when tests run side by side.
-_DISABLED = {f"Quorumwatch{name}": {"enabled": False} for name in ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow")}
+_DISABLED = {
+    f"Quorumwatch{name}": {"enabled": False}
+    for name in ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow")
+}
 # Every alert that would be pending fires.
 WITHOUT_DELAYS = {name: {"for": "0s"} for name, rule in (RULES | MEMBER_RULES).items() if "for" in rule}
 # Replay takes a gap of a minute for downtime of the daemon.
@@ -66,13 +75,17 @@ def replay(*arguments):
 
 def rows(table):
     """Each alert of a table that replay printed, with the rest of its line."""
-    for name, labels, start, end, rest in re.findall(r"(?m)^ *Quorumwatch(\w+)(.*?)  +(?:[a-z]+ \S+ +)?(\d{4}-\S+Z) +(\S+)(.*)", table):
+    for name, labels, start, end, rest in re.findall(
+        r"(?m)^ *Quorumwatch(\w+)(.*?)  +(?:[a-z]+ \S+ +)?(\d{4}-\S+Z) +(\S+)(.*)", table
+    ):
         yield Alert(name, labels.strip(), _unix(start), math.inf if end == "ongoing" else _unix(end)), rest
 
 
 def problem_rows(table):
     """The journal's problems in the output of replay."""
-    for severity, start, end, text in re.findall(r"(?m)^  (warning|critical) +[a-z]+ \S+ +(\d{4}-\S+Z) +(\S+) +(.*)", table):
+    for severity, start, end, text in re.findall(
+        r"(?m)^  (warning|critical) +[a-z]+ \S+ +(\d{4}-\S+Z) +(\S+) +(.*)", table
+    ):
         yield Problem(severity, text, _unix(start), math.inf if end == "ongoing" else _unix(end))
 
 
@@ -117,7 +130,9 @@ def in_simulated_time(cell, recording, slowdown, overrides=None):
         return f"{process[1]}{uptime + shift - processes[member][1]}"
 
     def simulated(line):
-        return re.sub(r"^(process member=(\S+) .*\buptime=)(\d+)", aged, re.sub(r" started=(\d+) at=(\d+)", moved, line))
+        return re.sub(
+            r"^(process member=(\S+) .*\buptime=)(\d+)", aged, re.sub(r" started=(\d+) at=(\d+)", moved, line)
+        )
 
     with tempfile.TemporaryDirectory(prefix="qw-replay-") as directory:
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")

@@ -1,4 +1,5 @@
 """The rows of the suite, and the check of a cell's alerts. live.py causes the faults."""
+
 import math
 import re
 from collections.abc import Callable
@@ -67,23 +68,74 @@ SCENARIOS = {
     "failover": Scenario("Leadership is handed over as planned.", "No page."),
     "replaced": Scenario("One member is replaced by one with an empty disk.", "No page."),
     "killed": Scenario("One member is killed.", "A warning names the member. " + _NO_PAGE, _warns_of_subject),
-    "hung": Scenario("One member hangs.", f"A warning names the member. {_NO_PAGE} The daemon's connections stay bounded.", _warns_of_subject),
-    "flaky": Scenario("One member fails half of its probes, at random.", "One warning names the member, fires on time and does not flap. No page.",
-                      _warns_of_subject, slowdown=5),
-    "deleted": Scenario("A lock, queue, stream or record that the configuration names is deleted.", "An alert names it.", _names_subject, may_page=True),
+    "hung": Scenario(
+        "One member hangs.",
+        f"A warning names the member. {_NO_PAGE} The daemon's connections stay bounded.",
+        _warns_of_subject,
+    ),
+    "flaky": Scenario(
+        "One member fails half of its probes, at random.",
+        "One warning names the member, fires on time and does not flap. No page.",
+        _warns_of_subject,
+        slowdown=5,
+    ),
+    "deleted": Scenario(
+        "A lock, queue, stream or record that the configuration names is deleted.",
+        "An alert names it.",
+        _names_subject,
+        may_page=True,
+    ),
     "outage": Scenario("The majority or the only leader is lost.", "A critical alert.", _pages, may_page=True),
-    "partition": Scenario("The leader is cut off from its peers.", "An alert. It is `QuorumwatchSplitBrain` if, and only if, both sides accept writes.",
-                          _is_true_verdict, may_page=True),
-    "permission": Scenario("The account loses a permission.", "An alert, and a message that names the permission.", _reports_blindness, may_page=True),
-    "password": Scenario("The password or token is wrong.", "An alert, and a message that names the cause. Retries back off.", _reports_blindness, may_page=True),
-    "ca": Scenario("The CA is wrong.", "An alert, and a message that names the cause. Retries back off.", _reports_blindness, may_page=True),
-    "disk_full": Scenario("The leader's disk is full, or all disks if the data has several leaders.", _PAGE_IF_WRITES_FAIL, _reports_disk_fault, may_page=True, storage=True),
-    "disk_frozen": Scenario("Every write to those disks blocks.", _PAGE_IF_WRITES_FAIL, _reports_disk_fault, may_page=True, storage=True),
-    "crash_loop": Scenario("One member is killed and started again, over and over.", "`QuorumwatchMemberRestarting` names the member. No page.",
-                           _reports_restarts, storage=True),
-    "wiped": Scenario("All members return at once with empty disks.", "`QuorumwatchClusterReset`, also if the daemon was stopped meanwhile.",
-                      _reports_reset, may_page=True, storage=True),
-    "routine": Scenario("Clients write, leadership is handed over, and a member is restarted.", "No page.", storage=True),
+    "partition": Scenario(
+        "The leader is cut off from its peers.",
+        "An alert. It is `QuorumwatchSplitBrain` if, and only if, both sides accept writes.",
+        _is_true_verdict,
+        may_page=True,
+    ),
+    "permission": Scenario(
+        "The account loses a permission.",
+        "An alert, and a message that names the permission.",
+        _reports_blindness,
+        may_page=True,
+    ),
+    "password": Scenario(
+        "The password or token is wrong.",
+        "An alert, and a message that names the cause. Retries back off.",
+        _reports_blindness,
+        may_page=True,
+    ),
+    "ca": Scenario(
+        "The CA is wrong.",
+        "An alert, and a message that names the cause. Retries back off.",
+        _reports_blindness,
+        may_page=True,
+    ),
+    "disk_full": Scenario(
+        "The leader's disk is full, or all disks if the data has several leaders.",
+        _PAGE_IF_WRITES_FAIL,
+        _reports_disk_fault,
+        may_page=True,
+        storage=True,
+    ),
+    "disk_frozen": Scenario(
+        "Every write to those disks blocks.", _PAGE_IF_WRITES_FAIL, _reports_disk_fault, may_page=True, storage=True
+    ),
+    "crash_loop": Scenario(
+        "One member is killed and started again, over and over.",
+        "`QuorumwatchMemberRestarting` names the member. No page.",
+        _reports_restarts,
+        storage=True,
+    ),
+    "wiped": Scenario(
+        "All members return at once with empty disks.",
+        "`QuorumwatchClusterReset`, also if the daemon was stopped meanwhile.",
+        _reports_reset,
+        may_page=True,
+        storage=True,
+    ),
+    "routine": Scenario(
+        "Clients write, leadership is handed over, and a member is restarted.", "No page.", storage=True
+    ),
 }
 # These scenarios run a second time with the write check. Without it, `routine` is covered by the rows above.
 SCENARIOS |= {name + CHECKED: replace(one, checks_writes=True) for name, one in SCENARIOS.items() if one.storage}
@@ -123,6 +175,7 @@ def problems(cell):
 
 def _disagreements(replayed):
     """The journal has a problem for each alert, and a critical problem that lasts without a break has a page."""
+
     def overlap(alert, problem):
         return problem.start <= alert.end and alert.start <= problem.end + LONGEST_DELAY_SECONDS
 
@@ -130,14 +183,27 @@ def _disagreements(replayed):
     # The journal lists each restart as routine work, and cannot tell whether a shard is meant to have a replica.
     alerts = [alert for alert in replayed.alerts if alert.name not in ("MemberRestarting", "ShardWithoutReplica")]
     pages = [alert for alert in alerts if alert.severity == "critical"]
-    return ([f"the journal has no problem for {alert}" for alert in alerts if not any(overlap(alert, one) for one in replayed.problems)]
-            + [f"no page for the critical problem '{one.text}'" for one in replayed.problems if one.severity == "critical" and not one.text.endswith(" times)")
-               and min(one.end, last) - one.start > LONGEST_DELAY_SECONDS and not any(overlap(alert, one) for alert in pages)])
+    return [
+        f"the journal has no problem for {alert}"
+        for alert in alerts
+        if not any(overlap(alert, one) for one in replayed.problems)
+    ] + [
+        f"no page for the critical problem '{one.text}'"
+        for one in replayed.problems
+        if one.severity == "critical"
+        and not one.text.endswith(" times)")
+        and min(one.end, last) - one.start > LONGEST_DELAY_SECONDS
+        and not any(overlap(alert, one) for alert in pages)
+    ]
 
 
 def page_delay(cell):
     """Seconds from a client's last successful write to the first page, in real time."""
-    pages = [alert.start for alert in replaying.in_simulated_time(cell, cell.watched, 1).alerts if alert.severity == "critical"]
+    pages = [
+        alert.start
+        for alert in replaying.in_simulated_time(cell, cell.watched, 1).alerts
+        if alert.severity == "critical"
+    ]
     return min(pages, default=math.inf) - cell.writes_failed
 
 
@@ -147,20 +213,32 @@ def _late_page(cell):
 
 
 def _is_true_lag(alert, cell):
-    return alert.name == "ReplicationLagLong" and has_subject(alert, cell) and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
+    return (
+        alert.name == "ReplicationLagLong"
+        and has_subject(alert, cell)
+        and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
+    )
 
 
 def _false_alerts(cell, alerts):
     scenario = SCENARIOS[cell.scenario]
-    return [f"{alert} fired" for alert in alerts
-            if scenario.no_alerts or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
-            or (alert.name == "SplitBrain" and not cell.split_brain)]
+    return [
+        f"{alert} fired"
+        for alert in alerts
+        if scenario.no_alerts
+        or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
+        or (alert.name == "SplitBrain" and not cell.split_brain)
+    ]
 
 
 def _missed_alerts(cell, watched):
     before, after = watched.firing_at(cell.restarted), watched.firing_at(cell.repaired)
     matching = [alert for alert in watched.alerts if SCENARIOS[cell.scenario].reports_fault(alert, cell)]
-    found = [f"{alert} resolved after the restart of the daemon" for alert in before if alert not in after and not (cell.needs_history and after)]
+    found = [
+        f"{alert} resolved after the restart of the daemon"
+        for alert in before
+        if alert not in after and not (cell.needs_history and after)
+    ]
     if not set(matching) & set(before):
         found.append(f"the expected alert is missing; fired: {watched.alerts}")
     elif cell.scenario == "flaky":

@@ -1,4 +1,5 @@
 """Applications that write to the estate's clusters once a second."""
+
 import base64
 import contextlib
 import itertools
@@ -20,7 +21,14 @@ def sql(address, statement, timeout=10):
     try:
         with socket.create_connection((address, 5432), timeout=2) as server:
             server.settimeout(timeout)
-            server.sendall(struct.pack("!I", len(startup) + 4) + startup + b"Q" + struct.pack("!I", len(query) + 4) + query + b"X\0\0\0\4")
+            server.sendall(
+                struct.pack("!I", len(startup) + 4)
+                + startup
+                + b"Q"
+                + struct.pack("!I", len(query) + 4)
+                + query
+                + b"X\0\0\0\4"
+            )
             reply = server.makefile("rb").read()
     except OSError as problem:
         raise ask.NotReady(str(problem)) from None
@@ -46,9 +54,15 @@ class Clients:
         """Writes about 2 kB a second to each cluster, or only increments a counter in Redis."""
         writers = {"redis": lambda: self._write_redis("INCR", "orders")}
         if large_writes:
-            writers = {"etcd": self._write_etcd, "redis": lambda: self._write_redis("SET", "order", _PAYLOAD), "postgres": self._write_postgres}
+            writers = {
+                "etcd": self._write_etcd,
+                "redis": lambda: self._write_redis("SET", "order", _PAYLOAD),
+                "postgres": self._write_postgres,
+            }
         for system, write in writers.items():
-            threading.Thread(target=self._repeat, args=(write, self._attempts.setdefault(system, [])), daemon=True).start()
+            threading.Thread(
+                target=self._repeat, args=(write, self._attempts.setdefault(system, [])), daemon=True
+            ).start()
 
     def stop(self):
         self._stopped.set()
@@ -60,7 +74,9 @@ class Clients:
             succeeded = [at for at, error in during if error is None]
             gap = max(later - earlier for earlier, later in itertools.pairwise([start, *succeeded, end]))
             errors = [f"; last error: {error[:120]}" for _, error in during if error is not None]
-            yield f"{system}: {len(succeeded)} of {len(during)} writes succeeded, longest gap {gap:.0f} s" + "".join(errors[-1:])
+            yield f"{system}: {len(succeeded)} of {len(during)} writes succeeded, longest gap {gap:.0f} s" + "".join(
+                errors[-1:]
+            )
 
     def _repeat(self, write, attempts):
         while not self._stopped.wait(1):

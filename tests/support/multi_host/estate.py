@@ -1,4 +1,5 @@
 """Three machines that share several clusters, monitored in two layouts at once."""
+
 import contextlib
 import dataclasses
 import json
@@ -50,13 +51,21 @@ def configuration(address, host, setup=FULL):
     if setup.light:
         targets = [etcd, redis, postgres, mesh | {"packets": 50}]
     else:
-        targets = [etcd, redis, postgres, {"system": "zookeeper", "name": "coordination", "members": members("{}:2181")},
-                   mesh, {"system": "clocks", "name": "ntp", "members": members("ntp://{}")}]
-    return {"targets": targets,
-            "hosts": {machine: sorted({address[machine], listed[machine]}) for machine in MACHINES},
-            "causes": {"explain": True},
-            "reflector": {"listen": ["0.0.0.0:862"]},
-            "rules": {"scrape_labels": {"instance": host}} if host in MACHINES else {}}
+        targets = [
+            etcd,
+            redis,
+            postgres,
+            {"system": "zookeeper", "name": "coordination", "members": members("{}:2181")},
+            mesh,
+            {"system": "clocks", "name": "ntp", "members": members("ntp://{}")},
+        ]
+    return {
+        "targets": targets,
+        "hosts": {machine: sorted({address[machine], listed[machine]}) for machine in MACHINES},
+        "causes": {"explain": True},
+        "reflector": {"listen": ["0.0.0.0:862"]},
+        "rules": {"scrape_labels": {"instance": host}} if host in MACHINES else {},
+    }
 
 
 def write_configuration(path, settings):
@@ -118,7 +127,9 @@ class Estate(Machines):
     def promote_redis(self, machine):
         """Makes a second primary, which the Sentinels are not permitted to demote."""
         self._redis(machine, ("REPLICAOF", "NO", "ONE"), ("ACL", "SETUSER", "default", "-slaveof", "-replicaof"))
-        self._undo.callback(self._redis, machine, ("ACL", "SETUSER", "default", "+@all"), ("REPLICAOF", self.address["node-1"], 6379))
+        self._undo.callback(
+            self._redis, machine, ("ACL", "SETUSER", "default", "+@all"), ("REPLICAOF", self.address["node-1"], 6379)
+        )
 
     def stop_dns(self):
         self.lab("stop", "dns")
@@ -145,20 +156,39 @@ class Estate(Machines):
     def _etcd(self, address, path, body=None, timeout=1.0):
         token = None
         if self._setup.passwords:
-            token = ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": ROOT_PASSWORD}, timeout=timeout)["token"]
+            token = ask.post(
+                address, 2379, "/v3/auth/authenticate", {"name": "root", "password": ROOT_PASSWORD}, timeout=timeout
+            )["token"]
         return ask.post(address, 2379, path, body, token=token, timeout=timeout)
 
     def _set_password(self, password):
         """Also closes the daemons' connections, which would otherwise stay logged in."""
-        self._etcd(self.address["node-1"], "/v3/auth/user/changepw", {"name": "monitor", "password": password}, timeout=10)
-        sql(self.address["node-1"], f"alter role monitor password '{password}'; comment on role monitor is '{password}'")
+        self._etcd(
+            self.address["node-1"], "/v3/auth/user/changepw", {"name": "monitor", "password": password}, timeout=10
+        )
+        sql(
+            self.address["node-1"], f"alter role monitor password '{password}'; comment on role monitor is '{password}'"
+        )
         # A standby accepts the old password until it has replayed the change.
         replayed = f"select 1 / count(*) from pg_shdescription where description = '{password}'"
         for machine in MACHINES:
-            until(lambda machine=machine: sql(self.address[machine], replayed) is None, PATIENCE, f"the new password on {machine}", ignoring=ask.NotReady)
-            sql(self.address[machine], "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'monitor'")
+            until(
+                lambda machine=machine: sql(self.address[machine], replayed) is None,
+                PATIENCE,
+                f"the new password on {machine}",
+                ignoring=ask.NotReady,
+            )
+            sql(
+                self.address[machine],
+                "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'monitor'",
+            )
             for port in (6379, 26379):
-                self._redis(machine, ("ACL", "SETUSER", "monitor", "resetpass", f">{password}"), ("CLIENT", "KILL", "USER", "monitor"), port=port)
+                self._redis(
+                    machine,
+                    ("ACL", "SETUSER", "monitor", "resetpass", f">{password}"),
+                    ("CLIENT", "KILL", "USER", "monitor"),
+                    port=port,
+                )
 
     @staticmethod
     def _servers_with_disks(machine):
@@ -180,24 +210,43 @@ class Estate(Machines):
             self.start_alertmanager(layout, port, routes)
             for host in hosts:
                 alertmanagers = {"alertmanagers": [{"url": f"http://{self.address['pager']}:{port}"}]}
-                write_configuration(self.directory / f"{host}.yml", configuration(self.address, host, self._setup) | alertmanagers)
+                write_configuration(
+                    self.directory / f"{host}.yml", configuration(self.address, host, self._setup) | alertmanagers
+                )
                 self.start_daemon(host)
         self.await_daemons(HOSTS)
 
     def _light_servers(self):
         etcd = ["etcd"]
-        redis = ["redis", "--down-after", "5000", "--set", "appendonly=yes", "--set", f"appendfsync={'everysec' if self._setup.disks else 'no'}"]
+        redis = [
+            "redis",
+            "--down-after",
+            "5000",
+            "--set",
+            "appendonly=yes",
+            "--set",
+            f"appendfsync={'everysec' if self._setup.disks else 'no'}",
+        ]
         postgres = list(_POSTGRES)
         if self._setup.passwords:
             etcd += ["--auth", "--flag=--bcrypt-cost=4"]
-            redis += ["--acl", f"monitor on >{PASSWORD} +ping +time +role +info",
-                      "--sentinel-acl", f"monitor on >{PASSWORD} +ping +info +sentinel|masters +sentinel|ckquorum"]
+            redis += [
+                "--acl",
+                f"monitor on >{PASSWORD} +ping +time +role +info",
+                "--sentinel-acl",
+                f"monitor on >{PASSWORD} +ping +info +sentinel|masters +sentinel|ckquorum",
+            ]
             postgres += ["--password", PASSWORD]
         return etcd, redis, postgres
 
     def _full_servers(self):
-        return (["etcd"], ["redis", "--down-after", "5000", "--binary", self.redis_with_clocks()], ["chrony", "--nodes", "3"], _POSTGRES,
-                ["zookeeper", "--tick", "2000", "--words", "srvr,mntr,conf"])
+        return (
+            ["etcd"],
+            ["redis", "--down-after", "5000", "--binary", self.redis_with_clocks()],
+            ["chrony", "--nodes", "3"],
+            _POSTGRES,
+            ["zookeeper", "--tick", "2000", "--words", "srvr,mntr,conf"],
+        )
 
     def _move_etcd_leader(self):
         with contextlib.suppress(ask.NotReady):

@@ -1,4 +1,5 @@
 """Machines in network namespaces, with their daemons and Alertmanagers, and the faults that need no knowledge of a cluster."""
+
 import contextlib
 import json
 import os
@@ -45,36 +46,85 @@ class Machines:
         self._namespace = {name: host["namespace"] for name, host in hosts.items()}
         for one in self.machines if self._has_line else ():
             for other in set(self.machines) - {one}:
-                subprocess.run(["ip", "-n", hosts[one]["namespace"], "route", "add", self.address[other], "via", hosts[other]["line"],
-                                "src", self.address[one]], check=True)
+                subprocess.run(
+                    [
+                        "ip",
+                        "-n",
+                        hosts[one]["namespace"],
+                        "route",
+                        "add",
+                        self.address[other],
+                        "via",
+                        hosts[other]["line"],
+                        "src",
+                        self.address[one],
+                    ],
+                    check=True,
+                )
 
     def redis_with_clocks(self):
         """A redis-server that gives `redis-N` and `sentinel-N` the clock of set_redis_clock(N)."""
-        subprocess.run(["clang-19", "-shared", "-fPIC", "-o", self.directory / "wrong_clock.so", _HERE / "wrong_clock.c"], check=True)
+        subprocess.run(
+            ["clang-19", "-shared", "-fPIC", "-o", self.directory / "wrong_clock.so", _HERE / "wrong_clock.c"],
+            check=True,
+        )
         for number in (1, 2, 3):
             (self.directory / f"clock-{number}").write_bytes(bytes(8))
         # The first argument is the configuration file, in a directory such as redis-2 or sentinel-2.
         redis = self.directory / "redis-server"
-        redis.write_text(f'#!/bin/sh\nnode=${{1%/*}}\nQW_CLOCK_AHEAD={self.directory}/clock-${{node##*-}} LD_PRELOAD={self.directory}/wrong_clock.so '
-                         'exec redis-server "$@" --jemalloc-bg-thread no\n')  # That thread spins if its clock is behind the kernel's.
+        redis.write_text(
+            f"#!/bin/sh\nnode=${{1%/*}}\nQW_CLOCK_AHEAD={self.directory}/clock-${{node##*-}} LD_PRELOAD={self.directory}/wrong_clock.so "
+            'exec redis-server "$@" --jemalloc-bg-thread no\n'
+        )  # That thread spins if its clock is behind the kernel's.
         redis.chmod(0o755)
         return str(redis)
 
     def start_dns(self):
         (self.directory / "resolv.conf").write_text(f"nameserver {self.address['pager']}\n")
-        self.lab("run", "--at", "pager", "dns", "--", "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/",
-                 "--local-ttl=30", *(f"--host-record={machine}.{DOMAIN},{self.address[machine]}" for machine in self.machines))
+        self.lab(
+            "run",
+            "--at",
+            "pager",
+            "dns",
+            "--",
+            "dnsmasq",
+            "--no-daemon",
+            "--conf-file=/dev/null",
+            "--no-resolv",
+            "--no-hosts",
+            "--local=/#/",
+            "--local-ttl=30",
+            *(f"--host-record={machine}.{DOMAIN},{self.address[machine]}" for machine in self.machines),
+        )
 
     def start_alertmanager(self, name, port, config):
-        self.lab("run", "--at", "pager", f"alertmanager-{name}", "--", "prometheus-alertmanager", f"--config.file={config}",
-                 f"--storage.path={self.directory / name}", f"--web.listen-address=:{port}", "--cluster.listen-address=")
+        self.lab(
+            "run",
+            "--at",
+            "pager",
+            f"alertmanager-{name}",
+            "--",
+            "prometheus-alertmanager",
+            f"--config.file={config}",
+            f"--storage.path={self.directory / name}",
+            f"--web.listen-address=:{port}",
+            "--cluster.listen-address=",
+        )
         until(lambda: self._responds("pager", port, "/-/ready"), PATIENCE, "Alertmanager")
 
     def start_daemon(self, host):
         """Its configuration is `HOST.yml`."""
         (self.directory / host).mkdir()
-        self.lab("run", "--at", host, f"quorumwatch-{host}", "--", *self._command(host, "run"),
-                 "--web.listen-address=0.0.0.0:10979", f"--storage.path={self.directory / host}")
+        self.lab(
+            "run",
+            "--at",
+            host,
+            f"quorumwatch-{host}",
+            "--",
+            *self._command(host, "run"),
+            "--web.listen-address=0.0.0.0:10979",
+            f"--storage.path={self.directory / host}",
+        )
 
     def await_daemons(self, hosts):
         for host in hosts:
@@ -92,16 +142,27 @@ class Machines:
         return json.loads(self.get(host, 10979, "/api/v1/journal?kind=cause"))["data"]["events"]
 
     def once(self, host):
-        return subprocess.run(["ip", "netns", "exec", self._namespace[host], *self._command(host, "once")], capture_output=True, text=True, check=False).stdout
+        return subprocess.run(
+            ["ip", "netns", "exec", self._namespace[host], *self._command(host, "once")],
+            capture_output=True,
+            text=True,
+            check=False,
+        ).stdout
 
     def recording(self, host):
-        return subprocess.run([self.program, "record", f"--storage.path={self.directory / host}"], capture_output=True, check=True).stdout
+        return subprocess.run(
+            [self.program, "record", f"--storage.path={self.directory / host}"], capture_output=True, check=True
+        ).stdout
 
     # Faults and routine work.
 
     def servers(self, machine, state):
         """All processes of the machine that are in this state, including its daemon."""
-        return [name for name, node in self.lab("show")["nodes"].items() if node.get("address") == self.address[machine] and node["state"] == state]
+        return [
+            name
+            for name, node in self.lab("show")["nodes"].items()
+            if node.get("address") == self.address[machine] and node["state"] == state
+        ]
 
     def power_off(self, machine, in_order=False):
         running = self.servers(machine, "running")
@@ -118,8 +179,11 @@ class Machines:
         """Drops the packets that satisfy the nft expression `match`. They are dropped on arrival, so that the sender gets no error."""
         for host in destinations:
             senders = ", ".join(self.address[source] for source in sources if source != host)
-            self._nft(host, f"add table ip {table}\nadd chain ip {table} arriving {{ type filter hook input priority -20; }}\n"
-                            f"add rule ip {table} arriving ip saddr {{ {senders} }} {match} drop\n")
+            self._nft(
+                host,
+                f"add table ip {table}\nadd chain ip {table} arriving {{ type filter hook input priority -20; }}\n"
+                f"add rule ip {table} arriving ip saddr {{ {senders} }} {match} drop\n",
+            )
             self._filtering.add((host, table))
 
     def stop_dropping(self, table="fault"):
@@ -147,10 +211,16 @@ class Machines:
             os.kill(pid, signal.SIGHUP)
 
     def _nft(self, host, commands):
-        subprocess.run(["ip", "netns", "exec", self._namespace[host], "nft", "-f", "-"], input=commands, text=True, check=True)
+        subprocess.run(
+            ["ip", "netns", "exec", self._namespace[host], "nft", "-f", "-"], input=commands, text=True, check=True
+        )
 
     def _running_daemons(self):
-        return {name: node["pid"] for name, node in self.lab("show")["nodes"].items() if name.startswith("quorumwatch-") and node["state"] == "running"}
+        return {
+            name: node["pid"]
+            for name, node in self.lab("show")["nodes"].items()
+            if name.startswith("quorumwatch-") and node["state"] == "running"
+        }
 
     def _responds(self, host, port, path):
         with contextlib.suppress(OSError):
@@ -162,5 +232,13 @@ class Machines:
         if not self._has_names:
             return command
         # Only the daemon's private mount namespace sees this resolv.conf.
-        return ["unshare", "--mount", "--propagation=private", "sh", "-c", 'mount --bind "$0" /etc/resolv.conf && exec "$@"',
-                str(self.directory / "resolv.conf"), *command]
+        return [
+            "unshare",
+            "--mount",
+            "--propagation=private",
+            "sh",
+            "-c",
+            'mount --bind "$0" /etc/resolv.conf && exec "$@"',
+            str(self.directory / "resolv.conf"),
+            *command,
+        ]

@@ -1,4 +1,5 @@
 """The columns of the suite. Each module defines subclasses of Column; a class `RedisCluster` is the column `redis_cluster`."""
+
 import importlib
 import pkgutil
 import re
@@ -26,11 +27,17 @@ COLUMNS = dict(sorted(_find()))
 
 def select(patterns):
     """The scenarios to run for each column. Those that cost the cluster come last."""
-    cells = [(name, scenario) for name, column in COLUMNS.items() for scenario in sorted(SCENARIOS, key=column.is_rebuilt_after)
-             if not column.skip_reason(scenario)]
+    cells = [
+        (name, scenario)
+        for name, column in COLUMNS.items()
+        for scenario in sorted(SCENARIOS, key=column.is_rebuilt_after)
+        if not column.skip_reason(scenario)
+    ]
     spellings = {cell: {cell[0], f".{cell[1]}", ".".join(cell)} for cell in cells}
     if unknown := set(patterns).difference(*spellings.values()):
-        sys.exit(f"no such cell: {', '.join(sorted(unknown))}\ncolumns: {', '.join(COLUMNS)}\nscenarios: {', '.join(SCENARIOS)}")
+        sys.exit(
+            f"no such cell: {', '.join(sorted(unknown))}\ncolumns: {', '.join(COLUMNS)}\nscenarios: {', '.join(SCENARIOS)}"
+        )
     selected = {}
     for name, scenario in cells:
         if not patterns or spellings[name, scenario] & set(patterns):

@@ -5,7 +5,10 @@ from support.lab.qwlab import cassandra
 class Cassandra(Column):
     system, setup, up = "cassandra", "3 nodes with authentication, and the staleness check", "cassandra --auth"
     secret, named, permission = "cassandra.password", "staleness", "GRANT SELECT ON system_views.gossip_info"
-    skips = {"failover": "The scenario needs a leader, and this system has none.", "wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
+    skips = {
+        "failover": "The scenario needs a leader, and this system has none.",
+        "wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data.",
+    }
     write_check, failover_seconds = True, 20
     rebuilt_after = ("replaced",)
 
@@ -24,28 +27,39 @@ class Cassandra(Column):
     def write_through(self, name, data):
         if not self.written_through:
             self.cql("CREATE TABLE quorumwatch.large (id uuid PRIMARY KEY, data text)")
-        cassandra.cql(self.address(name), f"INSERT INTO quorumwatch.large (id, data) VALUES (uuid(), '{data * 3}')", cassandra.QUORUM)
+        cassandra.cql(
+            self.address(name),
+            f"INSERT INTO quorumwatch.large (id, data) VALUES (uuid(), '{data * 3}')",
+            cassandra.QUORUM,
+        )
 
     def failing_disks(self):
         return self.names
 
     def cql(self, *statements):
         for statement in statements:
-            repeatable = statement.replace(" IF NOT EXISTS", "").replace("CREATE ROLE", "CREATE ROLE IF NOT EXISTS").replace("CREATE KEYSPACE", "CREATE KEYSPACE IF NOT EXISTS").replace(
-                "CREATE TABLE", "CREATE TABLE IF NOT EXISTS")
+            repeatable = (
+                statement.replace(" IF NOT EXISTS", "")
+                .replace("CREATE ROLE", "CREATE ROLE IF NOT EXISTS")
+                .replace("CREATE KEYSPACE", "CREATE KEYSPACE IF NOT EXISTS")
+                .replace("CREATE TABLE", "CREATE TABLE IF NOT EXISTS")
+            )
             wait(lambda repeatable=repeatable: cassandra.cql(self.addresses()[0], repeatable), statement)
 
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "staleness": {}}
 
     def write_once(self):
-        cassandra.cql(self.addresses()[0], "BEGIN UNLOGGED BATCH " + "INSERT INTO quorumwatch.load (id) VALUES (uuid()); " * 5 + "APPLY BATCH")
+        cassandra.cql(
+            self.addresses()[0],
+            "BEGIN UNLOGGED BATCH " + "INSERT INTO quorumwatch.load (id) VALUES (uuid()); " * 5 + "APPLY BATCH",
+        )
 
     load_period = 1  # Each write logs in, which costs a bcrypt hash.
 
     def replace(self, name):
         self.stop_member(name)
-        self.names[self.names.index(name)], = self.lab("up", *self.up.split(), "--replace", name)["started"]
+        (self.names[self.names.index(name)],) = self.lab("up", *self.up.split(), "--replace", name)["started"]
 
     def outage(self):
         self.lab("kill", *self.names[1:])

@@ -15,18 +15,28 @@ class Consul(Column):
 
     def prepare(self):
         self.shell(f"ln -sf $(realpath /proc/{self.node(self.names[0])['pid']}/exe) consul")
-        self.variables = {"CONSUL_HTTP_ADDR": self.members()[0], "CONSUL_HTTP_TOKEN": TOKEN, "PATH": f"{self.folder}:/usr/bin:/bin"}
+        self.variables = {
+            "CONSUL_HTTP_ADDR": self.members()[0],
+            "CONSUL_HTTP_TOKEN": TOKEN,
+            "PATH": f"{self.folder}:/usr/bin:/bin",
+        }
         self.paste("consul")
         self.policy = next(one for one in self.request("GET", "acl/policies") if one["Name"] == "quorumwatch")
         self.policy = self.request("GET", f"acl/policy/{self.policy['ID']}")
         # The session belongs to a node outside the cluster, so that no fault of a server releases the lock.
         self.request("PUT", "catalog/register", {"Node": "worker", "Address": "192.0.2.1"})
-        self.session = self.request("PUT", "session/create", {"Node": "worker", "Name": "transcode", "Checks": [], "LockDelay": "0s"})["ID"]
+        self.session = self.request(
+            "PUT", "session/create", {"Node": "worker", "Name": "transcode", "Checks": [], "LockDelay": "0s"}
+        )["ID"]
         self.restore()
 
     def prepare_write_check(self):
         if not any(one["Name"] == "quorumwatch-write-check" for one in self.request("GET", "acl/policies")):
-            token = next(one for one in self.request("GET", "acl/tokens") if any(policy["Name"] == "quorumwatch" for policy in one.get("Policies") or []))
+            token = next(
+                one
+                for one in self.request("GET", "acl/tokens")
+                if any(policy["Name"] == "quorumwatch" for policy in one.get("Policies") or [])
+            )
             self.variables["ACCESSOR_ID"] = token["AccessorID"]
             self.paste("consul-write-check")
 
@@ -34,7 +44,12 @@ class Consul(Column):
         return {"members": self.members(), "token_file": self.secret, "locks": [self.named]}
 
     def request(self, method, path, body=None):
-        request = urllib.request.Request(f"http://{self.members()[0]}/v1/{path}", body and json.dumps(body).encode(), {"X-Consul-Token": TOKEN}, method=method)
+        request = urllib.request.Request(
+            f"http://{self.members()[0]}/v1/{path}",
+            body and json.dumps(body).encode(),
+            {"X-Consul-Token": TOKEN},
+            method=method,
+        )
         try:
             with urllib.request.urlopen(request, timeout=30) as reply:
                 return json.load(reply)
@@ -62,7 +77,12 @@ class Consul(Column):
         self.lab("kill", name)
         self.erase(name, "consul.json")
         self.start_member(name)
-        wait(lambda: sum(server["Voter"] for server in self.request("GET", "operator/raft/configuration")["Servers"]) == 3, "three voters")
+        wait(
+            lambda: (
+                sum(server["Voter"] for server in self.request("GET", "operator/raft/configuration")["Servers"]) == 3
+            ),
+            "three voters",
+        )
 
     def delete(self):
         self.request("DELETE", f"kv/{self.named}")

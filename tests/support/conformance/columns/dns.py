@@ -8,15 +8,23 @@ from support.conformance.column import Column
 class Dns(Column):
     system, setup = "dns", "2 dnsmasq resolvers and an authoritative server"
     named = "orders.db.example"
-    skips = {"replaced": "These servers store no data, so the `replaced` scenario does not apply.", "partition": "The scenario needs a leader, and this system has none.",
-             **dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested."), "ca": "DNS probes do not use TLS, so a wrong CA is not tested.",
-             "flaky": "The `flaky` scenario needs frequent probes, but this system is probed only every 30 or 60 s."}
+    skips = {
+        "replaced": "These servers store no data, so the `replaced` scenario does not apply.",
+        "partition": "The scenario needs a leader, and this system has none.",
+        **dict.fromkeys(
+            ("permission", "password"), "The daemon needs no account here, so login failures are not tested."
+        ),
+        "ca": "DNS probes do not use TLS, so a wrong CA is not tested.",
+        "flaky": "The `flaky` scenario needs frequent probes, but this system is probed only every 30 or 60 s.",
+    }
 
     def start(self):
         self.names = ["resolver-1", "resolver-2"]
         self.write("hosts", f"192.0.2.1 {self.named}\n")
         dnsmasq = ["dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts"]
-        zone = self.run("zone", *dnsmasq, f"--addn-hosts={self.path('hosts')}", "--local=/example/", "--local-ttl=2")["address"]
+        zone = self.run("zone", *dnsmasq, f"--addn-hosts={self.path('hosts')}", "--local=/example/", "--local-ttl=2")[
+            "address"
+        ]
         for name in self.names:
             self.run(name, *dnsmasq, f"--server={zone}")
 

@@ -9,13 +9,27 @@ from support.lab.qwlab import ask, elasticsearch, opensearch
 
 class Opensearch(Column):
     system, setup, up = "elasticsearch", "3 OpenSearch nodes, and an index with one replica", "opensearch"
-    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
-             **dict.fromkeys(("permission", "password"), "Login failures are tested only with Elasticsearch, because the OpenSearch test cluster has no security plugin.")}
+    skips = {
+        "deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+        **dict.fromkeys(
+            ("permission", "password"),
+            "Login failures are tested only with Elasticsearch, because the OpenSearch test cluster has no security plugin.",
+        ),
+    }
     load_period = 0.5
     write_check, failover_seconds, untested = True, 65, ("disk_frozen",)
 
     def write_through(self, name, data):
-        ask.exchange("POST", self.address(name), 9200, "/load/_doc", json.dumps({"text": data}), {"Content-Type": "application/json"}, None, 3)
+        ask.exchange(
+            "POST",
+            self.address(name),
+            9200,
+            "/load/_doc",
+            json.dumps({"text": data}),
+            {"Content-Type": "application/json"},
+            None,
+            3,
+        )
 
     def failing_disks(self):
         return self.names
@@ -36,8 +50,10 @@ class Opensearch(Column):
     def settle(self):
         """An operator also waits for the replicas before stopping the next node."""
         super().settle()
-        wait(lambda: self.request("GET", "/_cluster/health")["status"] == "green",
-             lambda: f"the replicas to recover: {self.request('GET', '/_cluster/state/routing_nodes')['routing_nodes']}")
+        wait(
+            lambda: self.request("GET", "/_cluster/health")["status"] == "green",
+            lambda: f"the replicas to recover: {self.request('GET', '/_cluster/state/routing_nodes')['routing_nodes']}",
+        )
 
     def replace(self, name):
         self.stop_member(name)
@@ -56,15 +72,35 @@ class Opensearch(Column):
     def await_removal(self, name):
         """The cluster shows no fault for 33 s. That phase must not be taken for the steady one, and slowed down."""
         other = next(self.address(one) for one in self.names if one != name)
-        wait(lambda: len(opensearch.request(other, "GET", "/_cluster/state/nodes?local=true")["nodes"]) == 2, f"the cluster to remove {name}", pause=3)
+        wait(
+            lambda: len(opensearch.request(other, "GET", "/_cluster/state/nodes?local=true")["nodes"]) == 2,
+            f"the cluster to remove {name}",
+            pause=3,
+        )
 
 
 class Elasticsearch(Column):
     system, setup, up = "elasticsearch", "a yellow Elasticsearch node with TLS and authentication", "elasticsearch"
     secret, permission = "elasticsearch.password", "cluster:monitor/health"
-    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
-             **dict.fromkeys(("rolling_restart", "failover", "replaced", "killed", "hung", "flaky", "partition", "disk_full", "disk_frozen", "crash_loop", "wiped"),
-                             "The scenario needs several nodes, so it is tested with OpenSearch instead of Elasticsearch.")}
+    skips = {
+        "deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+        **dict.fromkeys(
+            (
+                "rolling_restart",
+                "failover",
+                "replaced",
+                "killed",
+                "hung",
+                "flaky",
+                "partition",
+                "disk_full",
+                "disk_frozen",
+                "crash_loop",
+                "wiped",
+            ),
+            "The scenario needs several nodes, so it is tested with OpenSearch instead of Elasticsearch.",
+        ),
+    }
     rebuilt_after = ("outage",)
     write_check = True
     load_period = 0.5
@@ -76,7 +112,11 @@ class Elasticsearch(Column):
         self.certificates = self.lab("show")["certificates"]
         shutil.copy(self.certificates["ca"], self.path("http_ca.crt"))
         self.write(".netrc", "default login {} password {}\n".format(*elasticsearch.ADMIN.split(":")))
-        self.variables = {"ES_URL": f"https://{self.members()[0]}", "HOME": self.folder, "CURL_CA_BUNDLE": "http_ca.crt"}
+        self.variables = {
+            "ES_URL": f"https://{self.members()[0]}",
+            "HOME": self.folder,
+            "CURL_CA_BUNDLE": "http_ca.crt",
+        }
         self.grant()
         self.write_once()
 
@@ -84,7 +124,12 @@ class Elasticsearch(Column):
         self.paste("elasticsearch-write-check")
 
     def keys(self):
-        return {"members": self.members(), "tls": {"ca_file": "http_ca.crt"}, "username": "quorumwatch", "password_file": self.secret}
+        return {
+            "members": self.members(),
+            "tls": {"ca_file": "http_ca.crt"},
+            "username": "quorumwatch",
+            "password_file": self.secret,
+        }
 
     tls_keys = keys
 
@@ -92,7 +137,9 @@ class Elasticsearch(Column):
         self.request("POST", "/load/_doc", {"text": "load"})
 
     def revoke(self):
-        self.request("PUT", "/_security/role/quorumwatch", {"cluster": ["cluster:monitor/state", "cluster:monitor/nodes/stats"]})
+        self.request(
+            "PUT", "/_security/role/quorumwatch", {"cluster": ["cluster:monitor/state", "cluster:monitor/nodes/stats"]}
+        )
         # The health is requested only after the cluster state has changed.
         self.request("PUT", f"/index-{os.getpid()}")
 

@@ -26,7 +26,12 @@ class Etcd(Column):
         self.paste("etcd-write-check")
 
     def keys(self):
-        return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "locks": [self.named]}
+        return {
+            "members": self.members(),
+            "username": "quorumwatch",
+            "password_file": self.secret,
+            "locks": [self.named],
+        }
 
     def load(self):
         self.token = None  # A token expires after five minutes without use.
@@ -34,13 +39,20 @@ class Etcd(Column):
 
     def write_once(self):
         address = self.addresses()[0]
-        self.token = self.token or ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=30)["token"]
+        self.token = (
+            self.token
+            or ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=30)[
+                "token"
+            ]
+        )
         ask.post(address, 2379, "/v3/kv/put", {"key": "bG9hZA==", "value": "MQ=="}, token=self.token, timeout=30)
 
     def write_through(self, name, data):
         if not self.token:
             self.write_once()
-        ask.post(self.address(name), 2379, "/v3/kv/put", {"key": "bG9hZA==", "value": data}, token=self.token, timeout=3)
+        ask.post(
+            self.address(name), 2379, "/v3/kv/put", {"key": "bG9hZA==", "value": data}, token=self.token, timeout=3
+        )
 
     def member_id(self, name):
         return re.search(rf"(?m)^(\w+), started, {name},", self.shell("etcdctl member list"))[1]
@@ -51,8 +63,20 @@ class Etcd(Column):
     def replace(self, name):
         def accepts(command):
             # etcd refuses to change its membership until all members have been connected for 5 s.
-            return subprocess.run(["etcdctl", "--user=root:lab", f"--endpoints={self.address(self.leader())}:2379", "member", *command.split()],
-                                  capture_output=True, check=False).returncode == 0
+            return (
+                subprocess.run(
+                    [
+                        "etcdctl",
+                        "--user=root:lab",
+                        f"--endpoints={self.address(self.leader())}:2379",
+                        "member",
+                        *command.split(),
+                    ],
+                    capture_output=True,
+                    check=False,
+                ).returncode
+                == 0
+            )
 
         removal = f"remove {self.member_id(name)}"
         self.lab("kill", name)
@@ -76,4 +100,11 @@ class Etcd(Column):
     def failed_logins(self):
         """Status requests need no login, and continue."""
         with urllib.request.urlopen(f"http://{self.members()[0]}/metrics", timeout=30) as reply:
-            return sum(map(float, re.findall(r'(?m)^grpc_server_started_total\{grpc_method="Authenticate".* (\S+)$', reply.read().decode())))
+            return sum(
+                map(
+                    float,
+                    re.findall(
+                        r'(?m)^grpc_server_started_total\{grpc_method="Authenticate".* (\S+)$', reply.read().decode()
+                    ),
+                )
+            )

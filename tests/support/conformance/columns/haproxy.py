@@ -10,7 +10,10 @@ _COMMON = "global\n maxconn 50\n nbthread 1\ndefaults\n mode http\n timeout clie
 class Haproxy(Column):
     system, setup = "haproxy", "2 proxies in front of a primary and a standby"
     secret, named, split_brain = "haproxy.password", "orders", True
-    skips = {"replaced": "These servers store no data, so the `replaced` scenario does not apply.", "permission": "HAProxy accounts have no read permission that the test could revoke."}
+    skips = {
+        "replaced": "These servers store no data, so the `replaced` scenario does not apply.",
+        "permission": "HAProxy accounts have no read permission that the test could revoke.",
+    }
 
     def start(self):
         self.names = ["proxy-1", "proxy-2"]
@@ -27,7 +30,12 @@ class Haproxy(Column):
         return super().node(name) | {"port": 8404}
 
     def keys(self):
-        return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "backends": [{"name": self.named, "expect": "one_up"}]}
+        return {
+            "members": self.members(),
+            "username": "quorumwatch",
+            "password_file": self.secret,
+            "backends": [{"name": self.named, "expect": "one_up"}],
+        }
 
     def reload(self, names):
         for name in names:
@@ -36,12 +44,18 @@ class Haproxy(Column):
     def promote(self, *leaders):
         """Only a leader passes the health check."""
         for name in self.servers:
-            self.write(f"{name}.cfg", f"{_COMMON}frontend web\n bind :80\n http-request return status {200 if name in leaders else 503}\n")
+            self.write(
+                f"{name}.cfg",
+                f"{_COMMON}frontend web\n bind :80\n http-request return status {200 if name in leaders else 503}\n",
+            )
 
     def configure_proxies(self, backend):
-        self.write("proxy.cfg", f"{_COMMON}frontend stats\n bind :8404\n stats uri /stats\n stats show-legends\n stats auth quorumwatch:lab\n"
-                                f"listen {backend}\n bind :80\n option httpchk\n"
-                                + "".join(f" server {name} {address}:80 check inter 500ms\n" for name, address in self.servers.items()))
+        self.write(
+            "proxy.cfg",
+            f"{_COMMON}frontend stats\n bind :8404\n stats uri /stats\n stats show-legends\n stats auth quorumwatch:lab\n"
+            f"listen {backend}\n bind :80\n option httpchk\n"
+            + "".join(f" server {name} {address}:80 check inter 500ms\n" for name, address in self.servers.items()),
+        )
 
     def write_once(self):
         for address in self.addresses():

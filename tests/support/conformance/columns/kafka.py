@@ -8,8 +8,10 @@ from support.paths import ROOT
 
 class Kafka(Column):
     system, setup = "kafka", "3 KRaft nodes with TLS, SASL and ACLs, a consumer group and an event check"
-    up = ("kafka --tls --sasl --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer "
-          "--set super.users=User:lab;User:ANONYMOUS --set allow.everyone.if.no.acl.found=true --set replica.lag.time.max.ms=10000")
+    up = (
+        "kafka --tls --sasl --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer "
+        "--set super.users=User:lab;User:ANONYMOUS --set allow.everyone.if.no.acl.found=true --set replica.lag.time.max.ms=10000"
+    )
     secret, named, permission = "kafka.password", "videos", "Describe"
     skips = {"crash_loop": "The daemon cannot detect a crash loop, because these servers do not report their uptime."}
     write_check, failover_seconds, disk_megabytes = True, 30, 1024
@@ -28,7 +30,15 @@ class Kafka(Column):
 
     def accepts_write(self):
         try:
-            return subprocess.run(self.command("produce orders --count 30 --rate 1000 --size 10000"), capture_output=True, timeout=5, check=False).returncode == 0
+            return (
+                subprocess.run(
+                    self.command("produce orders --count 30 --rate 1000 --size 10000"),
+                    capture_output=True,
+                    timeout=5,
+                    check=False,
+                ).returncode
+                == 0
+            )
         except subprocess.TimeoutExpired:
             return False
 
@@ -40,13 +50,23 @@ class Kafka(Column):
         super().wipe()
 
     def keys(self):
-        return {"bootstrap": self.members(), "controllers": self.members("controller_port"), "tls": {"ca_file": "lab/certs/ca.crt"},
-                "sasl": {"mechanism": "PLAIN", "username": "monitor", "password_file": self.secret}, "events": [{"topic": self.named, "sequence": "/seq"}]}
+        return {
+            "bootstrap": self.members(),
+            "controllers": self.members("controller_port"),
+            "tls": {"ca_file": "lab/certs/ca.crt"},
+            "sasl": {"mechanism": "PLAIN", "username": "monitor", "password_file": self.secret},
+            "events": [{"topic": self.named, "sequence": "/seq"}],
+        }
 
     tls_keys = keys
 
     def command(self, words):
-        return [os.path.join(ROOT, "tests/support/lab/kafka-client"), "--bootstrap", ",".join(self.members("peer_port")), *words.split()]
+        return [
+            os.path.join(ROOT, "tests/support/lab/kafka-client"),
+            "--bootstrap",
+            ",".join(self.members("peer_port")),
+            *words.split(),
+        ]
 
     def client(self, words):
         self.shell(" ".join(self.command(words)))
@@ -70,8 +90,10 @@ class Kafka(Column):
         self.client(f"topic create {self.named} --partitions 1")
 
     def acl(self, change):
-        self.shell(f"ln -sf {ROOT}/deploy/demo/kafka-tool kafka-acls.sh; ./kafka-acls.sh --bootstrap-server {self.members('peer_port')[0]} "
-                   f"{change} --deny-principal User:monitor --operation Describe --group '*'")
+        self.shell(
+            f"ln -sf {ROOT}/deploy/demo/kafka-tool kafka-acls.sh; ./kafka-acls.sh --bootstrap-server {self.members('peer_port')[0]} "
+            f"{change} --deny-principal User:monitor --operation Describe --group '*'"
+        )
 
     def revoke(self):
         self.acl("--add")

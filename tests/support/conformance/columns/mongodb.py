@@ -34,9 +34,15 @@ class Mongodb(Column):
 
     def accepts_write(self):
         # Random data, because the journal is compressed.
-        insert = {"insert": "rows", "documents": [{"data": os.urandom(100_000).hex()}], "writeConcern": {"w": "majority"}}
+        insert = {
+            "insert": "rows",
+            "documents": [{"data": os.urandom(100_000).hex()}],
+            "writeConcern": {"w": "majority"},
+        }
         try:
-            return any(mongodb.run(primary, insert, "lab", timeout=3) for primary in mongodb.primaries(self.addresses()))
+            return any(
+                mongodb.run(primary, insert, "lab", timeout=3) for primary in mongodb.primaries(self.addresses())
+            )
         except ask.NotReady:
             return False
 
@@ -50,7 +56,10 @@ class Mongodb(Column):
         wait(lambda: mongodb.hello(self.address(name)).get("secondary"), "the initial sync")
 
     def change_role(self, command):
-        mongodb.run(self.primary(), {command: "quorumwatch", "privileges": [{"resource": {"cluster": True}, "actions": [self.permission]}]})
+        mongodb.run(
+            self.primary(),
+            {command: "quorumwatch", "privileges": [{"resource": {"cluster": True}, "actions": [self.permission]}]},
+        )
 
     def revoke(self):
         self.change_role("revokePrivilegesFromRole")

@@ -21,10 +21,19 @@ class _Mysql(Column):
     def write_through(self, name, data):
         """As a user that read_only applies to."""
         if not self.written_through:
-            self.sql(self.names[0], "CREATE TABLE IF NOT EXISTS lab.large (id serial PRIMARY KEY, data mediumtext); "
-                                    "CREATE USER IF NOT EXISTS client; GRANT INSERT ON lab.large TO client")
-        subprocess.run(["mariadb", "--no-defaults", "-h", self.address(name), "-uclient"], input=f"INSERT INTO lab.large (data) VALUES ('{data}')",
-                       capture_output=True, text=True, timeout=3, check=True)
+            self.sql(
+                self.names[0],
+                "CREATE TABLE IF NOT EXISTS lab.large (id serial PRIMARY KEY, data mediumtext); "
+                "CREATE USER IF NOT EXISTS client; GRANT INSERT ON lab.large TO client",
+            )
+        subprocess.run(
+            ["mariadb", "--no-defaults", "-h", self.address(name), "-uclient"],
+            input=f"INSERT INTO lab.large (data) VALUES ('{data}')",
+            capture_output=True,
+            text=True,
+            timeout=3,
+            check=True,
+        )
 
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret}
@@ -42,7 +51,10 @@ class _Mysql(Column):
         self.sql(self.names[0], statement)
         expected = self.sql(self.names[0], "SHOW GRANTS FOR quorumwatch")
         for name in self.names:
-            wait(lambda name=name: self.sql(name, "SHOW GRANTS FOR quorumwatch") == expected, "the privilege to replicate")
+            wait(
+                lambda name=name: self.sql(name, "SHOW GRANTS FOR quorumwatch") == expected,
+                "the privilege to replicate",
+            )
             self.sql(name, "KILL USER quorumwatch")
 
     def revoke(self):
@@ -56,7 +68,12 @@ class Mariadb(_Mysql):
     setup, up = "a primary and 2 replicas", "mysql --tls"
     split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition", "routine")
     disk_options = "--durable"
-    known_gaps = {"disk_full_checked": (r"the page came 2\d s", "The check's small row still fits when larger writes already fail, so the page can take up to 30 s.")}
+    known_gaps = {
+        "disk_full_checked": (
+            r"the page came 2\d s",
+            "The check's small row still fits when larger writes already fail, so the page can take up to 30 s.",
+        )
+    }
 
     def start_member(self, name):
         self.lab("start", name, *([] if name == self.names[0] else ["--flag=--read-only"]))
@@ -77,8 +94,10 @@ class Mariadb(_Mysql):
         """The primary still has its whole binary log."""
         self.stop_member(name)
         self.erase(name, below="data")
-        self.shell(f"mariadb-install-db --no-defaults --user=root --datadir=$PWD/lab/data/{name}/data --tmpdir=$PWD/lab/data/{name} "
-                   "--innodb-log-file-size=8M --skip-test-db --skip-name-resolve")
+        self.shell(
+            f"mariadb-install-db --no-defaults --user=root --datadir=$PWD/lab/data/{name}/data --tmpdir=$PWD/lab/data/{name} "
+            "--innodb-log-file-size=8M --skip-test-db --skip-name-resolve"
+        )
         self.start_member(name)
         wait(lambda: self.sql(name, "SELECT 1"), "the new server")
         mysql.follow(self.address(name), self.addresses()[0])
@@ -97,7 +116,10 @@ class Mariadb(_Mysql):
 
 class Galera(_Mysql):
     setup, up = "3 Galera nodes", "mysql --galera --tls"
-    skips = _Mysql.skips | {"failover": "The scenario needs a leader, and this system has none.", "permission": "Monitoring Galera needs no privilege, so the test has none to revoke."}
+    skips = _Mysql.skips | {
+        "failover": "The scenario needs a leader, and this system has none.",
+        "permission": "Monitoring Galera needs no privilege, so the test has none to revoke.",
+    }
     rebuilt_after = ("outage",)
     disk_options, failover_seconds = "--durable", 15
 

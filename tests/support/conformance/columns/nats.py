@@ -8,8 +8,15 @@ from support.lab.qwlab import ask
 class Nats(QueueColumn):
     system, setup, up = "nats", "3 servers, and a stream with 3 replicas", "nats"
     leader_scope, named = "jobs", "jobs"
-    skips = dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested.") | {"wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
-    known_gaps = {"disk_full_checked": ("the page came", "The check's small stream fails later than a busy one, so the page can take over a minute.")}
+    skips = dict.fromkeys(
+        ("permission", "password"), "The daemon needs no account here, so login failures are not tested."
+    ) | {"wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
+    known_gaps = {
+        "disk_full_checked": (
+            "the page came",
+            "The check's small stream fails later than a busy one, so the page can take over a minute.",
+        )
+    }
     write_check, failover_seconds = True, 30
 
     def prepare(self):
@@ -24,12 +31,16 @@ class Nats(QueueColumn):
 
     def request(self, subject):
         with socket.create_connection((self.addresses()[0], 4222), timeout=30) as server:
-            server.sendall(f'CONNECT {{"verbose":false}}\r\nSUB inbox 1\r\nPUB $JS.API.{subject} inbox 0\r\n\r\n'.encode())
+            server.sendall(
+                f'CONNECT {{"verbose":false}}\r\nSUB inbox 1\r\nPUB $JS.API.{subject} inbox 0\r\n\r\n'.encode()
+            )
             self.assertIn('"success":true', next(line for line in server.makefile() if line.startswith("{")))
 
     def publish(self, name, subject, data):
         with socket.create_connection((self.address(name), 4222), timeout=3) as server:
-            server.sendall(f'CONNECT {{"verbose":false}}\r\nSUB inbox 1\r\nPUB {subject} inbox {len(data)}\r\n{data}\r\n'.encode())
+            server.sendall(
+                f'CONNECT {{"verbose":false}}\r\nSUB inbox 1\r\nPUB {subject} inbox {len(data)}\r\n{data}\r\n'.encode()
+            )
             reply = next((line for line in server.makefile() if line.startswith("{")), '"error"')
         if '"error"' in reply:
             raise ask.NotReady(reply)

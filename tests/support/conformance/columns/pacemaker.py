@@ -6,8 +6,13 @@ from support.conformance.column import Column, wait
 class Pacemaker(Column):
     system, setup, up = "pacemaker", "3 nodes with fencing, each with a daemon", "pacemaker --members 3 --fencing"
     leader_scope = "vip"
-    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.", "replaced": "The Pacemaker test nodes always restart with an empty disk, so `rolling_restart` already tests replacing a node.",
-             **dict.fromkeys(("password", "ca"), "The daemon queries Pacemaker locally, so there is no password or CA to test.")}
+    skips = {
+        "deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+        "replaced": "The Pacemaker test nodes always restart with an empty disk, so `rolling_restart` already tests replacing a node.",
+        **dict.fromkeys(
+            ("password", "ca"), "The daemon queries Pacemaker locally, so there is no password or CA to test."
+        ),
+    }
     rebuilt_after = ("killed", "hung", "outage", "partition")
     permission = "(?i)permission|haclient|ACL"
     _READER = ("setpriv", "--reuid", "nobody", "--regid", "nogroup", "--groups", "haclient", "--no-new-privs")
@@ -17,7 +22,9 @@ class Pacemaker(Column):
         self.paste("pacemaker", self.inside(self.names[0]))
         # The daemons under test run on the first node, which therefore must not be the one that fails.
         self.admin(f"crm_resource --resource vip --ban --node {self.names[0]}")
-        self.write("peer.yml", json.dumps({"targets": [self.target() | {"interval": "10s"}], "rules": {"builtin": False}}))
+        self.write(
+            "peer.yml", json.dumps({"targets": [self.target() | {"interval": "10s"}], "rules": {"builtin": False}})
+        )
         for name in self.names[1:]:
             self.start_peer(name)
 
@@ -29,7 +36,15 @@ class Pacemaker(Column):
         return self.shell(command, self.inside(self.names[0]))
 
     def start_peer(self, name):
-        self.run(f"peer-{name}", *self.inside(name), self.daemon, "run", f"--config.file={self.path('peer.yml')}", "--web.listen-address=0.0.0.0:10979", at=name)
+        self.run(
+            f"peer-{name}",
+            *self.inside(name),
+            self.daemon,
+            "run",
+            f"--config.file={self.path('peer.yml')}",
+            "--web.listen-address=0.0.0.0:10979",
+            at=name,
+        )
 
     def keys(self):
         return {"peers": self.addresses()[1:]}
@@ -49,7 +64,10 @@ class Pacemaker(Column):
         return self.names[1:]
 
     def stop_member(self, name):
-        self.shell("crm_node --name; kill $(pidof pacemakerd); while pidof pacemakerd; do sleep 0.5; done; corosync-cfgtool -H", self.inside(name))
+        self.shell(
+            "crm_node --name; kill $(pidof pacemakerd); while pidof pacemakerd; do sleep 0.5; done; corosync-cfgtool -H",
+            self.inside(name),
+        )
         self.lab("kill", name, f"peer-{name}")
 
     def start_member(self, name):

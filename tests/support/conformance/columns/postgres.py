@@ -6,7 +6,11 @@ from support.conformance.column import Column
 
 
 class Postgres(Column):
-    system, setup, up = "postgres", "a primary and 2 standbys, with TLS", "postgres --standbys 2 --tls --password lab --set wal_sender_timeout=10s"
+    system, setup, up = (
+        "postgres",
+        "a primary and 2 standbys, with TLS",
+        "postgres --standbys 2 --tls --password lab --set wal_sender_timeout=10s",
+    )
     secret, permission, stop_signal, split_brain = "postgres.password", "GRANT pg_monitor", signal.SIGINT, True
     skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none."}
     rebuilt_after = ("failover", "partition", "routine")
@@ -21,17 +25,26 @@ class Postgres(Column):
         primary = self.address(self.leader())
         self.variables = {"PGHOST": primary, "PGUSER": "postgres", "PGSSLMODE": "disable"}
         # The page grants the privileges to the role quorumwatch, and the lab's role inherits them.
-        self.shell("psql -Xc 'DO $$ BEGIN CREATE ROLE quorumwatch ROLE monitor; EXCEPTION WHEN duplicate_object THEN END $$'")
+        self.shell(
+            "psql -Xc 'DO $$ BEGIN CREATE ROLE quorumwatch ROLE monitor; EXCEPTION WHEN duplicate_object THEN END $$'"
+        )
         self.paste("postgres-write-check")
 
     def keys(self):
-        return {"members": self.members(), "username": "monitor", "password_file": self.secret, "tls": {"ca_file": "lab/certs/ca.crt"}}
+        return {
+            "members": self.members(),
+            "username": "monitor",
+            "password_file": self.secret,
+            "tls": {"ca_file": "lab/certs/ca.crt"},
+        }
 
     tls_keys = keys
 
     def sql(self, name, statement):
         # /usr/bin/psql is a Perl wrapper that costs ten times the CPU of the client itself.
-        self.shell(f"{max(glob.glob('/usr/lib/postgresql/*/bin/psql'))} -X 'host={self.address(name)} user=postgres sslmode=disable' -c '{statement}'")
+        self.shell(
+            f"{max(glob.glob('/usr/lib/postgresql/*/bin/psql'))} -X 'host={self.address(name)} user=postgres sslmode=disable' -c '{statement}'"
+        )
 
     def write_once(self, name="postgres-1"):
         self.sql(name, "INSERT INTO lab SELECT generate_series(1, 100)")
@@ -40,8 +53,16 @@ class Postgres(Column):
         psql = max(glob.glob("/usr/lib/postgresql/*/bin/psql"))
         # A hanging session stays on the server, which has few connections. So the client waits for the previous one.
         if self.client is None or self.client.poll() is not None:
-            self.client = subprocess.Popen([psql, "-Xq", f"host={self.address(self.names[0])} user=postgres sslmode=disable",
-                                            "-c", "INSERT INTO lab SELECT generate_series(1, 2000)"], stderr=subprocess.DEVNULL)
+            self.client = subprocess.Popen(
+                [
+                    psql,
+                    "-Xq",
+                    f"host={self.address(self.names[0])} user=postgres sslmode=disable",
+                    "-c",
+                    "INSERT INTO lab SELECT generate_series(1, 2000)",
+                ],
+                stderr=subprocess.DEVNULL,
+            )
             self.addCleanup(self.client.wait)
             self.addCleanup(self.client.kill)
         try:

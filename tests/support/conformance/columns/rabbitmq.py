@@ -10,7 +10,9 @@ class Rabbitmq(QueueColumn):
     leader_scope, secret, named, permission = "jobs", "rabbitmq.password", "jobs", "permissions"
     split_brain = True
     rebuilt_after = ("hung", "partition")  # Mnesia stays split after both.
-    skips = {"wiped": "The daemon cannot detect that RabbitMQ has lost its data, because its account cannot read the cluster ID."}
+    skips = {
+        "wiped": "The daemon cannot detect that RabbitMQ has lost its data, because its account cannot read the cluster ID."
+    }
     write_check, failover_seconds, needs_write_check = True, 60, ("disk_frozen",)
 
     def prepare(self):
@@ -23,28 +25,79 @@ class Rabbitmq(QueueColumn):
 
     def write_through(self, name, data):
         if not self.written_through:
-            ask.exchange("PUT", self.address(name), 15672, "/api/queues/%2F/load", '{"durable": true, "arguments": {"x-queue-type": "quorum"}}', GUEST, None, 30)
-        message = {"properties": {"delivery_mode": 2}, "routing_key": "load", "payload": data, "payload_encoding": "string"}
-        ask.exchange("POST", self.address(name), 15672, "/api/exchanges/%2F/amq.default/publish", json.dumps(message), GUEST, None, 3)
+            ask.exchange(
+                "PUT",
+                self.address(name),
+                15672,
+                "/api/queues/%2F/load",
+                '{"durable": true, "arguments": {"x-queue-type": "quorum"}}',
+                GUEST,
+                None,
+                30,
+            )
+        message = {
+            "properties": {"delivery_mode": 2},
+            "routing_key": "load",
+            "payload": data,
+            "payload_encoding": "string",
+        }
+        ask.exchange(
+            "POST",
+            self.address(name),
+            15672,
+            "/api/exchanges/%2F/amq.default/publish",
+            json.dumps(message),
+            GUEST,
+            None,
+            3,
+        )
 
     def crash(self, name):
         """A node reports its uptime with its first statistics, about 5 s after the API has started."""
         super().crash(name)
-        wait(lambda: "uptime" in ask.get(self.address(name), 15672, f"/api/nodes/rabbit@{self.address(name)}?columns=uptime", GUEST, timeout=5), "the uptime")
+        wait(
+            lambda: (
+                "uptime"
+                in ask.get(
+                    self.address(name),
+                    15672,
+                    f"/api/nodes/rabbit@{self.address(name)}?columns=uptime",
+                    GUEST,
+                    timeout=5,
+                )
+            ),
+            "the uptime",
+        )
 
     def failing_disks(self):
         return self.names
 
     def keys(self):
-        return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "queues": {"include": [self.named]}}
+        return {
+            "members": self.members(),
+            "username": "quorumwatch",
+            "password_file": self.secret,
+            "queues": {"include": [self.named]},
+        }
 
     def tool(self, program, words):
         first = self.names[0]
-        self.in_network_of(first, "env", f"HOME={self.path('lab/data/' + first)}", f"/usr/lib/rabbitmq/bin/{program}", "--longnames",
-                           "-n", f"rabbit@{self.address(first)}", *words.split())
+        self.in_network_of(
+            first,
+            "env",
+            f"HOME={self.path('lab/data/' + first)}",
+            f"/usr/lib/rabbitmq/bin/{program}",
+            "--longnames",
+            "-n",
+            f"rabbit@{self.address(first)}",
+            *words.split(),
+        )
 
     def running(self, name):
-        return sum(node["running"] for node in ask.get(self.address(name), 15672, "/api/nodes?columns=running", GUEST, timeout=5))
+        return sum(
+            node["running"]
+            for node in ask.get(self.address(name), 15672, "/api/nodes?columns=running", GUEST, timeout=5)
+        )
 
     def follower(self):
         """Never the first node, through which a new one joins."""

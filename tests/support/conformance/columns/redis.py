@@ -52,8 +52,15 @@ class Redis(_Redis, QueueColumn):
         self.command(self.leader(), "MSET", *(f"key-{number // 2}" for number in range(200)))
 
     def keys(self):
-        return {"members": self.members(), "sentinels": [f"{self.address(name)}:26379" for name in self.sentinels], "streams": [self.named],
-                "username": "quorumwatch", "password_file": self.secret, "sentinel_username": "quorumwatch", "sentinel_password_file": self.secret}
+        return {
+            "members": self.members(),
+            "sentinels": [f"{self.address(name)}:26379" for name in self.sentinels],
+            "streams": [self.named],
+            "username": "quorumwatch",
+            "password_file": self.secret,
+            "sentinel_username": "quorumwatch",
+            "sentinel_password_file": self.secret,
+        }
 
     def tls_keys(self):
         return {key: value for key, value in super().tls_keys().items() if not key.startswith("sentinel")}
@@ -78,7 +85,10 @@ class Redis(_Redis, QueueColumn):
     def partition(self):
         old = self.leader()
         self.lab("cut", old)
-        promoted = wait(lambda: [name for name in self.names if name != old and self.command(name, "ROLE")[0] == "master"], "a new primary")
+        promoted = wait(
+            lambda: [name for name in self.names if name != old and self.command(name, "ROLE")[0] == "master"],
+            "a new primary",
+        )
         for name in (old, *promoted):
             self.command(name, "SET", "written-on", name)
 
@@ -95,14 +105,22 @@ class Redis(_Redis, QueueColumn):
 class RedisCluster(_Redis):
     setup, up = "Redis Cluster with 3 shards of 2 nodes, and a lock", "redis-cluster --down-after 3000"
     accounts, named, permission, leader_scope = ("redis", "redis-cluster"), "jobs:leader", r"cluster\|nodes", "0-5460"
-    skips = {"wiped": "If a Redis Cluster loses its data, `QuorumwatchSlotsUnserved` fires instead of `QuorumwatchClusterReset`."}
+    skips = {
+        "wiped": "If a Redis Cluster loses its data, `QuorumwatchSlotsUnserved` fires instead of `QuorumwatchClusterReset`."
+    }
 
     def prepare(self):
         self.grant()
         self.restore()
 
     def keys(self):
-        return {"members": self.members(), "shards": "all", "username": "quorumwatch", "password_file": self.secret, "locks": [self.named]}
+        return {
+            "members": self.members(),
+            "shards": "all",
+            "username": "quorumwatch",
+            "password_file": self.secret,
+            "locks": [self.named],
+        }
 
     def tls_keys(self):
         """The other nodes would be discovered at their plain ports."""
@@ -116,7 +134,9 @@ class RedisCluster(_Redis):
 
     def follower(self):
         leader = self.address(self.leader())
-        return wait(lambda: [name for name in self.names if self.command(name, "ROLE")[:2] == ["slave", leader]], "a replica")[0]
+        return wait(
+            lambda: [name for name in self.names if self.command(name, "ROLE")[:2] == ["slave", leader]], "a replica"
+        )[0]
 
     def stop_member(self, name):
         self.command(name, "SAVE")
@@ -135,7 +155,10 @@ class RedisCluster(_Redis):
         self.erase(name, "redis.conf")
         self.start_member(name)
         wait(lambda: self.command(name, "CLUSTER", "MEET", self.address(leader), 6379), "the new node")
-        wait(lambda: self.command(name, "CLUSTER", "REPLICATE", self.command(leader, "CLUSTER", "MYID")), "the new node to replicate")
+        wait(
+            lambda: self.command(name, "CLUSTER", "REPLICATE", self.command(leader, "CLUSTER", "MYID")),
+            "the new node to replicate",
+        )
 
     def outage(self):
         self.lab("kill", self.follower(), self.leader())
@@ -143,7 +166,10 @@ class RedisCluster(_Redis):
     def heal(self):
         super().heal()
         # A node that was killed has lost its keys.
-        wait(lambda: all("cluster_state:ok" in self.command(name, "CLUSTER", "INFO") for name in self.names), "all slots to be served")
+        wait(
+            lambda: all("cluster_state:ok" in self.command(name, "CLUSTER", "INFO") for name in self.names),
+            "all slots to be served",
+        )
         self.restore()
 
     def delete(self):

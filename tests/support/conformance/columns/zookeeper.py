@@ -8,8 +8,12 @@ from support.lab.qwlab import ask
 
 class Zookeeper(Column):
     system, setup, up = "zookeeper", "3 members", "zookeeper --words srvr,mntr --tick 500"
-    skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
-             **dict.fromkeys(("permission", "password"), "The daemon needs no account here, so login failures are not tested.")}
+    skips = {
+        "deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none.",
+        **dict.fromkeys(
+            ("permission", "password"), "The daemon needs no account here, so login failures are not tested."
+        ),
+    }
     write_check, failover_seconds = True, 24
 
     def write_once(self):
@@ -25,7 +29,9 @@ class Zookeeper(Column):
             return struct.pack(">i", len(text)) + text
 
         acl = struct.pack(">ii", 1, 31) + sized(b"world") + sized(b"anyone")
-        create_ephemeral = struct.pack(">ii", 1, 1) + sized(b"/load") + sized(data.encode()) + acl + struct.pack(">i", 3)
+        create_ephemeral = (
+            struct.pack(">ii", 1, 1) + sized(b"/load") + sized(data.encode()) + acl + struct.pack(">i", 3)
+        )
         with socket.create_connection((self.address(name), 2181), timeout=3) as server:
             for request in (struct.pack(">iqiqi16s", 0, 0, 4000, 0, 16, b""), create_ephemeral):
                 server.sendall(sized(request))

@@ -1,4 +1,5 @@
 """Starts a Cassandra ring from its jars, which mvn fetches once. With --auth the user cassandra, with the password cassandra, may do all."""
+
 import json
 import os
 import socket
@@ -12,16 +13,28 @@ from .errors import NotToBeHad
 PORT, TLS_PORT = 9042, 9142
 ONE, QUORUM, ALL = 1, 4, 5
 # Of the JDK's own packages, those that Cassandra reaches into.
-_OPENED = {"java.base": "java.io java.lang java.lang.module java.lang.reflect java.net java.nio java.util java.util.concurrent "
-                        "java.util.concurrent.atomic jdk.internal.loader jdk.internal.math jdk.internal.misc jdk.internal.module jdk.internal.ref "
-                        "jdk.internal.reflect sun.nio.ch", "java.sql": "java.sql", "jdk.management": "com.sun.management.internal"}
+_OPENED = {
+    "java.base": "java.io java.lang java.lang.module java.lang.reflect java.net java.nio java.util java.util.concurrent "
+    "java.util.concurrent.atomic jdk.internal.loader jdk.internal.math jdk.internal.misc jdk.internal.module jdk.internal.ref "
+    "jdk.internal.reflect sun.nio.ch",
+    "java.sql": "java.sql",
+    "jdk.management": "com.sun.management.internal",
+}
 
 
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="nodes (default 3)")
-    parser.add_argument("--version", default=os.environ.get("QW_CASSANDRA_VERSION", "5.0.6"), help="default: $QW_CASSANDRA_VERSION, or 5.0.6")
-    parser.add_argument("--auth", action="store_true", help="clients log in, and have only the rights that they were granted")
-    parser.add_argument("--client-cert", action="store_true", help=f"also serve TLS on port {TLS_PORT}, to clients with a certificate")
+    parser.add_argument(
+        "--version",
+        default=os.environ.get("QW_CASSANDRA_VERSION", "5.0.6"),
+        help="default: $QW_CASSANDRA_VERSION, or 5.0.6",
+    )
+    parser.add_argument(
+        "--auth", action="store_true", help="clients log in, and have only the rights that they were granted"
+    )
+    parser.add_argument(
+        "--client-cert", action="store_true", help=f"also serve TLS on port {TLS_PORT}, to clients with a certificate"
+    )
     parser.add_argument("--replace", metavar="NODE", help="one new node in place of this dead one")
 
 
@@ -29,8 +42,22 @@ def prepare(options):
     options.jars = os.path.join(conda.CACHE, f"cassandra-{options.version}")
     if os.path.isdir(options.jars):
         return
-    done = subprocess.run(["timeout", "300", "mvn", "-B", "-q", "-f", Path(__file__).parent.parent / "cassandra/pom.xml", f"-Dcassandra.version={options.version}",
-                           "dependency:copy-dependencies", f"-DoutputDirectory={options.jars}.new"], capture_output=True, check=False)
+    done = subprocess.run(
+        [
+            "timeout",
+            "300",
+            "mvn",
+            "-B",
+            "-q",
+            "-f",
+            Path(__file__).parent.parent / "cassandra/pom.xml",
+            f"-Dcassandra.version={options.version}",
+            "dependency:copy-dependencies",
+            f"-DoutputDirectory={options.jars}.new",
+        ],
+        capture_output=True,
+        check=False,
+    )
     if done.returncode != 0:
         raise NotToBeHad(f"mvn could not fetch Cassandra {options.version} (tests/support/lab/cassandra/pom.xml)")
     os.rename(options.jars + ".new", options.jars)
@@ -38,6 +65,7 @@ def prepare(options):
 
 def cql(address, statement, consistency=ONE):
     """Runs one statement, and returns the bytes of its result."""
+
     def exchange(opcode, body):
         connection.sendall(struct.pack(">BBhBi", 4, 0, 0, opcode, len(body)) + body)
         *_, answer, size = struct.unpack(">BBhBi", replies.read(9))
@@ -75,28 +103,71 @@ def _process(keeper, options, name):
     directory, hosts = Path(keeper.data_folder(name)), keeper.network.hosts
     address = hosts[name]["address"]
     settings = {
-        "cluster_name": "lab", "num_tokens": 1, "auto_bootstrap": bool(options.replace), "partitioner": "org.apache.cassandra.dht.Murmur3Partitioner",
-        "seed_provider": [{"class_name": "org.apache.cassandra.locator.SimpleSeedProvider", "parameters": [{"seeds": hosts["cassandra-1"]["address"]}]}],
-        "listen_address": address, "rpc_address": address, "endpoint_snitch": "SimpleSnitch", "dynamic_snitch": False, "phi_convict_threshold": 5,
-        "commitlog_sync": "periodic", "commitlog_sync_period_in_ms": 10000, "commitlog_segment_size_in_mb": 8}
+        "cluster_name": "lab",
+        "num_tokens": 1,
+        "auto_bootstrap": bool(options.replace),
+        "partitioner": "org.apache.cassandra.dht.Murmur3Partitioner",
+        "seed_provider": [
+            {
+                "class_name": "org.apache.cassandra.locator.SimpleSeedProvider",
+                "parameters": [{"seeds": hosts["cassandra-1"]["address"]}],
+            }
+        ],
+        "listen_address": address,
+        "rpc_address": address,
+        "endpoint_snitch": "SimpleSnitch",
+        "dynamic_snitch": False,
+        "phi_convict_threshold": 5,
+        "commitlog_sync": "periodic",
+        "commitlog_sync_period_in_ms": 10000,
+        "commitlog_segment_size_in_mb": 8,
+    }
     if options.auth:
         settings |= {"authenticator": "PasswordAuthenticator", "authorizer": "CassandraAuthorizer"}
     if options.client_cert:
         files = keeper.make_certificates()
-        settings |= {"native_transport_port_ssl": TLS_PORT, "client_encryption_options": {
-            "enabled": True, "require_client_auth": True, "ssl_context_factory": {"class_name": "org.apache.cassandra.security.PEMBasedSslContextFactory"},
-            "keystore": certificates.combined(files["server"], str(directory / "server.pem")), "truststore": files["ca"]}}
+        settings |= {
+            "native_transport_port_ssl": TLS_PORT,
+            "client_encryption_options": {
+                "enabled": True,
+                "require_client_auth": True,
+                "ssl_context_factory": {"class_name": "org.apache.cassandra.security.PEMBasedSslContextFactory"},
+                "keystore": certificates.combined(files["server"], str(directory / "server.pem")),
+                "truststore": files["ca"],
+            },
+        }
     (directory / "cassandra.yaml").write_text(json.dumps(settings))
-    (directory / "logback.xml").write_text('<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
-                                        '</pattern></encoder></appender><root level="WARN"><appender-ref ref="out"/></root></configuration>')
-    properties = {"config": (directory / "cassandra.yaml").as_uri(), "storagedir": directory, "skip_wait_for_gossip_to_settle": 0, "superuser_setup_delay_ms": 0,
-                  "ring_delay_ms": 5000 if options.replace else 1000, "broadcast_interval_ms": 2000, "auth_bcrypt_gensalt_log2_rounds": 4}
+    (directory / "logback.xml").write_text(
+        '<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
+        '</pattern></encoder></appender><root level="WARN"><appender-ref ref="out"/></root></configuration>'
+    )
+    properties = {
+        "config": (directory / "cassandra.yaml").as_uri(),
+        "storagedir": directory,
+        "skip_wait_for_gossip_to_settle": 0,
+        "superuser_setup_delay_ms": 0,
+        "ring_delay_ms": 5000 if options.replace else 1000,
+        "broadcast_interval_ms": 2000,
+        "auth_bcrypt_gensalt_log2_rounds": 4,
+    }
     if options.replace:
         properties["replace_address_first_boot"] = hosts[options.replace]["address"]
-    command = ["java", "-Xmx384m", *jvm.FLAGS, f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",
-               *(f"--add-opens={module}/{package}=ALL-UNNAMED" for module, packages in _OPENED.items() for package in packages.split()),
-               *(f"-Dcassandra.{key}={value}" for key, value in properties.items()), "-Dcassandra-foreground=yes",
-               "-cp", f"{directory}:{options.jars}/*", "org.apache.cassandra.service.CassandraDaemon"]
+    command = [
+        "java",
+        "-Xmx384m",
+        *jvm.FLAGS,
+        f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",
+        *(
+            f"--add-opens={module}/{package}=ALL-UNNAMED"
+            for module, packages in _OPENED.items()
+            for package in packages.split()
+        ),
+        *(f"-Dcassandra.{key}={value}" for key, value in properties.items()),
+        "-Dcassandra-foreground=yes",
+        "-cp",
+        f"{directory}:{options.jars}/*",
+        "org.apache.cassandra.service.CassandraDaemon",
+    ]
     process = keeper.process(name, "cassandra", name, command)
     process.facts = {"address": address, "port": PORT}
     return process

@@ -1,4 +1,5 @@
 """A cgroup v1 subtree for a lab's Kubernetes nodes. It is below the caller's own cgroup, so the caller's limits still apply."""
+
 import errno
 import os
 import subprocess
@@ -32,9 +33,13 @@ def own() -> dict[str, str]:
 
 
 def require() -> None:
-    writable = {name for controllers, path in own().items() if os.access(path, os.W_OK) for name in controllers.split(",")}
+    writable = {
+        name for controllers, path in own().items() if os.access(path, os.W_OK) for name in controllers.split(",")
+    }
     if missing := _KUBELET_NEEDS - writable:
-        raise NotToBeHad(f"the nodes cannot be confined: there is no writable cgroup v1 hierarchy for {', '.join(sorted(missing))}")
+        raise NotToBeHad(
+            f"the nodes cannot be confined: there is no writable cgroup v1 hierarchy for {', '.join(sorted(missing))}"
+        )
 
 
 def create(name: str) -> dict[str, str]:
@@ -42,8 +47,12 @@ def create(name: str) -> dict[str, str]:
     groups = {controllers: os.path.join(path, name) for controllers, path in own().items()}
     # The write end stays open for the life of this process.
     reading, _ = os.pipe()
-    subprocess.Popen([sys.executable, "-B", "-m", __name__, *groups.values()], stdin=reading, cwd=Path(__file__).resolve().parents[1],
-                     start_new_session=True)
+    subprocess.Popen(
+        [sys.executable, "-B", "-m", __name__, *groups.values()],
+        stdin=reading,
+        cwd=Path(__file__).resolve().parents[1],
+        start_new_session=True,
+    )
     os.close(reading)
     for group in map(Path, groups.values()):
         _make(group)

@@ -1,4 +1,5 @@
 """Programs that Debian 12 does not have, from conda-forge: fetched once by micromamba, into .cache/ of the checkout."""
+
 import fcntl
 import os
 import shutil
@@ -21,8 +22,12 @@ def program(package, version, name):
             return path
         if not shutil.which("micromamba"):
             raise NotToBeHad(f"there is no {name}, and no micromamba to fetch it from conda-forge")
-        done = subprocess.run(["micromamba", "create", "-q", "-y", "-p", prefix, "-c", "conda-forge", f"{package}={version}"],
-                              capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            ["micromamba", "create", "-q", "-y", "-p", prefix, "-c", "conda-forge", f"{package}={version}"],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
     if done.returncode != 0:
         raise NotToBeHad(f"{package} {version} could not be fetched: {done.stderr[-500:]}")
     return path

@@ -1,4 +1,5 @@
 """A file system of its own for each server's data directory, which a test can fill or freeze."""
+
 import os
 import subprocess
 
@@ -35,7 +36,9 @@ def freeze(directory):
 
 def heal(directory):
     if os.path.ismount(directory):
-        subprocess.run(["fsfreeze", "--unfreeze", directory], capture_output=True, check=False)  # It fails unless the disk is frozen.
+        subprocess.run(
+            ["fsfreeze", "--unfreeze", directory], capture_output=True, check=False
+        )  # It fails unless the disk is frozen.
         if os.path.exists(filler := os.path.join(directory, _FILLER)):
             os.remove(filler)
 

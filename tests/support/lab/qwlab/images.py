@@ -1,4 +1,5 @@
 """Container images made of this machine's programs, for nodes that can reach no registry."""
+
 import hashlib
 import io
 import json
@@ -25,14 +26,20 @@ def archive(name: str, programs: list[str], entrypoint: list[str]) -> bytes:
     with tarfile.open(fileobj=layer, mode="w", dereference=True) as tar:
         for inside, path in files.items():
             tar.add(path, inside, filter=_owned_by_root)
-    config = {"architecture": run(["dpkg", "--print-architecture"]).strip(), "os": "linux",
-              "config": {"Env": ["PATH=/usr/bin"], "Entrypoint": entrypoint},
-              "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(layer.getbuffer()).hexdigest()]}}
+    config = {
+        "architecture": run(["dpkg", "--print-architecture"]).strip(),
+        "os": "linux",
+        "config": {"Env": ["PATH=/usr/bin"], "Entrypoint": entrypoint},
+        "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(layer.getbuffer()).hexdigest()]},
+    }
     manifest = [{"Config": "config.json", "RepoTags": [name], "Layers": ["layer.tar"]}]
     image = io.BytesIO()
     with tarfile.open(fileobj=image, mode="w") as tar:
-        for member, data in (("manifest.json", json.dumps(manifest).encode()), ("config.json", json.dumps(config).encode()),
-                             ("layer.tar", layer.getvalue())):
+        for member, data in (
+            ("manifest.json", json.dumps(manifest).encode()),
+            ("config.json", json.dumps(config).encode()),
+            ("layer.tar", layer.getvalue()),
+        ):
             entry = tarfile.TarInfo(member)
             entry.size = len(data)
             tar.addfile(entry, io.BytesIO(data))
@@ -42,7 +49,12 @@ def archive(name: str, programs: list[str], entrypoint: list[str]) -> bytes:
 def load(inside: list[str], image: bytes, repository: str = "") -> None:
     """Imports an archive on the node that `inside` enters. An OCI archive has only a tag, and needs `repository`."""
     name = [f"--base-name={repository}"] if repository else []
-    done = subprocess.run([*inside, "ctr", "--namespace=k8s.io", "images", "import", *name, "-"], input=image, capture_output=True, check=False)
+    done = subprocess.run(
+        [*inside, "ctr", "--namespace=k8s.io", "images", "import", *name, "-"],
+        input=image,
+        capture_output=True,
+        check=False,
+    )
     if done.returncode != 0:
         raise LabError(f"cannot import the image: {done.stderr.decode(errors='replace')}")
 

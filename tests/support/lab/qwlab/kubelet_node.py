@@ -3,6 +3,7 @@
 A kubelet sets kernel parameters and manages cgroups, so it must not run as this machine's root. The node's root is an unprivileged
 user, its /proc/sys is read-only except for its own network, and it sees only its own cgroups.
 """
+
 import ctypes
 import json
 import os
@@ -49,7 +50,25 @@ def boot(directory: Path) -> None:
     _await(outside)
     # The interface of the previous boot disappears with a delay.
     run(["ip", "link", "delete", node["name"]], check=False)
-    run(["ip", "link", "add", node["name"], "master", node["bridge"], "up", "type", "veth", "peer", "eth0", "address", node["mac"], "netns", str(child)])
+    run(
+        [
+            "ip",
+            "link",
+            "add",
+            node["name"],
+            "master",
+            node["bridge"],
+            "up",
+            "type",
+            "veth",
+            "peer",
+            "eth0",
+            "address",
+            node["mac"],
+            "netns",
+            str(child),
+        ]
+    )
     Path("pid").write_text(str(child))
     outside.send(b".")
     os.waitpid(child, 0)
@@ -63,8 +82,22 @@ def enter(directory: Path, command: list[str]) -> None:
         is_on = False
     if not is_on:
         sys.exit(f"{directory.name} is not running")
-    os.execvpe("nsenter", ["nsenter", f"--target={pid}", "--user", "--mount", "--net", "--uts", "--ipc", "--cgroup",
-                           f"--pid=/proc/{pid}/ns/pid_for_children", *command], _ENVIRONMENT)
+    os.execvpe(
+        "nsenter",
+        [
+            "nsenter",
+            f"--target={pid}",
+            "--user",
+            "--mount",
+            "--net",
+            "--uts",
+            "--ipc",
+            "--cgroup",
+            f"--pid=/proc/{pid}/ns/pid_for_children",
+            *command,
+        ],
+        _ENVIRONMENT,
+    )
 
 
 def _mount_directories(directory: Path, kubelet: str) -> None:
@@ -111,10 +144,18 @@ def _init(node: dict[str, Any]) -> None:
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications:
         notifications.bind("/run/notify")
         notifications.settimeout(120)
-        containerd = subprocess.Popen(["env", "NOTIFY_SOCKET=/run/notify", "containerd", f"--config={FILES}/containerd.toml"])
+        containerd = subprocess.Popen(
+            ["env", "NOTIFY_SOCKET=/run/notify", "containerd", f"--config={FILES}/containerd.toml"]
+        )
         notifications.recv(64)
-    kubelet = subprocess.Popen([f"{FILES}/kubelet", f"--config={FILES}/kubelet.yml", f"--kubeconfig={FILES}/kubeconfig",
-                                "--node-ip=" + ",".join(node["addresses"])])
+    kubelet = subprocess.Popen(
+        [
+            f"{FILES}/kubelet",
+            f"--config={FILES}/kubelet.yml",
+            f"--kubeconfig={FILES}/kubeconfig",
+            "--node-ip=" + ",".join(node["addresses"]),
+        ]
+    )
     while os.wait()[0] not in (containerd.pid, kubelet.pid):
         pass
 

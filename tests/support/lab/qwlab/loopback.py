@@ -1,4 +1,5 @@
 """A lab network that needs no privileges: each host is an address in a /24 of 127.0.0.0/8. Nothing can be partitioned."""
+
 import os
 import random
 import socket

@@ -1,4 +1,5 @@
 """Starts a MongoDB replica set or sharded cluster with access control. The user lab, with the password lab, is root."""
+
 import os
 from pathlib import Path
 
@@ -16,13 +17,23 @@ _ROOT = {"createUser": "lab", "pwd": "lab", "roles": ["root"]}
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="data-bearing voters of each replica set (default 3)")
     parser.add_argument("--arbiters", type=int, default=0)
-    parser.add_argument("--delayed", type=int, metavar="SECONDS", help="one more member, which is hidden, has no vote and is delayed")
-    parser.add_argument("--shards", type=int, default=0, help="a sharded cluster: this many replica sets, a config server and a mongos")
+    parser.add_argument(
+        "--delayed", type=int, metavar="SECONDS", help="one more member, which is hidden, has no vote and is delayed"
+    )
+    parser.add_argument(
+        "--shards", type=int, default=0, help="a sharded cluster: this many replica sets, a config server and a mongos"
+    )
     parser.add_argument("--standalone", action="store_true", help="one server without replication")
     parser.add_argument("--election-timeout", type=int, default=10000, metavar="MS")
     parser.add_argument("--tls", action="store_true", help="clients may use TLS")
-    parser.add_argument("--client-cert", action="store_true", help="clients that use TLS must present a certificate (implies --tls)")
-    parser.add_argument("--version", default=os.environ.get("QW_MONGODB_VERSION", VERSION), help=f"default: $QW_MONGODB_VERSION, or {VERSION}")
+    parser.add_argument(
+        "--client-cert", action="store_true", help="clients that use TLS must present a certificate (implies --tls)"
+    )
+    parser.add_argument(
+        "--version",
+        default=os.environ.get("QW_MONGODB_VERSION", VERSION),
+        help=f"default: $QW_MONGODB_VERSION, or {VERSION}",
+    )
 
 
 def prepare(options):
@@ -51,6 +62,7 @@ def hello(address):
 
 def primaries(addresses):
     """Those that accept writes. Servers that do not respond are left out."""
+
     def is_primary(address):
         try:
             return hello(address)["ismaster"]
@@ -61,19 +73,23 @@ def primaries(addresses):
 
 
 def write(address, w="majority", wait_ms=30000):
-    run(address, {"insert": "rows", "documents": [{}], "writeConcern": {"w": w, "wtimeout": wait_ms}}, "lab", timeout=60)
+    run(
+        address, {"insert": "rows", "documents": [{}], "writeConcern": {"w": w, "wtimeout": wait_ms}}, "lab", timeout=60
+    )
 
 
 def up(keeper, options):
     if options.standalone:
-        name, = keeper.fresh_names("mongodb", 1)
+        (name,) = keeper.fresh_names("mongodb", 1)
         address = _start(keeper, options, name, "mongod", [])
         keeper.wait(lambda: run(address, _ROOT), f"{name} to start", 120)
         return [name]
     if not options.shards:
         return _start_set(keeper, options, "mongodb", "rs0", _settings_of_members(options))
-    config, = names = _start_set(keeper, options, "mongodb-config", "settings", [{}], "--configsvr")
-    router = _start(keeper, options, "mongodb-router", "mongos", [f"--configdb=settings/{_address(keeper, config)}:{PORT}"])
+    (config,) = names = _start_set(keeper, options, "mongodb-config", "settings", [{}], "--configsvr")
+    router = _start(
+        keeper, options, "mongodb-router", "mongos", [f"--configdb=settings/{_address(keeper, config)}:{PORT}"]
+    )
     for shard in (f"shard{number + 1}" for number in range(options.shards)):
         members = _start_set(keeper, options, f"mongodb-{shard}", shard, _settings_of_members(options), "--shardsvr")
         seed = f"{shard}/{_address(keeper, members[0])}:{PORT}"
@@ -100,11 +116,21 @@ def _settings_of_members(options):
 
 def _start_set(keeper, options, stem, set_name, members, role=None):
     names = keeper.fresh_names(stem, len(members))
-    addresses = [_start(keeper, options, name, "mongod", [f"--replSet={set_name}", "--oplogSize=16", *filter(None, [role])]) for name in names]
+    addresses = [
+        _start(keeper, options, name, "mongod", [f"--replSet={set_name}", "--oplogSize=16", *filter(None, [role])])
+        for name in names
+    ]
     for name, address in zip(names, addresses, strict=True):
         keeper.wait(lambda address=address: hello(address), f"{name} to start", 120)
-    config = {"_id": set_name, "configsvr": role == "--configsvr", "settings": {"electionTimeoutMillis": options.election_timeout},
-              "members": [{"_id": number, "host": f"{address}:{PORT}", **more} for number, (address, more) in enumerate(zip(addresses, members, strict=True))]}
+    config = {
+        "_id": set_name,
+        "configsvr": role == "--configsvr",
+        "settings": {"electionTimeoutMillis": options.election_timeout},
+        "members": [
+            {"_id": number, "host": f"{address}:{PORT}", **more}
+            for number, (address, more) in enumerate(zip(addresses, members, strict=True))
+        ],
+    }
     if options.election_timeout < 10000:
         config["settings"]["heartbeatIntervalMillis"] = options.election_timeout // 5
     run(addresses[0], {"replSetInitiate": config}, timeout=120)
@@ -140,17 +166,35 @@ def _start(keeper, options, name, program, flags):
         flags = [*flags, f"--dbpath={keeper.data_folder(name)}", "--wiredTigerCacheSizeGB=0.25"]
         parameters["ttlMonitorEnabled"] = "false"
     if not options.version.startswith("4."):
-        parameters["mongosShutdownTimeoutMillisForSignaledShutdown" if program == "mongos" else "shutdownTimeoutMillisForSignaledShutdown"] = 3000
+        parameters[
+            "mongosShutdownTimeoutMillisForSignaledShutdown"
+            if program == "mongos"
+            else "shutdownTimeoutMillisForSignaledShutdown"
+        ] = 3000
     elif program == "mongod":
         flags.append("--enableFreeMonitoring=off")
     if options.tls or options.client_cert:
         certificates = keeper.make_certificates()
-        both = _private_file(keeper, f"{name}.pem", b"".join(Path(certificates["server"][part]).read_bytes() for part in ("cert", "key")))
+        both = _private_file(
+            keeper, f"{name}.pem", b"".join(Path(certificates["server"][part]).read_bytes() for part in ("cert", "key"))
+        )
         flags = [*flags, "--tlsMode=allowTLS", f"--tlsCertificateKeyFile={both}", f"--tlsCAFile={certificates['ca']}"]
         if not options.client_cert:
             flags.append("--tlsAllowConnectionsWithoutCertificates")
-    process = keeper.process(name, "mongodb", name, [os.path.join(options.programs, program), f"--bind_ip={address}", f"--port={PORT}", "--nounixsocket",
-                                                     f"--keyFile={key}", *flags, *(f"--setParameter={setting}={value}" for setting, value in parameters.items())])
+    process = keeper.process(
+        name,
+        "mongodb",
+        name,
+        [
+            os.path.join(options.programs, program),
+            f"--bind_ip={address}",
+            f"--port={PORT}",
+            "--nounixsocket",
+            f"--keyFile={key}",
+            *flags,
+            *(f"--setParameter={setting}={value}" for setting, value in parameters.items()),
+        ],
+    )
     process.facts = {"address": address, "port": PORT}
     keeper.start(process)
     return address

@@ -1,4 +1,5 @@
 """A minimal MongoDB client for the lab: BSON, OP_MSG and SCRAM-SHA-256."""
+
 import base64
 import functools
 import hashlib
@@ -17,6 +18,7 @@ _OPAQUE_SIZES = {0x07: 12, 0x09: 8, 0x11: 8, 0x13: 16}
 
 class Opaque(NamedTuple):
     """An ObjectId, date, timestamp or decimal, kept as it came so that it can be sent back."""
+
     kind: int
     data: bytes
 
@@ -54,7 +56,7 @@ def decode(data):
     document, at = {}, 4
     while kind := data[at]:
         end = data.index(b"\0", at + 1)
-        key = data[at + 1:end].decode()
+        key = data[at + 1 : end].decode()
         document[key], size = _decode_value(kind, data, end + 1)
         at = end + 1 + size
     return document
@@ -65,15 +67,15 @@ def _decode_value(kind, data, at):
     if kind in _NUMBERS:
         return struct.unpack_from(_NUMBERS[kind], data, at)[0], struct.calcsize(_NUMBERS[kind])
     if kind in _OPAQUE_SIZES:
-        return Opaque(kind, data[at:at + _OPAQUE_SIZES[kind]]), _OPAQUE_SIZES[kind]
+        return Opaque(kind, data[at : at + _OPAQUE_SIZES[kind]]), _OPAQUE_SIZES[kind]
     if kind in (0x0A, 0x7F, 0xFF):
         return None, 0
-    size, = struct.unpack_from("<i", data, at)
+    (size,) = struct.unpack_from("<i", data, at)
     if kind == 0x02:
-        return data[at + 4:at + 3 + size].decode(errors="replace"), 4 + size
+        return data[at + 4 : at + 3 + size].decode(errors="replace"), 4 + size
     if kind == 0x05:
-        return data[at + 5:at + 5 + size], 5 + size
-    inner = decode(data[at:at + size])
+        return data[at + 5 : at + 5 + size], 5 + size
+    inner = decode(data[at : at + size])
     return (list(inner.values()) if kind == 0x04 else inner), size
 
 
@@ -110,7 +112,7 @@ class Client:
         body = struct.pack("<IB", 0, 0) + encode(command | {"$db": database})
         try:
             self._socket.sendall(struct.pack("<iiii", 16 + len(body), 1, 0, _OP_MSG) + body)
-            size, = struct.unpack("<i", self._replies.read(4))
+            (size,) = struct.unpack("<i", self._replies.read(4))
             return self._replies.read(size - 4)[17:]
         except (OSError, struct.error) as problem:
             raise ask.NotReady(str(problem)) from None
@@ -118,16 +120,32 @@ class Client:
     def run(self, command, database="admin"):
         reply = decode(self.exchange(command, database))
         if not reply["ok"] or "writeConcernError" in reply or "writeErrors" in reply:
-            raise ask.NotReady(f"{next(iter(command))}: {reply.get('errmsg') or reply.get('writeConcernError') or reply['writeErrors']}")
+            raise ask.NotReady(
+                f"{next(iter(command))}: {reply.get('errmsg') or reply.get('writeConcernError') or reply['writeErrors']}"
+            )
         return reply
 
     def _log_in(self, database, user, password):
         first = f"n={user},r={os.urandom(12).hex()}"
-        start = self.run({"saslStart": 1, "mechanism": "SCRAM-SHA-256", "payload": f"n,,{first}".encode(), "options": {"skipEmptyExchange": True}}, database)
+        start = self.run(
+            {
+                "saslStart": 1,
+                "mechanism": "SCRAM-SHA-256",
+                "payload": f"n,,{first}".encode(),
+                "options": {"skipEmptyExchange": True},
+            },
+            database,
+        )
         challenge = dict(part.split("=", 1) for part in start["payload"].decode().split(","))
-        key = hmac.digest(_salted("sha256", password.encode(), base64.b64decode(challenge["s"]), int(challenge["i"])), b"Client Key", "sha256")
+        key = hmac.digest(
+            _salted("sha256", password.encode(), base64.b64decode(challenge["s"]), int(challenge["i"])),
+            b"Client Key",
+            "sha256",
+        )
         final = f"c=biws,r={challenge['r']}"
-        signature = hmac.digest(hashlib.sha256(key).digest(), f"{first},{start['payload'].decode()},{final}".encode(), "sha256")
+        signature = hmac.digest(
+            hashlib.sha256(key).digest(), f"{first},{start['payload'].decode()},{final}".encode(), "sha256"
+        )
         proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature, strict=True))).decode()
         step = {"saslContinue": 1, "conversationId": start["conversationId"]}
         if not self.run(step | {"payload": f"{final},p={proof}".encode()}, database)["done"]:

@@ -1,4 +1,5 @@
 """Starts NATS servers with JetStream. Clients connect at port 4222."""
+
 import json
 import os
 from pathlib import Path
@@ -11,7 +12,11 @@ PORT = 8222
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="servers (default 3); one alone is no cluster")
     parser.add_argument("--tls", action="store_true", help="the client port and the monitoring port require TLS")
-    parser.add_argument("--binary", default=os.environ.get("QW_NATS_BINARY", "nats-server"), help="default: $QW_NATS_BINARY, or Debian's")
+    parser.add_argument(
+        "--binary",
+        default=os.environ.get("QW_NATS_BINARY", "nats-server"),
+        help="default: $QW_NATS_BINARY, or Debian's",
+    )
 
 
 def up(keeper, options):
@@ -20,17 +25,30 @@ def up(keeper, options):
     certificates = keeper.make_certificates() if options.tls else None
     for name, address in addresses.items():
         directory = Path(keeper.data_folder(name))
-        settings = {"server_name": name, "listen": f"{address}:4222", "http": f"{address}:{PORT}", "jetstream": {"store_dir": str(directory)}}
+        settings = {
+            "server_name": name,
+            "listen": f"{address}:4222",
+            "http": f"{address}:{PORT}",
+            "jetstream": {"store_dir": str(directory)},
+        }
         if certificates:
             settings["https"] = settings.pop("http")
             settings["tls"] = {"cert_file": certificates["server"]["cert"], "key_file": certificates["server"]["key"]}
         if len(names) > 1:
-            settings["cluster"] = {"name": "lab", "listen": f"{address}:6222", "routes": [f"nats://{other}:6222" for other in addresses.values()]}
-        (directory / "nats.conf").write_text("".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items()))
+            settings["cluster"] = {
+                "name": "lab",
+                "listen": f"{address}:6222",
+                "routes": [f"nats://{other}:6222" for other in addresses.values()],
+            }
+        (directory / "nats.conf").write_text(
+            "".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items())
+        )
         process = keeper.process(name, "nats", name, [options.binary, "-c", str(directory / "nats.conf")])
         process.facts = {"address": address, "port": PORT}
         keeper.start(process)
     context = ask.tls_context(certificates) if certificates else None
     for name, address in addresses.items():
-        keeper.wait(lambda address=address: ask.get(address, PORT, "/healthz", {}, context=context), f"{name} to be current")
+        keeper.wait(
+            lambda address=address: ask.get(address, PORT, "/healthz", {}, context=context), f"{name} to be current"
+        )
     return names

@@ -1,4 +1,5 @@
 """Starts an OpenSearch cluster from conda-forge's package, which has no security plugin. Failure detection keeps its default timeouts."""
+
 import fcntl
 import json
 import shutil
@@ -14,15 +15,24 @@ PORT = 9200
 VERSION = "3.5.0"
 # The server refuses to run as root. In a user namespace it has another ID and can still read the checkout.
 NOT_AS_ROOT = ["unshare", "--map-user=1000", "--map-group=1000"]
-LOGGING = ("appender.out.type = Console\nappender.out.name = out\nappender.out.layout.type = PatternLayout\n"
-           "appender.out.layout.pattern = %d %p %c{1} %m%n\nrootLogger.level = info\nrootLogger.appenderRef.out.ref = out\n")
+LOGGING = (
+    "appender.out.type = Console\nappender.out.name = out\nappender.out.layout.type = PatternLayout\n"
+    "appender.out.layout.pattern = %d %p %c{1} %m%n\nrootLogger.level = info\nrootLogger.appenderRef.out.ref = out\n"
+)
 # The disk of a test machine may be nearly full, and its vm.max_map_count is not ours to raise.
-SETTINGS = {"cluster.name": "lab", "node.processors": 1, "node.store.allow_mmap": False, "cluster.routing.allocation.disk.threshold_enabled": False}
+SETTINGS = {
+    "cluster.name": "lab",
+    "node.processors": 1,
+    "node.store.allow_mmap": False,
+    "cluster.routing.allocation.disk.threshold_enabled": False,
+}
 
 
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="nodes that may be elected (default 3)")
-    parser.add_argument("--data-nodes", type=int, default=0, help="further nodes that only hold data; the others then hold none")
+    parser.add_argument(
+        "--data-nodes", type=int, default=0, help="further nodes that only hold data; the others then hold none"
+    )
 
 
 def prepare(options):
@@ -36,27 +46,46 @@ def prepare(options):
 
 def request(address, method, path, body=None, headers=None, context=None):
     """The reply as JSON."""
-    return ask.exchange(method, address, PORT, path, body and json.dumps(body), {"Content-Type": "application/json", **(headers or {})}, context, 60)
+    return ask.exchange(
+        method,
+        address,
+        PORT,
+        path,
+        body and json.dumps(body),
+        {"Content-Type": "application/json", **(headers or {})},
+        context,
+        60,
+    )
 
 
 def up(keeper, options):
     names = keeper.fresh_names("opensearch", options.members + options.data_nodes)
     addresses = {name: keeper.network.add_host(name) for name in names}
-    eligible = names[:options.members]
+    eligible = names[: options.members]
     for name, address in addresses.items():
         _route_transport(keeper.network.hosts[name]["namespace"], address)
-        settings = {"node.name": name, "http.host": address, "transport.host": _loopback(address),
-                    "discovery.seed_hosts": [_loopback(addresses[one]) for one in eligible]}
+        settings = {
+            "node.name": name,
+            "http.host": address,
+            "transport.host": _loopback(address),
+            "discovery.seed_hosts": [_loopback(addresses[one]) for one in eligible],
+        }
         if name in eligible:
             settings["cluster.initial_cluster_manager_nodes"] = eligible
         if options.data_nodes:
             settings["node.roles"] = ["cluster_manager" if name in eligible else "data"]
         directory, prefix = Path(keeper.data_folder(name)), Path(options.prefix)
-        process = keeper.process(name, "opensearch", name, _command(prefix, directory, settings, f"-XX:SharedArchiveFile={prefix}/lab.jsa"))
+        process = keeper.process(
+            name, "opensearch", name, _command(prefix, directory, settings, f"-XX:SharedArchiveFile={prefix}/lab.jsa")
+        )
         process.facts = {"address": address, "port": PORT}
         keeper.start(process)
     for name, address in addresses.items():
-        keeper.wait(lambda address=address: request(address, "GET", "/_cluster/health")["number_of_nodes"] == len(names), f"{name} to join", 300)
+        keeper.wait(
+            lambda address=address: request(address, "GET", "/_cluster/health")["number_of_nodes"] == len(names),
+            f"{name} to join",
+            300,
+        )
     return names
 
 
@@ -80,12 +109,26 @@ def _route_transport(namespace, address):
 def _command(prefix, directory, settings, archive):
     """Writes the node's configuration. bin/opensearch would start three more JVMs first."""
     (directory / "config").mkdir(exist_ok=True)
-    (directory / "config/opensearch.yml").write_text(json.dumps(SETTINGS | settings | {"path.data": f"{directory}/data", "path.logs": f"{directory}/logs"}))
+    (directory / "config/opensearch.yml").write_text(
+        json.dumps(SETTINGS | settings | {"path.data": f"{directory}/data", "path.logs": f"{directory}/logs"})
+    )
     (directory / "config/log4j2.properties").write_text(LOGGING)
     home = prefix / "libexec/opensearch"
-    return [*NOT_AS_ROOT, f"{prefix}/lib/jvm/bin/java", "-Xmx256m", *jvm.FLAGS, archive,
-            "-Dlog4j2.disable.jmx=true", f"-Djava.io.tmpdir={directory}", f"-Dopensearch.path.home={prefix}/lab", f"-Dopensearch.path.conf={directory}/config",
-            "-Dopensearch.distribution.type=tar", "-cp", f"{home}/lib/*:{home}/agent/*", "org.opensearch.bootstrap.OpenSearch"]
+    return [
+        *NOT_AS_ROOT,
+        f"{prefix}/lib/jvm/bin/java",
+        "-Xmx256m",
+        *jvm.FLAGS,
+        archive,
+        "-Dlog4j2.disable.jmx=true",
+        f"-Djava.io.tmpdir={directory}",
+        f"-Dopensearch.path.home={prefix}/lab",
+        f"-Dopensearch.path.conf={directory}/config",
+        "-Dopensearch.distribution.type=tar",
+        "-cp",
+        f"{home}/lib/*:{home}/agent/*",
+        "org.opensearch.bootstrap.OpenSearch",
+    ]
 
 
 def _make_home(prefix):
@@ -94,9 +137,17 @@ def _make_home(prefix):
         (prefix / "lab" / part).mkdir(parents=True)
     shutil.copytree(prefix / "libexec/opensearch/modules/transport-netty4", prefix / "lab/modules/transport-netty4")
     with tempfile.TemporaryDirectory() as directory, open(f"{directory}/log", "wb") as log:
-        command = _command(prefix, Path(directory), {"discovery.type": "single-node"}, f"-XX:ArchiveClassesAtExit={prefix}/lab.jsa")
-        with subprocess.Popen(["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-", *command], stdout=log, stderr=log) as node:
+        command = _command(
+            prefix, Path(directory), {"discovery.type": "single-node"}, f"-XX:ArchiveClassesAtExit={prefix}/lab.jsa"
+        )
+        with subprocess.Popen(
+            ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-", *command], stdout=log, stderr=log
+        ) as node:
             deadline = time.monotonic() + 300
-            while node.poll() is None and time.monotonic() < deadline and b"recovered [0] indices" not in Path(log.name).read_bytes():
+            while (
+                node.poll() is None
+                and time.monotonic() < deadline
+                and b"recovered [0] indices" not in Path(log.name).read_bytes()
+            ):
                 time.sleep(0.5)
             node.terminate()

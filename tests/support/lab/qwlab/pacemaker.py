@@ -1,4 +1,5 @@
 """Starts nodes of Pacemaker on Corosync, with the resource vip and the clone ping. `inside` of a node is what runs a command on it."""
+
 import subprocess
 from pathlib import Path
 
@@ -23,17 +24,38 @@ def up(keeper, options):
         process.family = True
         keeper.start(process)
         pid = process.shown()["pid"]
-        process.facts = {"address": addresses[name], "inside": ["nsenter", f"--target={pid}", "--net", "--mount", "--uts", f"--pid=/proc/{pid}/ns/pid_for_children"]}
+        process.facts = {
+            "address": addresses[name],
+            "inside": [
+                "nsenter",
+                f"--target={pid}",
+                "--net",
+                "--mount",
+                "--uts",
+                f"--pid=/proc/{pid}/ns/pid_for_children",
+            ],
+        }
     for name in names:
         command = [*keeper.processes[name].facts["inside"], "crm_resource", "--locate", "--quiet", "--resource", "vip"]
-        keeper.wait(lambda command=command: subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip() in names, "vip to run", 120)
+        keeper.wait(
+            lambda command=command: (
+                subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip() in names
+            ),
+            "vip to run",
+            120,
+        )
     return names
 
 
 def _corosync(addresses):
-    nodes = "".join(f"node {{\nname: {name}\nnodeid: {number}\nring0_addr: {address}\n}}\n" for number, (name, address) in enumerate(addresses.items(), 1))
-    return ("totem {\nversion: 2\ncluster_name: lab\ntransport: udpu\ntoken: 2000\n}\nsystem {\nsched_rr: no\nmove_to_root_cgroup: no\n}\n"
-            f"quorum {{\nprovider: corosync_votequorum\ntwo_node: {int(len(addresses) == 2)}\n}}\nnodelist {{\n{nodes}}}\nlogging {{\nto_syslog: no\n}}\n")
+    nodes = "".join(
+        f"node {{\nname: {name}\nnodeid: {number}\nring0_addr: {address}\n}}\n"
+        for number, (name, address) in enumerate(addresses.items(), 1)
+    )
+    return (
+        "totem {\nversion: 2\ncluster_name: lab\ntransport: udpu\ntoken: 2000\n}\nsystem {\nsched_rr: no\nmove_to_root_cgroup: no\n}\n"
+        f"quorum {{\nprovider: corosync_votequorum\ntwo_node: {int(len(addresses) == 2)}\n}}\nnodelist {{\n{nodes}}}\nlogging {{\nto_syslog: no\n}}\n"
+    )
 
 
 def _cib(names, fencing):
@@ -44,7 +66,9 @@ def _cib(names, fencing):
     fence = pairs({"pcmk_host_list": " ".join(names), "pcmk_delay_base": f"{names[0]}:8s;{names[-1]}:3s"})
     device = f'<primitive id="fence" class="stonith" type="fence_lab"><instance_attributes id="how">{fence}</instance_attributes></primitive>'
     settings = pairs({"stonith-enabled": str(fencing).lower(), "dc-deadtime": "3s", "startup-fencing": "false"})
-    return ('<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0"><configuration>'
-            f'<crm_config><cluster_property_set id="cib-bootstrap-options">{settings}</cluster_property_set></crm_config><nodes/>'
-            f'<resources><primitive id="vip" {agent}/><clone id="pings"><primitive id="ping" {agent}/></clone>{device if fencing else ""}</resources>'
-            '<constraints/></configuration><status/></cib>')
+    return (
+        '<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0"><configuration>'
+        f'<crm_config><cluster_property_set id="cib-bootstrap-options">{settings}</cluster_property_set></crm_config><nodes/>'
+        f'<resources><primitive id="vip" {agent}/><clone id="pings"><primitive id="ping" {agent}/></clone>{device if fencing else ""}</resources>'
+        "<constraints/></configuration><status/></cib>"
+    )

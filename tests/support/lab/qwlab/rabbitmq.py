@@ -1,4 +1,5 @@
 """Starts a RabbitMQ cluster with its management API. The user guest, with the password guest, may do all."""
+
 import base64
 import os
 from pathlib import Path
@@ -12,14 +13,28 @@ GUEST = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode()}
 
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="nodes (default 3)")
-    parser.add_argument("--version", default=os.environ.get("QW_RABBITMQ_VERSION"), help="from conda-forge (default: $QW_RABBITMQ_VERSION, or Debian's)")
-    parser.add_argument("--client-cert", action="store_true", help=f"also serve the API over TLS on port {TLS_PORT}, to clients with a certificate")
-    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="one more line of every rabbitmq.conf")
+    parser.add_argument(
+        "--version",
+        default=os.environ.get("QW_RABBITMQ_VERSION"),
+        help="from conda-forge (default: $QW_RABBITMQ_VERSION, or Debian's)",
+    )
+    parser.add_argument(
+        "--client-cert",
+        action="store_true",
+        help=f"also serve the API over TLS on port {TLS_PORT}, to clients with a certificate",
+    )
+    parser.add_argument(
+        "--set", action="append", default=[], metavar="KEY=VALUE", help="one more line of every rabbitmq.conf"
+    )
     parser.add_argument("--plugin", action="append", default=[], help="one more plugin to enable")
 
 
 def prepare(options):
-    options.binary = conda.program("rabbitmq-server", options.version, "rabbitmq-server") if options.version else "/usr/lib/rabbitmq/bin/rabbitmq-server"
+    options.binary = (
+        conda.program("rabbitmq-server", options.version, "rabbitmq-server")
+        if options.version
+        else "/usr/lib/rabbitmq/bin/rabbitmq-server"
+    )
 
 
 def up(keeper, options):
@@ -31,7 +46,9 @@ def up(keeper, options):
         for name in group:
             keeper.start(_process(keeper, options, name, first))
         for name in names[:count]:
-            keeper.wait(lambda name=name, count=count: _running(addresses[name]) == count, f"{name} to see {count} nodes", 180)
+            keeper.wait(
+                lambda name=name, count=count: _running(addresses[name]) == count, f"{name} to see {count} nodes", 180
+            )
     return names
 
 
@@ -40,15 +57,40 @@ def _process(keeper, options, name, first):
     (directory / ".erlang.cookie").write_text("lab")
     (directory / ".erlang.cookie").chmod(0o400)
     (directory / "plugins").write_text("[" + ",".join(["rabbitmq_management", *options.plugin]) + "].\n")
-    (directory / "rabbitmq.conf").write_text("\n".join([
-        "loopback_users = none", "cluster_formation.peer_discovery_backend = classic_config",
-        *(f"cluster_formation.classic_config.nodes.{number} = rabbit@{peer}" for number, peer in enumerate({first, address}, 1)),
-        *(_tls_settings(keeper.make_certificates()) if options.client_cert else []), *options.set]) + "\n")
-    settings = {"USE_LONGNAME": "true", "NODENAME": f"rabbit@{address}", "MNESIA_BASE": directory / "mnesia", "LOG_BASE": directory, "LOGS": "-",
-                "CONFIG_FILE": directory / "rabbitmq.conf", "ENABLED_PLUGINS_FILE": directory / "plugins", "CONF_ENV_FILE": "/dev/null",
-                "SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -kernel net_ticktime 8"}
-    command = [*ALL_OR_NONE, "env", f"HOME={directory}", f"PATH={os.path.dirname(options.binary)}:/usr/bin:/bin",
-               *(f"RABBITMQ_{key}={value}" for key, value in settings.items()), options.binary]
+    (directory / "rabbitmq.conf").write_text(
+        "\n".join(
+            [
+                "loopback_users = none",
+                "cluster_formation.peer_discovery_backend = classic_config",
+                *(
+                    f"cluster_formation.classic_config.nodes.{number} = rabbit@{peer}"
+                    for number, peer in enumerate({first, address}, 1)
+                ),
+                *(_tls_settings(keeper.make_certificates()) if options.client_cert else []),
+                *options.set,
+            ]
+        )
+        + "\n"
+    )
+    settings = {
+        "USE_LONGNAME": "true",
+        "NODENAME": f"rabbit@{address}",
+        "MNESIA_BASE": directory / "mnesia",
+        "LOG_BASE": directory,
+        "LOGS": "-",
+        "CONFIG_FILE": directory / "rabbitmq.conf",
+        "ENABLED_PLUGINS_FILE": directory / "plugins",
+        "CONF_ENV_FILE": "/dev/null",
+        "SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -kernel net_ticktime 8",
+    }
+    command = [
+        *ALL_OR_NONE,
+        "env",
+        f"HOME={directory}",
+        f"PATH={os.path.dirname(options.binary)}:/usr/bin:/bin",
+        *(f"RABBITMQ_{key}={value}" for key, value in settings.items()),
+        options.binary,
+    ]
     process = keeper.process(name, "rabbitmq", name, command)
     process.family = True
     process.facts = {"address": address, "port": PORT}
@@ -56,8 +98,14 @@ def _process(keeper, options, name, first):
 
 
 def _tls_settings(certificates):
-    settings = {"port": TLS_PORT, "cacertfile": certificates["ca"], "certfile": certificates["server"]["cert"], "keyfile": certificates["server"]["key"],
-                "verify": "verify_peer", "fail_if_no_peer_cert": "true"}
+    settings = {
+        "port": TLS_PORT,
+        "cacertfile": certificates["ca"],
+        "certfile": certificates["server"]["cert"],
+        "keyfile": certificates["server"]["key"],
+        "verify": "verify_peer",
+        "fail_if_no_peer_cert": "true",
+    }
     return [f"management.tcp.port = {PORT}", *(f"management.ssl.{key} = {value}" for key, value in settings.items())]
 
 

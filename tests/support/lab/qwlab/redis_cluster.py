@@ -1,4 +1,5 @@
 """Starts a Redis Cluster: the first nodes are its masters."""
+
 from . import ask, redis
 from .command import run
 
@@ -18,17 +19,41 @@ def up(keeper, options):
     client = ["redis-cli", *(["--pass", options.password] if options.password else [])]
     if certificates:
         options.set.append("tls-cluster=yes")
-        client += ["--tls", "--cacert", certificates["ca"], "--cert", certificates["client"]["cert"], "--key", certificates["client"]["key"]]
+        client += [
+            "--tls",
+            "--cacert",
+            certificates["ca"],
+            "--cert",
+            certificates["client"]["cert"],
+            "--key",
+            certificates["client"]["key"],
+        ]
     names = [redis.up(keeper, options)[0] for _ in range(count)]
     addresses = [keeper.network.hosts[name]["address"] for name in names]
-    run([*client, "--cluster", "create", *(f"{address}:{redis.PORT}" for address in addresses), "--cluster-replicas", str(replicas), "--cluster-yes"])
+    run(
+        [
+            *client,
+            "--cluster",
+            "create",
+            *(f"{address}:{redis.PORT}" for address in addresses),
+            "--cluster-replicas",
+            str(replicas),
+            "--cluster-yes",
+        ]
+    )
     context = ask.tls_context(certificates) if certificates else None
     for address in addresses:
-        keeper.wait(lambda address=address: _ready(address, count - options.shards, context, options.password), f"{address} to know the whole cluster")
+        keeper.wait(
+            lambda address=address: _ready(address, count - options.shards, context, options.password),
+            f"{address} to know the whole cluster",
+        )
     return names
 
 
 def _ready(address, replicas, context, password):
     with ask.Redis(address, redis.PORT, context, password) as node:
-        return ("cluster_state:ok" in node.ask("CLUSTER", "INFO") and node.ask("CLUSTER", "NODES").count("slave") == replicas
-                and (replicas == 0 or int(node.info("replication")["master_repl_offset"]) > 0))
+        return (
+            "cluster_state:ok" in node.ask("CLUSTER", "INFO")
+            and node.ask("CLUSTER", "NODES").count("slave") == replicas
+            and (replicas == 0 or int(node.info("replication")["master_repl_offset"]) > 0)
+        )

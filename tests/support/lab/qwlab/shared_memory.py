@@ -1,4 +1,5 @@
 """Removes the System V shared memory segment that a killed PostgreSQL server leaves behind."""
+
 from pathlib import Path
 
 from .command import run

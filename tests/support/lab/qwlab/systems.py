@@ -1,4 +1,5 @@
 """The systems that `up` can start: the modules that define up(). They are imported on demand, so that the other verbs start quickly."""
+
 import importlib
 import os
 import types
@@ -9,8 +10,11 @@ def _defines_up(path: str) -> bool:
         return "\ndef up(" in file.read()
 
 
-NAMES = sorted(entry.name.removesuffix(".py").replace("_", "-") for entry in os.scandir(os.path.dirname(__file__))
-               if entry.name.endswith(".py") and _defines_up(entry.path))
+NAMES = sorted(
+    entry.name.removesuffix(".py").replace("_", "-")
+    for entry in os.scandir(os.path.dirname(__file__))
+    if entry.name.endswith(".py") and _defines_up(entry.path)
+)
 
 
 def module(name: str) -> types.ModuleType:

@@ -1,11 +1,14 @@
 """Starts Temporal's development server, with the namespace default. Workers connect at port 7233."""
+
 from . import ask, conda
 
 PORT = 7243
 
 
 def add_arguments(parser):
-    parser.add_argument("--set", action="append", default=[], metavar="KEY=JSON", help="a value of its dynamic configuration")
+    parser.add_argument(
+        "--set", action="append", default=[], metavar="KEY=JSON", help="a value of its dynamic configuration"
+    )
 
 
 def prepare(options):
@@ -13,10 +16,23 @@ def prepare(options):
 
 
 def up(keeper, options):
-    name, = keeper.fresh_names("temporal", 1)
+    (name,) = keeper.fresh_names("temporal", 1)
     address = keeper.network.add_host(name)
-    command = ["env", f"HOME={keeper.data_folder(name)}", options.binary, "server", "start-dev", "--headless", "--ip", "0.0.0.0", "--http-port", str(PORT),
-               "--log-level", "warn", *(f"--dynamic-config-value={one}" for one in options.set)]
+    command = [
+        "env",
+        f"HOME={keeper.data_folder(name)}",
+        options.binary,
+        "server",
+        "start-dev",
+        "--headless",
+        "--ip",
+        "0.0.0.0",
+        "--http-port",
+        str(PORT),
+        "--log-level",
+        "warn",
+        *(f"--dynamic-config-value={one}" for one in options.set),
+    ]
     process = keeper.process(name, "temporal", name, command)
     process.facts = {"address": address, "port": PORT}
     keeper.start(process)

@@ -1,4 +1,5 @@
 """Finds the programs that tests/packages unpacks into the cache, because their packages conflict with others."""
+
 import os
 import shutil
 

@@ -1,4 +1,5 @@
 """Starts an unsealed Vault cluster with Raft storage and TLS. `show` has each node's `root_token` and `unseal_key`."""
+
 import json
 from pathlib import Path
 
@@ -18,7 +19,16 @@ def prepare(options):
 
 def request(certificates, address, method, path, body=None, token=""):
     """`path` is below /v1/sys/."""
-    return ask.exchange(method, address, PORT, f"/v1/sys/{path}", body and json.dumps(body), {"X-Vault-Token": token}, ask.tls_context(certificates), 90)
+    return ask.exchange(
+        method,
+        address,
+        PORT,
+        f"/v1/sys/{path}",
+        body and json.dumps(body),
+        {"X-Vault-Token": token},
+        ask.tls_context(certificates),
+        90,
+    )
 
 
 def up(keeper, options):
@@ -28,18 +38,33 @@ def up(keeper, options):
     for name, address in zip(names, addresses, strict=True):
         keeper.start(_process(keeper, options, name, address))
     for address in addresses:
-        keeper.wait(lambda address=address: request(certificates, address, "GET", "seal-status"), f"{address} to listen")
+        keeper.wait(
+            lambda address=address: request(certificates, address, "GET", "seal-status"), f"{address} to listen"
+        )
     secrets = request(certificates, first, "PUT", "init", {"secret_shares": 1, "secret_threshold": 1})
     token, key = secrets["root_token"], secrets["keys"][0]
     request(certificates, first, "PUT", "unseal", {"key": key})
     keeper.wait(lambda: request(certificates, first, "GET", "leader")["is_self"], f"{first} to be active")
     for address in others:
-        request(certificates, address, "POST", "storage/raft/join",
-                {"leader_api_addr": f"https://{first}:{PORT}", "leader_ca_cert": Path(certificates["ca"]).read_text(encoding="ascii")})
+        request(
+            certificates,
+            address,
+            "POST",
+            "storage/raft/join",
+            {
+                "leader_api_addr": f"https://{first}:{PORT}",
+                "leader_ca_cert": Path(certificates["ca"]).read_text(encoding="ascii"),
+            },
+        )
         request(certificates, address, "PUT", "unseal", {"key": key})
 
     def voters():
-        return sum(one["voter"] for one in request(certificates, first, "GET", "storage/raft/configuration", token=token)["data"]["config"]["servers"])
+        return sum(
+            one["voter"]
+            for one in request(certificates, first, "GET", "storage/raft/configuration", token=token)["data"]["config"][
+                "servers"
+            ]
+        )
 
     keeper.wait(lambda: voters() == len(names), "all nodes to be voters")
     for name in names:
@@ -49,10 +74,21 @@ def up(keeper, options):
 
 def _process(keeper, options, name, address):
     directory, pair = Path(keeper.data_folder(name)), keeper.certificates["server"]
-    (directory / "vault.json").write_text(json.dumps({
-        "disable_mlock": True, "api_addr": f"https://{address}:{PORT}", "cluster_addr": f"https://{address}:{PORT + 1}",
-        "storage": {"raft": {"path": str(directory), "node_id": name, "performance_multiplier": "2"}},
-        "listener": {"tcp": {"address": f"{address}:{PORT}", "tls_cert_file": pair["cert"], "tls_key_file": pair["key"]}}}))
-    process = keeper.process(name, "vault", name, ["env", f"HOME={directory}", options.binary, "server", f"-config={directory}/vault.json"])
+    (directory / "vault.json").write_text(
+        json.dumps(
+            {
+                "disable_mlock": True,
+                "api_addr": f"https://{address}:{PORT}",
+                "cluster_addr": f"https://{address}:{PORT + 1}",
+                "storage": {"raft": {"path": str(directory), "node_id": name, "performance_multiplier": "2"}},
+                "listener": {
+                    "tcp": {"address": f"{address}:{PORT}", "tls_cert_file": pair["cert"], "tls_key_file": pair["key"]}
+                },
+            }
+        )
+    )
+    process = keeper.process(
+        name, "vault", name, ["env", f"HOME={directory}", options.binary, "server", f"-config={directory}/vault.json"]
+    )
     process.facts = {"address": address, "port": PORT}
     return process

@@ -1,4 +1,5 @@
 """The clusters of the conformance suite on shared machines, each with a client that writes and reads through any member."""
+
 import base64
 import contextlib
 import json
@@ -21,6 +22,7 @@ _TLS = {"tls": {"ca_file": "lab/certs/ca.crt"}}
 
 class Cluster(Column):
     """Comes last among the bases, so that a column's own methods take precedence."""
+
     name = ""  # of the target
     tls = False
 
@@ -54,8 +56,17 @@ class Cluster(Column):
 
     def settings(self):
         """The target, as a user would configure it."""
-        keys = {key: value for key, value in self.keys().items() if key not in ("events", "queues") and (key != "streams" or self.system != "nats")}
-        return {"system": self.system, "name": self.name, **keys, **({"write_check": True} if self.has_write_check else {})}
+        keys = {
+            key: value
+            for key, value in self.keys().items()
+            if key not in ("events", "queues") and (key != "streams" or self.system != "nats")
+        }
+        return {
+            "system": self.system,
+            "name": self.name,
+            **keys,
+            **({"write_check": True} if self.has_write_check else {}),
+        }
 
     def use(self, number):
         """Whether a client can write and read through some member."""
@@ -87,7 +98,9 @@ class Cluster(Column):
         return 0
 
     def back_up(self):
-        self.shell(f"tar --warning=no-file-changed --warning=no-file-removed -czf {self.name}.tar.gz lab/data/{self.names[-1]} || [ $? = 1 ]")
+        self.shell(
+            f"tar --warning=no-file-changed --warning=no-file-removed -czf {self.name}.tar.gz lab/data/{self.names[-1]} || [ $? = 1 ]"
+        )
 
 
 class Etcd(etcd.Etcd, Cluster):
@@ -96,7 +109,9 @@ class Etcd(etcd.Etcd, Cluster):
     def write_through(self, name, data):
         # A simple token is valid only on members that were running when it was issued.
         address = self.address(name)
-        self.token = ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=3)["token"]
+        self.token = ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=3)[
+            "token"
+        ]
         super().write_through(name, data)
 
     def read_through(self, name):
@@ -110,7 +125,9 @@ class Redis(redis.Redis, Cluster):
     name, disk_options = "sessions", ""
 
     def up_options(self, machines, plan):
-        return f"{self.up} --set appendonly=yes" + (f" --binary {machines.redis_with_clocks()}" if plan.uses(resource="clock") else "")
+        return f"{self.up} --set appendonly=yes" + (
+            f" --binary {machines.redis_with_clocks()}" if plan.uses(resource="clock") else ""
+        )
 
     def prepare(self):
         self.unsettled = set()  # the writes that were acknowledged while two servers accepted writes
@@ -170,11 +187,16 @@ class Postgres(postgres.Postgres, Cluster):
         sql(self.address(name), "select from lab limit 1")
 
     def is_whole(self):
-        sql(self.address(self.written_through), "select 1 / (count(*) = 2)::int from pg_stat_replication where replay_lag is null or replay_lag < '2 s'")
+        sql(
+            self.address(self.written_through),
+            "select 1 / (count(*) = 2)::int from pg_stat_replication where replay_lag is null or replay_lag < '2 s'",
+        )
         return True
 
     def back_up(self):
-        self.shell(f"pg_basebackup -d 'host={self.addresses()[0]} user=postgres sslmode=disable' -D postgres.backup --checkpoint=fast --max-rate=2M")
+        self.shell(
+            f"pg_basebackup -d 'host={self.addresses()[0]} user=postgres sslmode=disable' -D postgres.backup --checkpoint=fast --max-rate=2M"
+        )
 
 
 class _Mysql(Cluster):
@@ -187,16 +209,27 @@ class _Mysql(Cluster):
         self.query(name, "SELECT max(id) FROM lab.large")
 
     def query(self, name, statement):
-        return subprocess.run(["mariadb", "--no-defaults", "-h", self.address(name), "-ulab", "-plab", "-Be", statement],
-                              capture_output=True, text=True, timeout=3, check=True).stdout
+        return subprocess.run(
+            ["mariadb", "--no-defaults", "-h", self.address(name), "-ulab", "-plab", "-Be", statement],
+            capture_output=True,
+            text=True,
+            timeout=3,
+            check=True,
+        ).stdout
 
     def back_up(self):
-        self.shell(f"mariadb-dump --no-defaults -h {self.addresses()[-1]} -ulab -plab --all-databases --single-transaction >mysql.dump")
+        self.shell(
+            f"mariadb-dump --no-defaults -h {self.addresses()[-1]} -ulab -plab --all-databases --single-transaction >mysql.dump"
+        )
 
 
 class Mariadb(mysql.Mariadb, _Mysql):
     def is_whole(self):
-        return all("Seconds_Behind_Master: 0\n" in self.query(name, "SHOW REPLICA STATUS\\G") for name in self.names if name != self.written_through)
+        return all(
+            "Seconds_Behind_Master: 0\n" in self.query(name, "SHOW REPLICA STATUS\\G")
+            for name in self.names
+            if name != self.written_through
+        )
 
 
 class Galera(mysql.Galera, _Mysql):
@@ -218,7 +251,10 @@ class Consul(consul.Consul, Cluster):
         super().write_through(name, json.dumps(data))
 
     def is_whole(self):
-        return super().is_whole() and sum(one["Voter"] for one in self.request("GET", "operator/raft/configuration")["Servers"]) == 3
+        return (
+            super().is_whole()
+            and sum(one["Voter"] for one in self.request("GET", "operator/raft/configuration")["Servers"]) == 3
+        )
 
     def back_up(self):
         self.shell("consul snapshot save consul.snapshot")
@@ -236,7 +272,10 @@ class Mongodb(mongodb.Mongodb, Cluster):
 
     def use_through(self, name):
         with mongod.connect(self.address(name), timeout=3) as client:
-            client.run({"insert": "rows", "documents": [{"data": os.urandom(1200).hex()}], "writeConcern": {"w": "majority"}}, "lab")
+            client.run(
+                {"insert": "rows", "documents": [{"data": os.urandom(1200).hex()}], "writeConcern": {"w": "majority"}},
+                "lab",
+            )
             client.run({"find": "rows", "limit": 1}, "lab")
 
     def is_whole(self):
@@ -258,7 +297,9 @@ class Rabbitmq(rabbitmq.Rabbitmq, Cluster):
         """Clients use AMQP. A resource alarm blocks those, but not the management API."""
         import pika  # Only the runs with RabbitMQ need it.
 
-        parameters = pika.ConnectionParameters(self.address(name), heartbeat=2, socket_timeout=3, stack_timeout=3, blocked_connection_timeout=3)
+        parameters = pika.ConnectionParameters(
+            self.address(name), heartbeat=2, socket_timeout=3, stack_timeout=3, blocked_connection_timeout=3
+        )
         try:
             with pika.BlockingConnection(parameters) as connection:
                 # A call has no timeout, and waits for as long as the queue has no leader.
@@ -269,7 +310,9 @@ class Rabbitmq(rabbitmq.Rabbitmq, Cluster):
                     channel.confirm_delivery()
                     if not self.written_through:
                         channel.queue_declare("load", durable=True, arguments={"x-queue-type": "quorum"})
-                    channel.basic_publish("", "load", os.urandom(1200).hex(), pika.BasicProperties(delivery_mode=2), mandatory=True)
+                    channel.basic_publish(
+                        "", "load", os.urandom(1200).hex(), pika.BasicProperties(delivery_mode=2), mandatory=True
+                    )
                     channel.basic_get("load", auto_ack=True)
                 finally:
                     deadline.cancel()
@@ -315,15 +358,28 @@ class Kafka(kafka.Kafka, Cluster):
         import confluent_kafka  # Only the runs with Kafka need it.
 
         self._producer = self._producer or confluent_kafka.Producer(
-            {"bootstrap.servers": ",".join(self.members("peer_port")), "acks": "all", "message.timeout.ms": 3000, "socket.timeout.ms": 3000,
-             "request.timeout.ms": 3000, "topic.metadata.refresh.interval.ms": 5000, "log_level": 0})
+            {
+                "bootstrap.servers": ",".join(self.members("peer_port")),
+                "acks": "all",
+                "message.timeout.ms": 3000,
+                "socket.timeout.ms": 3000,
+                "request.timeout.ms": 3000,
+                "topic.metadata.refresh.interval.ms": 5000,
+                "log_level": 0,
+            }
+        )
         return self._producer
 
     def use(self, number):
         """Every partition must accept a message."""
         producer, errors = self._client(), []
         for partition in range(3):
-            producer.produce("orders", base64.b64encode(os.urandom(1800)), partition=partition, on_delivery=lambda error, _: errors.append(error))
+            producer.produce(
+                "orders",
+                base64.b64encode(os.urandom(1800)),
+                partition=partition,
+                on_delivery=lambda error, _: errors.append(error),
+            )
         producer.flush(5)
         # Comparing a KafkaError with == leaves an exception pending, which would end the client's thread.
         return len(errors) == 3 and all(error is None for error in errors)
@@ -333,4 +389,7 @@ class Kafka(kafka.Kafka, Cluster):
         return all(len(partition.isrs) == 3 for partition in partitions)
 
 
-CLUSTERS = {cluster.__name__.lower(): cluster for cluster in (Etcd, Redis, Postgres, Mariadb, Galera, Consul, Zookeeper, Mongodb, Nats, Rabbitmq, Kafka)}
+CLUSTERS = {
+    cluster.__name__.lower(): cluster
+    for cluster in (Etcd, Redis, Postgres, Mariadb, Galera, Consul, Zookeeper, Mongodb, Nats, Rabbitmq, Kafka)
+}

@@ -1,4 +1,5 @@
 """The machine's CPU load, which limits how many runs can share it."""
+
 import pathlib
 import threading
 import time

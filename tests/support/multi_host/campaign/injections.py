@@ -1,4 +1,5 @@
 """Turns a fault of the plan into actions on the machines."""
+
 import contextlib
 import pathlib
 import time
@@ -22,8 +23,13 @@ class Injection:
         if fault.peer % 2:
             others = [machine for machine in run.machines if machine != self._machine]
         self._peer = others[fault.peer // 2 % len(others)]
-        self.machines = ([] if fault.resource in ("resolver", "account") or fault.mode == "wiped" else
-                         [self._machine, self._peer] if fault.resource in ("path", "port") else [self._machine])
+        self.machines = (
+            []
+            if fault.resource in ("resolver", "account") or fault.mode == "wiped"
+            else [self._machine, self._peer]
+            if fault.resource in ("path", "port")
+            else [self._machine]
+        )
         self.began = self.ended = None
 
     def play(self, has_begun):
@@ -84,7 +90,12 @@ class Injection:
 
         if self.fault.mode == "wiped":
             return self._cluster.wipe()
-        servers = [name for cluster in self._run.clusters.values() for name in cluster.processes() if self._run.machine_of(name) == self._machine]
+        servers = [
+            name
+            for cluster in self._run.clusters.values()
+            for name in cluster.processes()
+            if self._run.machine_of(name) == self._machine
+        ]
         repair.callback(self._run.revive, servers)
         repair.callback(self._run.heal_disks_of, servers)
         if self.fault.mode == "full":
@@ -99,7 +110,13 @@ class Injection:
 
     def _break_network(self, repair, others):
         if self.fault.mode != "slow":
-            self._drop(repair, others, [self._machine], both_ways=self.fault.mode not in ("one-way", "lossy"), match=_MATCHES.get(self.fault.mode, ""))
+            self._drop(
+                repair,
+                others,
+                [self._machine],
+                both_ways=self.fault.mode not in ("one-way", "lossy"),
+                match=_MATCHES.get(self.fault.mode, ""),
+            )
             return
         for other in others:
             self._run.lab("link", self._machine, other, "--delay", _DELAY_MS)
@@ -146,6 +163,10 @@ def do_routine(run, routine):
             time.sleep(20)
         return
     for cluster in run.clusters.values():
-        {"rolling_restart": restart_in_turn, "switchover": lambda one: one.fail_over(), "backup": lambda one: one.back_up(),
-         "new_member": lambda one: one.replace(one.follower())}[routine](cluster)
+        {
+            "rolling_restart": restart_in_turn,
+            "switchover": lambda one: one.fail_over(),
+            "backup": lambda one: one.back_up(),
+            "new_member": lambda one: one.replace(one.follower()),
+        }[routine](cluster)
         run.await_recovery()

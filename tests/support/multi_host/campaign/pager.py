@@ -1,4 +1,5 @@
 """Receives the notifications of an Alertmanager with the shipped configuration."""
+
 import http.server
 import json
 import pathlib
@@ -40,6 +41,15 @@ class Pager:
         url = "http://{}:{}".format(*self._server.server_address)
         slack = next(one for one in shipped["receivers"] if one["name"] == "slack")["slack_configs"][0]
         del slack["api_url_file"]
-        receivers = [{"name": one["name"], "webhook_configs": [{"url": f"{url}/webhook/{one['name']}"}],
-                      "slack_configs": [slack | {"api_url": f"{url}/slack/{one['name']}"}]} for one in shipped["receivers"] if "webhook_configs" in one]
-        path.write_text(json.dumps(shipped | {"templates": [f"{ROOT}/deploy/quorumwatch.tmpl"], "receivers": receivers}))
+        receivers = [
+            {
+                "name": one["name"],
+                "webhook_configs": [{"url": f"{url}/webhook/{one['name']}"}],
+                "slack_configs": [slack | {"api_url": f"{url}/slack/{one['name']}"}],
+            }
+            for one in shipped["receivers"]
+            if "webhook_configs" in one
+        ]
+        path.write_text(
+            json.dumps(shipped | {"templates": [f"{ROOT}/deploy/quorumwatch.tmpl"], "receivers": receivers})
+        )

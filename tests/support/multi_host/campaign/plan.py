@@ -1,13 +1,35 @@
 """What a run does, as a function of its seed."""
+
 import dataclasses
 import random
 
-SYSTEMS = ("etcd", "redis", "postgres", "mariadb", "galera", "consul", "zookeeper", "mongodb", "nats", "rabbitmq", "kafka")
+SYSTEMS = (
+    "etcd",
+    "redis",
+    "postgres",
+    "mariadb",
+    "galera",
+    "consul",
+    "zookeeper",
+    "mongodb",
+    "nats",
+    "rabbitmq",
+    "kafka",
+)
 WITH_LOGIN = ("etcd", "redis", "postgres", "mariadb", "galera", "consul", "mongodb", "rabbitmq", "kafka")
 # A `link` joins a machine to everything, a `cluster_link` only to the other machines, and a `path` joins two machines.
-MODES = {"host": ("dead", "frozen"), "process": ("dead", "frozen", "slow"), "disk": ("full", "frozen", "wiped"), "clock": ("skewed",),
-         "link": ("dead", "lossy", "one-way"), "cluster_link": ("dead", "lossy", "slow"), "path": ("dead", "lossy", "slow", "one-way", "large"),
-         "port": ("dead",), "resolver": ("dead",), "account": ("rejected",)}
+MODES = {
+    "host": ("dead", "frozen"),
+    "process": ("dead", "frozen", "slow"),
+    "disk": ("full", "frozen", "wiped"),
+    "clock": ("skewed",),
+    "link": ("dead", "lossy", "one-way"),
+    "cluster_link": ("dead", "lossy", "slow"),
+    "path": ("dead", "lossy", "slow", "one-way", "large"),
+    "port": ("dead",),
+    "resolver": ("dead",),
+    "account": ("rejected",),
+}
 TIMINGS = ("steady", "steady", "flapping", "brief", "older")
 ROUTINES = ("rolling_restart", "switchover", "backup", "new_member", "daemon_restart", "daemon_reload")
 # Longer than the 5 minutes after which the slowest warnings fire.
@@ -62,8 +84,16 @@ def _draw_fault(chance, systems, is_first):
     if timing == "older" and not is_first:
         timing = "steady"
     start = 0 if is_first else chance.randrange(0, 90)
-    return Fault(resource, mode, timing, chance.choice([one for one in systems if one in able]), chance.choice(("leader", "follower")),
-                 peer=chance.randrange(100), start=start, seconds=chance.randrange(8, 25) if timing == "brief" else LASTING_SECONDS)
+    return Fault(
+        resource,
+        mode,
+        timing,
+        chance.choice([one for one in systems if one in able]),
+        chance.choice(("leader", "follower")),
+        peer=chance.randrange(100),
+        start=start,
+        seconds=chance.randrange(8, 25) if timing == "brief" else LASTING_SECONDS,
+    )
 
 
 def draw(seed):
@@ -76,6 +106,14 @@ def draw(seed):
     layout = chance.choice(("single", "every_node"))
     # The lab's certificates have no DNS names.
     tls = chance.random() < 0.5 and all(fault.resource != "resolver" for fault in faults)
-    return Plan(seed, count, {system: chance.sample([f"node-{number + 1}" for number in range(count)], 3) for system in systems}, layout,
-                mesh=chance.random() < 0.5 or layout == "every_node", tls=tls, write_check=chance.random() < 0.5, faults=faults,
-                routine=None if faults else chance.choice(ROUTINES))
+    return Plan(
+        seed,
+        count,
+        {system: chance.sample([f"node-{number + 1}" for number in range(count)], 3) for system in systems},
+        layout,
+        mesh=chance.random() < 0.5 or layout == "every_node",
+        tls=tls,
+        write_check=chance.random() < 0.5,
+        faults=faults,
+        routine=None if faults else chance.choice(ROUTINES),
+    )

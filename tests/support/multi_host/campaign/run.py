@@ -1,4 +1,5 @@
 """Carries out a plan, and returns what the clients and the pager experienced."""
+
 import concurrent.futures
 import contextlib
 import dataclasses
@@ -25,8 +26,14 @@ _ALERTMANAGER_PORT = 9099
 
 class Run(Machines):
     def __init__(self, plan, directory, build, program):
-        super().__init__(directory, build, program, plan.machines, has_names=plan.uses(resource="resolver"),
-                         has_line=any(fault.mode == "slow" and fault.resource != "process" for fault in plan.faults))
+        super().__init__(
+            directory,
+            build,
+            program,
+            plan.machines,
+            has_names=plan.uses(resource="resolver"),
+            has_line=any(fault.mode == "slow" and fault.resource != "process" for fault in plan.faults),
+        )
         self.plan, self.clusters = plan, {}
         self._daemon_hosts = self.machines if plan.layout == "every_node" else ("monitor",)
         self._attempts = {}  # target: [(time, whether the client was served)]
@@ -46,14 +53,25 @@ class Run(Machines):
             time.sleep(_WATCHED_SECONDS)
             if not all(client.is_alive() for client in self._clients):
                 raise AssertionError("a client has stopped, which would count as an outage")
-            record = {"plan": dataclasses.asdict(self.plan), "title": str(self.plan), "began": began, "daemons_started": self._daemons_started,
-                      "recovered": recovered, "ended": time.time(), "longest_stall": max(self._stalls, default=0),
-                      "highest_load": max(self._loads, default=0),
-                      "machines": {machine: self.address[machine] for machine in self.machines},
-                      "faults": [dataclasses.asdict(one.fault) | {"machines": one.machines, "began": one.began, "ended": one.ended} for one in injections],
-                      "clusters": {one.name: self._experience_of(system, one) for system, one in self.clusters.items()},
-                      "still_firing": json.loads(self.get("pager", _ALERTMANAGER_PORT, "/api/v2/alerts")),
-                      "notifications": list(pager.notifications), "messages": list(pager.messages)}
+            record = {
+                "plan": dataclasses.asdict(self.plan),
+                "title": str(self.plan),
+                "began": began,
+                "daemons_started": self._daemons_started,
+                "recovered": recovered,
+                "ended": time.time(),
+                "longest_stall": max(self._stalls, default=0),
+                "highest_load": max(self._loads, default=0),
+                "machines": {machine: self.address[machine] for machine in self.machines},
+                "faults": [
+                    dataclasses.asdict(one.fault) | {"machines": one.machines, "began": one.began, "ended": one.ended}
+                    for one in injections
+                ],
+                "clusters": {one.name: self._experience_of(system, one) for system, one in self.clusters.items()},
+                "still_firing": json.loads(self.get("pager", _ALERTMANAGER_PORT, "/api/v2/alerts")),
+                "notifications": list(pager.notifications),
+                "messages": list(pager.messages),
+            }
             self._save_recordings(output)
             return record
         finally:
@@ -133,14 +151,31 @@ class Run(Machines):
     def _configuration(self, host):
         targets = [cluster.settings() for cluster in self.clusters.values()]
         if self.plan.mesh:
-            targets.append({"system": "nodes", "name": "mesh", "members": [self.address[machine] for machine in self.machines], "packets": 50})
+            targets.append(
+                {
+                    "system": "nodes",
+                    "name": "mesh",
+                    "members": [self.address[machine] for machine in self.machines],
+                    "packets": 50,
+                }
+            )
         hosts = {machine: [self.address[machine]] for machine in self.machines}
         for machine in self.machines if self.plan.uses(resource="resolver") else ():
-            targets = json.loads(re.sub(rf"{re.escape(self.address[machine])}\b", f"{machine}.{DOMAIN}", json.dumps(targets)))
+            targets = json.loads(
+                re.sub(rf"{re.escape(self.address[machine])}\b", f"{machine}.{DOMAIN}", json.dumps(targets))
+            )
             hosts[machine].append(f"{machine}.{DOMAIN}")
-        settings = {"targets": targets, "hosts": hosts, "causes": {"explain": True},
-                    "alertmanagers": [{"url": f"http://{self.address['pager']}:{_ALERTMANAGER_PORT}"}]}
-        return settings | ({"reflector": {"listen": ["0.0.0.0:862"]}, "rules": {"scrape_labels": {"instance": host}}} if host != "monitor" else {})
+        settings = {
+            "targets": targets,
+            "hosts": hosts,
+            "causes": {"explain": True},
+            "alertmanagers": [{"url": f"http://{self.address['pager']}:{_ALERTMANAGER_PORT}"}],
+        }
+        return settings | (
+            {"reflector": {"listen": ["0.0.0.0:862"]}, "rules": {"scrape_labels": {"instance": host}}}
+            if host != "monitor"
+            else {}
+        )
 
     def _start_daemons(self, halted=()):
         for host in self._daemon_hosts:
@@ -197,8 +232,17 @@ class Run(Machines):
         lost = 0
         with contextlib.suppress(*FAILURES):
             lost = cluster.count_lost_writes()
-        return {"machines": self.plan.clusters[system], "attempts": list(self._attempts[cluster.name]), "lost_writes": lost}
+        return {
+            "machines": self.plan.clusters[system],
+            "attempts": list(self._attempts[cluster.name]),
+            "lost_writes": lost,
+        }
 
     def _save_recordings(self, output):
-        recordings.save(str(self.plan.seed), {host: self.recording(host) for host in self._daemon_hosts}, self.address, output,
-                        configurations={host: self._configuration(host) for host in self._daemon_hosts})
+        recordings.save(
+            str(self.plan.seed),
+            {host: self.recording(host) for host in self._daemon_hosts},
+            self.address,
+            output,
+            configurations={host: self._configuration(host) for host in self._daemon_hosts},
+        )
