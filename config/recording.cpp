@@ -6,7 +6,7 @@ namespace qw::config {
 namespace {
 
 constexpr std::uint64_t kLeastBytes = 1U << 20U;
-constexpr std::uint64_t kMostBytes = std::uint64_t(64) << 30U;
+constexpr std::uint64_t kMaxBytes = std::uint64_t(64) << 30U;
 
 }  // namespace
 
@@ -20,8 +20,8 @@ void recording_fields(Fields& fields, RecordingOptions& options) {
             "Maximum total size of the recording. The oldest files are deleted first. 0 disables recording.");
         keys.check(
             "max_bytes",
-            options.max_bytes == 0 || (options.max_bytes >= kLeastBytes && options.max_bytes <= kMostBytes),
-            fmt::format("must be 0, or {} to {}", kLeastBytes, kMostBytes));
+            options.max_bytes == 0 || (options.max_bytes >= kLeastBytes && options.max_bytes <= kMaxBytes),
+            fmt::format("must be 0, or {} to {}", kLeastBytes, kMaxBytes));
       });
 }
 

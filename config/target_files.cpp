@@ -12,7 +12,7 @@
 namespace qw::config {
 namespace {
 
-constexpr std::size_t kMostTargetFiles = 1000;
+constexpr std::size_t kMaxTargetFiles = 1000;
 constexpr std::string_view kWildcards = "*?[";
 
 /// The directory of the configuration file is a path, not a pattern.
@@ -47,9 +47,9 @@ Result<std::vector<std::string>> match_target_files(const std::string& pattern, 
                 fmt::format("cannot list the files that match {}; check the permissions of the directories",
                             quote(pattern)));
   }
-  if (out.size() > kMostTargetFiles)
+  if (out.size() > kMaxTargetFiles)
     return fail(ErrorKind::config,
-                fmt::format("{} matches more than {} files", quote(pattern), kMostTargetFiles));
+                fmt::format("{} matches more than {} files", quote(pattern), kMaxTargetFiles));
   return out;
 }
 

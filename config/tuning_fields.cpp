@@ -13,9 +13,9 @@
 namespace qw::config {
 namespace {
 
-constexpr std::size_t kMostTargetLabels = 32;
+constexpr std::size_t kMaxTargetLabels = 32;
 constexpr std::size_t kLongestLabel = 256;
-constexpr std::size_t kMostConsumerEntries = 1000;
+constexpr std::size_t kMaxConsumerEntries = 1000;
 
 constexpr std::string_view kPrometheusLabels[] = {"alertname", "alertstate", "instance", "job",     "le",
                                                   "node",      "pod",        "quantile", "severity"};
@@ -79,8 +79,8 @@ std::string label_problem(const std::string& name, const std::string& value) {
 Labels label_fields(Fields& fields, std::string_view doc) {
   std::map<std::string, std::string> given;
   fields.optional("labels", &given, doc);
-  fields.check("labels", given.size() <= kMostTargetLabels,
-               fmt::format("has more than {} labels", kMostTargetLabels));
+  fields.check("labels", given.size() <= kMaxTargetLabels,
+               fmt::format("has more than {} labels", kMaxTargetLabels));
   std::vector<std::string> problems;
   for (const auto& [name, value] : given) {
     if (auto problem = label_problem(name, value); !problem.empty()) problems.push_back(std::move(problem));
@@ -162,8 +162,8 @@ Tuning tuning_fields(Fields& fields, const Thresholds& defaults) {
               "Settings for consumer groups or queues. The first matching entry applies. An entry with a lag "
               "threshold or `consumer_window` takes precedence over `parked`.",
               [&](Fields& entry) { out.consumers.push_back(consumer_fields(entry)); });
-  fields.check("consumers", out.consumers.size() <= kMostConsumerEntries,
-               fmt::format("has more than {} entries", kMostConsumerEntries));
+  fields.check("consumers", out.consumers.size() <= kMaxConsumerEntries,
+               fmt::format("has more than {} entries", kMaxConsumerEntries));
   return out;
 }
 

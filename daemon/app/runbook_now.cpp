@@ -24,7 +24,7 @@ namespace {
 
 using probes::RunbookVariables;
 
-constexpr std::size_t kMostRunbookLinks = 20;
+constexpr std::size_t kMaxRunbookLinks = 20;
 constexpr std::string_view kAllSystems = "all";
 /// With `system` and `target`, these labels tell the alerts of one name apart.
 constexpr std::string_view kSubjectLabels[] = {"host",  "member", "peer", "scope",       "consumer_group",
@@ -134,7 +134,7 @@ void write_other_runbook_alerts(status::Html& html, const status::AlertViews& al
   const auto list = html.in("ul");
   std::size_t shown = 0;
   for (const auto& alert : alerts.shown) {
-    if (&alert == chosen || shown == kMostRunbookLinks) continue;
+    if (&alert == chosen || shown == kMaxRunbookLinks) continue;
     ++shown;
     const auto item = html.in("li");
     html.leaf("a", {{"href", runbook_query(alert.target, alert.labels)}},
@@ -151,7 +151,7 @@ void write_runbook_target_links(status::Html& html, const RunbookRequest& reques
   const auto details = html.in("details");
   html.leaf("summary", "Show the commands for one target");
   const auto list = html.in("ul");
-  for (const auto& round : request.snapshot->rounds | std::views::take(10 * kMostRunbookLinks)) {
+  for (const auto& round : request.snapshot->rounds | std::views::take(10 * kMaxRunbookLinks)) {
     const auto item = html.in("li");
     html.leaf("a", {{"href", runbook_query(round->target, {})}},
               round->target.system + " " + round->target.name);

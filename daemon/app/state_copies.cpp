@@ -21,7 +21,7 @@ constexpr std::size_t kStateKeepers = 3;
 /// DNS lists the other new Pods of a rollout up to 30 s late. Alertmanager keeps an alert for longer.
 constexpr Nanoseconds kStateSoughtFor = std::chrono::seconds(60);
 constexpr Nanoseconds kStateCopyKept = std::chrono::minutes(15);
-constexpr std::size_t kMostStateCopies = 16;
+constexpr std::size_t kMaxStateCopies = 16;
 
 net::ServerReply state_reply(std::shared_ptr<const std::string> body) {
   auto out = net::reply(200, "application/octet-stream", "");
@@ -149,7 +149,7 @@ Task<void> StateCopies::copy_from_peers() {
     reply->body.erase(0, end + 1);
     copies_[node] = {.fetched = now, .state = std::make_shared<const std::string>(std::move(reply->body))};
   }
-  while (copies_.size() > kMostStateCopies)
+  while (copies_.size() > kMaxStateCopies)
     copies_.erase(std::ranges::min_element(copies_, {}, [](const auto& one) { return one.second.fetched; }));
 }
 

@@ -14,7 +14,7 @@ namespace {
 Result<status::Week> read_week_file(const std::string& file) {
   std::error_code error;
   if (!std::filesystem::exists(file, error) && !error) return status::Week();
-  const auto text = config::read_text_file(file, status::kMostWeekBytes);
+  const auto text = config::read_text_file(file, status::kMaxWeekBytes);
   if (!text) return std::unexpected(text.error());
   return status::parse_week(*text);
 }

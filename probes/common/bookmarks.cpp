@@ -16,7 +16,7 @@ namespace qw::probes {
 namespace {
 
 constexpr std::string_view kBookmarksHeader = "quorumwatch-bookmarks 1";
-constexpr std::size_t kMostBookmarkBytes = 4U << 20U;
+constexpr std::size_t kMaxBookmarkBytes = 4U << 20U;
 /// Reads have a lane of their own, so that they do not wait for the fsync of other targets.
 constexpr const char* kBookmarkReads = "bookmark reads";
 constexpr const char* kBookmarkWrites = "bookmark writes";
@@ -32,7 +32,7 @@ struct Bookmarks::File {
   void read() {
     std::string text;
     const auto outcome = storage::read_file(path, [&text](std::string_view block) {
-      if (text.size() < kMostBookmarkBytes) text += block;
+      if (text.size() < kMaxBookmarkBytes) text += block;
     });
     auto values = outcome ? parse(text) : Values();
     const std::scoped_lock lock(mutex);

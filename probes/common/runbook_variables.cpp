@@ -13,7 +13,7 @@ namespace qw::probes {
 namespace {
 
 constexpr std::size_t kLongestShellValue = 16'000;
-constexpr std::size_t kMostRunbookAddresses = 200;
+constexpr std::size_t kMaxRunbookAddresses = 200;
 
 bool is_shell_name_character(char c) {
   return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0;
@@ -173,7 +173,7 @@ RunbookVariables::Addresses RunbookVariables::members_with(std::string_view metr
     const auto& labels = sample.series->labels;
     if (in_scope && labels.get("scope") != label("scope")) continue;
     std::ranges::move(address_of(labels.get("member"), 0), std::back_inserter(out));
-    if (out.size() == kMostRunbookAddresses) break;
+    if (out.size() == kMaxRunbookAddresses) break;
   }
   return out;
 }

@@ -37,16 +37,16 @@ constexpr const MetricFamily* kStorageFamilies[] = {&kFileSystemSize,    &kFileS
 
 /// Just under 15 s, so that a round that begins slightly early is not skipped.
 constexpr Nanoseconds kStorageInterval = std::chrono::milliseconds(14'500);
-constexpr std::size_t kMostFileSystems = 256;
+constexpr std::size_t kMaxFileSystems = 256;
 /// Each hung mount holds a thread of the disk pool, which the daemon's own storage needs too.
-constexpr std::ptrdiff_t kMostHungMounts = 8;
+constexpr std::ptrdiff_t kMaxHungMounts = 8;
 
 std::string read_proc_table(const std::string& path) {
-  constexpr std::size_t kMostBytes = 16U << 20U;
+  constexpr std::size_t kMaxBytes = 16U << 20U;
   std::ifstream file(path);
   std::string text;
   std::array<char, 8192> block{};
-  while (file && text.size() < kMostBytes) {
+  while (file && text.size() < kMaxBytes) {
     file.read(block.data(), block.size());
     text.append(block.data(), static_cast<std::size_t>(file.gcount()));
   }
@@ -90,7 +90,7 @@ Task<void> HostStorage::refresh(SteadyTime deadline) {
     disks = wire::parse_disk_activity(read_proc_table(proc_ + "/diskstats"));
     oom_kills_ = wire::parse_oom_kills(read_proc_table(proc_ + "/vmstat"));
   });
-  mounts.resize(std::min(mounts.size(), kMostFileSystems));
+  mounts.resize(std::min(mounts.size(), kMaxFileSystems));
   std::erase_if(systems_, [&mounts](const auto& entry) {
     return !std::ranges::binary_search(mounts, entry.first, {}, &wire::Mount::path);
   });
@@ -107,7 +107,7 @@ Task<void> HostStorage::refresh(SteadyTime deadline) {
         is_hung || (before && system.activity && before->in_flight > 0 && system.activity->in_flight > 0 &&
                     before->completed == system.activity->completed);
     system.space.reset();
-    if (is_hung || hung >= kMostHungMounts) continue;
+    if (is_hung || hung >= kMaxHungMounts) continue;
     const bool hangs = co_await refresh_space(&system, deadline);
     if (hangs) ++hung;
   }

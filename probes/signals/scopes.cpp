@@ -115,15 +115,15 @@ void Scopes::admit_leaderless(const Facts& facts) {
     if (claim.claim == Claim::leader || claim.hears_leader) led.insert(claim.scope);
   }
   for (const auto& claim : facts.claims) {
-    if (groups_.size() >= kMostEvaluated + kMostLeaderless) return;
+    if (groups_.size() >= kMaxEvaluated + kMaxLeaderless) return;
     if (led.contains(claim.scope) || groups_.contains(claim.scope)) continue;
-    const bool over_limit = groups_.size() >= kMostEvaluated;
+    const bool over_limit = groups_.size() >= kMaxEvaluated;
     groups_[claim.scope].over_limit = over_limit;
   }
 }
 
 void Scopes::share_out(const Facts& facts) {
-  if (first_poll_ && groups_.size() + facts.claims.size() > kMostEvaluated) admit_leaderless(facts);
+  if (first_poll_ && groups_.size() + facts.claims.size() > kMaxEvaluated) admit_leaderless(facts);
   std::unordered_map<std::string_view, Group*> by_name(groups_.size() + 1);  // null: not evaluated
   by_name[""] = &whole_;
   for (auto& [name, group] : groups_) by_name[name] = &group;
@@ -131,7 +131,7 @@ void Scopes::share_out(const Facts& facts) {
     for (std::size_t i = 0; i < all.size(); ++i) {
       const auto [entry, is_new] = by_name.try_emplace(all[i].scope);
       auto*& group = entry->second;
-      if (is_new && groups_.size() < kMostEvaluated) group = &groups_[all[i].scope];
+      if (is_new && groups_.size() < kMaxEvaluated) group = &groups_[all[i].scope];
       if (group) {
         group->observed = true;
         (group->*places).push_back(i);
@@ -211,11 +211,11 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
   std::erase_if(all, [](const ScopeSamples& one) { return one.empty(); });
   const auto seen = all.size() + unevaluated_ + omitted_;
   if (seen == 0) return;
-  if (all.size() > kMostExported) {
+  if (all.size() > kMaxExported) {
     sort_stably(all, [](const ScopeSamples& one) { return -std::to_underlying(one.urgency()); });
     failing_left_out_ = static_cast<std::size_t>(
-        std::ranges::count(std::span(all).subspan(kMostExported), Urgency::failing, &ScopeSamples::urgency));
-    all.resize(kMostExported);
+        std::ranges::count(std::span(all).subspan(kMaxExported), Urgency::failing, &ScopeSamples::urgency));
+    all.resize(kMaxExported);
   }
   for (const auto& one : all) one.write(out);
   out.add(kScopes, static_cast<double>(seen));

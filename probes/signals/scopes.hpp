@@ -14,11 +14,11 @@ namespace qw::signals {
 class Scopes {
  public:
   /// Unhealthy scopes are exported first. The cluster's own leadership does not count.
-  static constexpr std::size_t kMostExported = 200;
+  static constexpr std::size_t kMaxExported = 200;
   /// Names also come from the network. Further groups are only counted, unless they have no leader.
-  static constexpr std::size_t kMostEvaluated = 4096;
+  static constexpr std::size_t kMaxEvaluated = 4096;
   /// Additional room for groups without a leader.
-  static constexpr std::size_t kMostLeaderless = 1024;
+  static constexpr std::size_t kMaxLeaderless = 1024;
 
   void begin();
   void observe(const Facts& facts);
@@ -42,7 +42,7 @@ class Scopes {
     Replication replication;
     MemberNames members;
     bool observed = false;    ///< a member reported it in this round
-    bool over_limit = false;  ///< admitted beyond kMostEvaluated, and kept only while it is unhealthy
+    bool over_limit = false;  ///< admitted beyond kMaxEvaluated, and kept only while it is unhealthy
     SteadyTime last_observed;
     std::vector<std::size_t> claims, memberships, positions;  ///< indices of its facts in the current poll
 

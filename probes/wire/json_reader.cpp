@@ -49,12 +49,12 @@ JsonReader JsonReader::inner(std::string_view key) {
 }
 
 std::vector<JsonReader> JsonReader::list(std::string_view key) {
-  constexpr std::size_t kMostObjects = 100'000;
+  constexpr std::size_t kMaxObjects = 100'000;
   std::vector<JsonReader> out;
   const auto* const value = find(key);
   if (value == nullptr) return out;
   const auto* const items = value->if_array();
-  if (items == nullptr || items->size() > kMostObjects ||
+  if (items == nullptr || items->size() > kMaxObjects ||
       !std::ranges::all_of(*items, &json::value::is_object)) {
     complain(key, "a list of at most 100,000 objects");
     return out;

@@ -10,7 +10,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostSelected = 4096;
+constexpr std::size_t kMaxSelected = 4096;
 
 /// 1, 1.0 and 1e+00 are one value.
 std::string number_text(double value) {
@@ -23,7 +23,7 @@ const json::value* at_pointer(const json::value& from, std::string_view pointer)
 }
 
 void add_scalar(const json::value* value, std::string_view key, Selection& out) {
-  if (value == nullptr || value->is_null() || value->is_structured() || out.size() > kMostSelected) return;
+  if (value == nullptr || value->is_null() || value->is_structured() || out.size() > kMaxSelected) return;
   auto& text = out[shown_name(key, kMaxNameBytes)];
   if (value->is_string()) {
     text = shown_name(value->get_string(), kMaxNameBytes);
@@ -55,7 +55,7 @@ std::optional<Selection> take_labels(std::string_view& rest) {
   Selection out;
   if (!rest.starts_with('{')) return out;
   rest.remove_prefix(1);
-  while (out.size() < kMostSelected) {
+  while (out.size() < kMaxSelected) {
     rest.remove_prefix(std::min(rest.find_first_not_of(", "), rest.size()));
     if (rest.starts_with('}')) {
       rest.remove_prefix(1);
@@ -87,7 +87,7 @@ std::optional<std::string> match_labels(Selection labels, const Selector& select
 
 Result<Selection> select_metric(std::string_view page, const Selector& selector) {
   Selection out;
-  while (!page.empty() && out.size() <= kMostSelected) {
+  while (!page.empty() && out.size() <= kMaxSelected) {
     auto line = page.substr(0, page.find('\n'));
     page.remove_prefix(std::min(line.size() + 1, page.size()));
     if (!line.starts_with(selector.metric) || line.find_first_of("{ \t") != selector.metric.size()) continue;
@@ -124,7 +124,7 @@ Result<std::vector<Selection>> select_values(std::string_view body, std::span<co
     if (!selector.empty())
       found = is_json ? select_json(*root, selector.pointer) : select_metric(body, selector);
     if (!found) return std::unexpected(found.error());
-    if (found->size() > kMostSelected)
+    if (found->size() > kMaxSelected)
       return fail(ErrorKind::too_large, "a \"*\" matches more than 4,096 values");
     out.push_back(std::move(*found));
   }

@@ -29,11 +29,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto read =
       qw::parse_observations(std::string_view(reinterpret_cast<const char*>(data), size), "peer", request);
   if (!read) return 0;
-  if (read->size() > qw::kMostSharedObservations || !std::ranges::all_of(*read, is_acceptable_observation))
+  if (read->size() > qw::kMaxSharedObservations || !std::ranges::all_of(*read, is_acceptable_observation))
     std::abort();
   const auto text = qw::print_observations(*read, kFetchedAt);
   const auto again = qw::parse_observations(text, "next", request);
-  if (text.size() > qw::kMostSharedBytes || !again || again->size() > read->size()) std::abort();
+  if (text.size() > qw::kMaxSharedBytes || !again || again->size() > read->size()) std::abort();
   if (qw::print_observations(*again, kFetchedAt) != text) std::abort();
   return 0;
 }

@@ -18,7 +18,7 @@ namespace qw::causes {
 namespace {
 
 /// Beyond this, symptoms alert by themselves.
-constexpr std::size_t kMostCauses = 100;
+constexpr std::size_t kMaxCauses = 100;
 constexpr std::size_t kLongestSummary = 400;
 
 /// Returns false if the next observations may still decide between the suspects.
@@ -98,7 +98,7 @@ void join_equal(std::vector<Finding>& findings) {
   for (auto& one : findings) {
     if (!joined.empty() && identity_of(joined.back()) == identity_of(one)) {
       absorb(joined.back(), one);
-    } else if (joined.size() < kMostCauses) {
+    } else if (joined.size() < kMaxCauses) {
       joined.push_back(std::move(one));
     }
   }

@@ -14,8 +14,8 @@
 namespace qw::causes {
 namespace {
 
-constexpr std::size_t kMostFailureLines = 8;
-constexpr std::size_t kMostSuccessLines = 2;
+constexpr std::size_t kMaxFailureLines = 8;
+constexpr std::size_t kMaxSuccessLines = 2;
 constexpr std::size_t kLongestEvidence = 400;
 
 std::string daemon_of(const Observation& one) {
@@ -99,20 +99,20 @@ std::vector<std::string> list_evidence(const Diagnosis& diagnosis,
   }
   std::vector<std::string> lines;
   for (const auto& [origin, members] : silent) {
-    if (lines.size() == kMostFailureLines / 2) break;
+    if (lines.size() == kMaxFailureLines / 2) break;
     add_line(fmt::format("{} gets no response from {}", daemon_of({.origin = std::string(origin)}),
                          name_some(members)),
              lines);
   }
   for (const auto* one : diagnosis.failures) {
-    if (lines.size() == kMostFailureLines) break;
+    if (lines.size() == kMaxFailureLines) break;
     if (!one->reporter.empty() || !is_silence(*one)) add_line(describe_failure(*one), lines);
   }
   using enum Resource::Type;
   for (const auto type : {host, monitor, resolver, account, clock}) {
     if (diagnosis.find(type) != nullptr) return lines;
   }
-  const auto most = lines.size() + kMostSuccessLines;
+  const auto most = lines.size() + kMaxSuccessLines;
   const auto* const suspected_disk = diagnosis.find(disk);
   for (const auto* one : observations) {
     if (lines.size() == most) break;

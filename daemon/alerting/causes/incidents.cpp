@@ -24,7 +24,7 @@ constexpr Nanoseconds kLeastCalm = std::chrono::seconds(80);
 constexpr Nanoseconds kLastingEpisode = std::chrono::minutes(6);
 /// A page does not turn back into a warning once it has fired.
 constexpr Nanoseconds kStaysCritical = std::chrono::seconds(30);
-constexpr std::size_t kMostIncidents = 1000;
+constexpr std::size_t kMaxIncidents = 1000;
 
 bool is_about_host_network(const Cause& cause) {
   return cause.kind == Kind::monitor_isolated || cause.kind == Kind::host_unreachable ||
@@ -110,7 +110,7 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
   for (auto& cause : causes) {
     const auto id = make_incident_id(std::min(cause.since, wall), subject_of(cause));
     const auto& subject = *present.emplace(subject_of_incident(id)).first;
-    if (incidents_.size() >= kMostIncidents && !incidents_.contains(subject)) continue;
+    if (incidents_.size() >= kMaxIncidents && !incidents_.contains(subject)) continue;
     auto& incident = incidents_[subject];
     if (incident.id.empty() || (!incident.is_present && now - incident.last_seen > kIncidentEnds)) {
       incident = {};
@@ -136,7 +136,7 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
 
 void Incidents::restore(const PastEpisode& past, SteadyTime now, WallTime wall) {
   const auto ago = past.ended ? wall - *past.ended : -kEvidenceReturns;
-  if (ago > kIncidentEnds || incidents_.size() >= kMostIncidents) return;
+  if (ago > kIncidentEnds || incidents_.size() >= kMaxIncidents) return;
   auto& incident = incidents_[std::string(subject_of_incident(past.incident))];
   incident.id = past.incident;
   incident.episodes = std::max(incident.episodes, past.episodes);

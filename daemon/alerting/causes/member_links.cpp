@@ -12,7 +12,7 @@ namespace {
 constexpr Nanoseconds kReplicaStalls = std::chrono::seconds(15);
 constexpr Nanoseconds kReplicaAttaches = std::chrono::minutes(2);
 /// More reports from one member add nothing to a diagnosis.
-constexpr std::size_t kMostDeadPeers = 8;
+constexpr std::size_t kMaxDeadPeers = 8;
 
 void read_claim(const LeadershipClaim& claim, const Round& round, MemberState& member) {
   auto& standing = member.standing;
@@ -34,7 +34,7 @@ void read_view(const ClusterView& view, const TargetState& target, Standing& sta
   unsigned lost = 0;
   for (const auto& peer : view.peers) {
     if (peer.state != PeerState::dead && peer.state != PeerState::partitioned) continue;
-    if (++lost > kMostDeadPeers || peer.node.empty()) continue;
+    if (++lost > kMaxDeadPeers || peer.node.empty()) continue;
     const auto known = std::ranges::find(target.members, peer.node, &MemberState::node);
     if (known != target.members.end()) standing.dead_peers.push_back(known->name);
   }

@@ -20,7 +20,7 @@ constexpr Nanoseconds kReplicasNotice = std::chrono::seconds(90);
 constexpr Nanoseconds kVotersReport = std::chrono::seconds(15);
 /// A lookup is repeated only when its answer has expired, so the failure of one must not count at once.
 constexpr unsigned kRoundsOfStaleName = 4;
-constexpr std::size_t kMostLostPeers = 8;
+constexpr std::size_t kMaxLostPeers = 8;
 
 using HostSet = std::set<std::string, std::less<>>;
 
@@ -168,7 +168,7 @@ class TargetObserver {
   void add_lost_peers(const MemberState& member) {
     const auto& alone = confirms(member.without_peers) ? member.without_peers : member.deposed;
     if (confirms(alone)) {
-      std::size_t left = kMostLostPeers;
+      std::size_t left = kMaxLostPeers;
       for (const auto& peer : target_->members) {
         const bool is_peer = peer.was_clustered && (peer.votes == member.votes || !peer.node.empty());
         if (!is_peer || peer.host == member.host) continue;

@@ -9,7 +9,7 @@ namespace qw::causes {
 namespace {
 
 /// Of the sightings in one scope. Peers choose their number.
-constexpr std::size_t kMostSightings = 32;
+constexpr std::size_t kMaxSightings = 32;
 
 std::pair<std::string_view, std::string_view> server_and_scope(const Observation& one) {
   const std::string_view detail = one.detail;
@@ -45,7 +45,7 @@ std::vector<RivalLeader> find_rival_leaders(std::span<const Observation* const> 
   for (const auto* one : observations) {
     if (one->step != Step::lead) continue;
     auto& sightings = by_scope[{{.system = one->system, .name = one->target}, server_and_scope(*one).second}];
-    if (sightings.size() < kMostSightings) sightings.push_back(one);
+    if (sightings.size() < kMaxSightings) sightings.push_back(one);
   }
   std::vector<RivalLeader> out;
   for (const auto& [key, sightings] : by_scope) {

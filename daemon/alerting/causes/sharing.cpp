@@ -21,9 +21,9 @@ constexpr Nanoseconds kSupersededAfter = std::chrono::seconds(15);
 /// One fetch may fail.
 constexpr Nanoseconds kKeptWithoutFetch = std::chrono::seconds(15);
 /// Two witnesses tell a host from a path, and the third is a spare.
-constexpr unsigned kMostWitnesses = 3;
+constexpr unsigned kMaxWitnesses = 3;
 /// For the inference, whatever the number of peers.
-constexpr std::size_t kMostPeerObservations = 2000;
+constexpr std::size_t kMaxPeerObservations = 2000;
 
 bool is_probe_step(Step step) {
   return step == Step::connect || step == Step::request || step == Step::probe || step == Step::echo;
@@ -63,7 +63,7 @@ std::uint64_t fingerprint_of_failures(const Observations& observations) {
 class Quota {
  public:
   bool admits(int group, std::string_view name, const Observation& one) {
-    return ++counts_[{group, name, one.step, one.outcome, one.reporter.empty()}] <= kMostWitnesses;
+    return ++counts_[{group, name, one.step, one.outcome, one.reporter.empty()}] <= kMaxWitnesses;
   }
 
  private:
@@ -176,9 +176,9 @@ bool PeerObservations::update(const Round& round) {
     by_target_.erase(known);
   }
   all = newest_observations(std::move(all));
-  if (all.size() > kMostPeerObservations) {
+  if (all.size() > kMaxPeerObservations) {
     std::ranges::partition(all, needs_attention);
-    all.resize(kMostPeerObservations);
+    all.resize(kMaxPeerObservations);
   }
   const bool changed = fingerprint_of_failures(all) != before;
   if (!all.empty()) by_target_[round.target] = std::move(all);
@@ -213,7 +213,7 @@ Observations select_shared(std::span<const Observation* const> observations) {
     ++count;
   }
   // The classes take turns, so that a flood in one of them does not displace the others.
-  count = std::min(count, kMostSharedObservations);
+  count = std::min(count, kMaxSharedObservations);
   Observations out;
   out.reserve(count);
   for (std::size_t turn = 0; out.size() < count; ++turn) {

@@ -30,7 +30,7 @@ namespace {
 using replay::Fired;
 using replay::Span;
 
-constexpr std::size_t kMostReplayedEvents = 100'000;
+constexpr std::size_t kMaxReplayedEvents = 100'000;
 
 std::string time_of(WallTime time) {
   return print_shortest(std::chrono::floor<std::chrono::seconds>(time));
@@ -212,7 +212,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   journal::Watch watch;
   std::vector<journal::Event> events;
   const auto played = play(tunings_without_discovery(inputs.config), [&](const Round& round) {
-    if (events.size() < kMostReplayedEvents)
+    if (events.size() < kMaxReplayedEvents)
       std::ranges::move(watch.on_round(round), std::back_inserter(events));
   });
   if (!played) {
@@ -258,7 +258,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     print_fired(now, then, span, out);
     print_sums(now, span, out);
     print_cause_events(cause_events, out);
-    if (events.size() >= kMostReplayedEvents)
+    if (events.size() >= kMaxReplayedEvents)
       err << "quorumwatch: there are too many events; later problems are not listed\n";
     print_problems(std::move(events), out);
   }

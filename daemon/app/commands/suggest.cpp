@@ -16,7 +16,7 @@ namespace {
 
 /// A shorter recording lacks part of the daily cycle, such as nightly jobs.
 constexpr Nanoseconds kEnoughHistory = std::chrono::hours(24);
-constexpr std::size_t kMostEpisodes = 5;
+constexpr std::size_t kMaxEpisodes = 5;
 
 std::string yaml_string(std::string_view text) {
   std::string out = "\"";
@@ -67,14 +67,14 @@ std::string print_effect(const replay::Suggestion& suggestion, const replay::Out
   for (const auto& episode : episodes) {
     const bool alerts =
         std::ranges::any_of(remaining, [&](const replay::Fired& fired) { return began_in(fired, episode); });
-    if (!alerts && ++silenced > kMostEpisodes) continue;
+    if (!alerts && ++silenced > kMaxEpisodes) continue;
     out += fmt::format("{}#   {}: {} for {}{}, with a lag of up to {}\n", indent,
                        alerts ? "still alerts" : "no longer alerts", whole_seconds(episode.from),
                        spoken_duration(seconds(episode.length())), episode.ended ? "" : " (ongoing)",
                        spoken_duration(episode.peak));
   }
-  if (silenced > kMostEpisodes)
-    out += fmt::format("{}#   and {} more that no longer alert\n", indent, silenced - kMostEpisodes);
+  if (silenced > kMaxEpisodes)
+    out += fmt::format("{}#   and {} more that no longer alert\n", indent, silenced - kMaxEpisodes);
   return out;
 }
 

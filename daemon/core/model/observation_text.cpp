@@ -87,7 +87,7 @@ std::string print_observations(std::span<const Observation> observations, Steady
         text(one.reporter), text(one.system), text(one.target), text(one.member), text(one.host),
         kStepNames.at(std::to_underlying(one.step)), kOutcomeNames.at(std::to_underlying(one.outcome)),
         age_in_millis(one.since, now), age_in_millis(one.at, now), one.value, text(one.detail));
-    if (++count > kMostSharedObservations || out.size() + line.size() > kMostSharedBytes) break;
+    if (++count > kMaxSharedObservations || out.size() + line.size() > kMaxSharedBytes) break;
     out += line;
   }
   return out;
@@ -99,8 +99,8 @@ Result<Observations> parse_observations(std::string_view text, std::string_view 
   if (!text.starts_with(kObservationsHeader))
     return fail(ErrorKind::protocol, "the response is not a list of observations");
   text.remove_prefix(kObservationsHeader.size());
-  if (text.size() > kMostSharedBytes ||
-      std::cmp_greater(std::ranges::count(text, '\n'), kMostSharedObservations))
+  if (text.size() > kMaxSharedBytes ||
+      std::cmp_greater(std::ranges::count(text, '\n'), kMaxSharedObservations))
     return fail(ErrorKind::too_large, "the response has too many observations");
   Observations out;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {

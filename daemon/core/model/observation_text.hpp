@@ -12,8 +12,8 @@
 namespace qw {
 
 inline constexpr std::string_view kObservationsPath = "/api/v1/observations";
-inline constexpr std::size_t kMostSharedObservations = 400;
-inline constexpr std::size_t kMostSharedBytes = 256U << 10U;
+inline constexpr std::size_t kMaxSharedObservations = 400;
+inline constexpr std::size_t kMaxSharedBytes = 256U << 10U;
 /// An older observation is neither shared nor accepted. It is enough for four hops at the default interval.
 inline constexpr Nanoseconds kOldestShared = std::chrono::seconds(45);
 

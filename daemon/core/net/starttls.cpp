@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::string_view_literals;
 
-constexpr std::size_t kMostGreetingBytes = 16'384;
+constexpr std::size_t kMaxGreetingBytes = 16'384;
 constexpr std::string_view kNoTls = "TLS is not enabled on the server";
 
 std::size_t byte_at(std::string_view text, std::size_t at) {
@@ -20,7 +20,7 @@ std::size_t byte_at(std::string_view text, std::size_t at) {
 }
 
 Task<Result<void>> read_more(Stream& stream, std::string& into, SteadyTime deadline) {
-  if (into.size() > kMostGreetingBytes)
+  if (into.size() > kMaxGreetingBytes)
     co_return fail(ErrorKind::too_large, "the server's greeting is larger than 16 KiB");
   std::array<char, 1024> block{};
   const auto got = co_await stream.read_some(block, deadline);
@@ -104,7 +104,7 @@ Task<Result<std::string>> read_mysql_packet(Stream& stream, SteadyTime deadline)
   const auto head = co_await read_exactly(stream, 4, deadline);
   if (!head) co_return std::unexpected(head.error());
   const auto size = byte_at(*head, 0) | byte_at(*head, 1) << 8U | byte_at(*head, 2) << 16U;
-  if (size == 0 || size > kMostGreetingBytes)
+  if (size == 0 || size > kMaxGreetingBytes)
     co_return fail(ErrorKind::protocol, "not a MySQL server: check 'protocol' and the port");
   co_return co_await read_exactly(stream, size, deadline);
 }

@@ -19,9 +19,9 @@ namespace qw::journal {
 namespace {
 
 /// A diagnosis that keeps changing must not fill the journal.
-constexpr unsigned kMostCauseUpdates = 8;
+constexpr unsigned kMaxCauseUpdates = 8;
 /// Limits on repeated evidence, so that all of it fits into kMaxEvidence.
-constexpr std::size_t kMostTargetLines = 4, kMostObserved = 6, kMostAffected = 8;
+constexpr std::size_t kMaxTargetLines = 4, kMaxObserved = 6, kMaxAffected = 8;
 
 std::string subject_of_cause(const causes::Cause& cause) {
   if (!cause.member.empty()) return cause.member;
@@ -35,7 +35,7 @@ void add_cause_targets(const causes::Cause& cause, Event& event) {
   for (const auto& affected : cause.affected) {
     const auto name = affected.target.system + "/" + affected.target.name;
     if (!lines.back().empty() && lines.back().size() + 2 + name.size() > kMaxEvidenceText) {
-      if (lines.size() == kMostTargetLines) break;
+      if (lines.size() == kMaxTargetLines) break;
       lines.emplace_back();
     }
     lines.back() += (lines.back().empty() ? "" : ", ") + name;
@@ -58,9 +58,9 @@ Event event_of_cause(const causes::Cause& cause, WallTime at) {
   event.evidence.emplace_back("incident", cause.incident);
   event.evidence.emplace_back("episode", std::to_string(cause.episodes));
   add_cause_targets(cause, event);
-  for (const auto& observation : cause.evidence | std::views::take(kMostObserved))
+  for (const auto& observation : cause.evidence | std::views::take(kMaxObserved))
     event.evidence.emplace_back("observed", observation);
-  for (const auto& affected : cause.affected | std::views::take(kMostAffected)) {
+  for (const auto& affected : cause.affected | std::views::take(kMaxAffected)) {
     if (affected.members.empty()) continue;
     event.evidence.emplace_back("members", fmt::format("{}/{}: {}", affected.target.system,
                                                        affected.target.name, name_some(affected.members)));
@@ -84,7 +84,7 @@ std::optional<Event> CauseWatch::Open::observe(Event now) {
                       differs_in(now, journaled, "episode");
   withheld.reset();
   if (!is_due && now.text == journaled.text && targets == targets_of_cause(journaled)) return std::nullopt;
-  if (!is_due && ++updates > kMostCauseUpdates) {
+  if (!is_due && ++updates > kMaxCauseUpdates) {
     withheld = std::move(now);
     return std::nullopt;
   }
@@ -155,8 +155,8 @@ std::vector<causes::PastEpisode> past_episodes(const std::vector<Event>& recent,
   std::vector<causes::PastEpisode> out;
   const auto add = [&out](const Event& began, std::optional<WallTime> ended) {
     const auto id = evidence_named(began, "incident");
-    constexpr std::uint64_t kMostEpisodes = 1'000'000;
-    const auto episodes = std::min(parse_uint64(evidence_named(began, "episode")).value_or(1), kMostEpisodes);
+    constexpr std::uint64_t kMaxEpisodes = 1'000'000;
+    const auto episodes = std::min(parse_uint64(evidence_named(began, "episode")).value_or(1), kMaxEpisodes);
     if (!id.empty())
       out.push_back({.incident = std::string(id),
                      .episodes = static_cast<unsigned>(episodes),

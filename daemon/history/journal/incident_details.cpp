@@ -16,9 +16,9 @@
 namespace qw::journal {
 namespace {
 
-constexpr std::size_t kMostIncidentsListed = 200;
+constexpr std::size_t kMaxIncidentsListed = 200;
 /// Not counting the ends and updates of these events.
-constexpr std::size_t kMostIncidentEvents = 1000;
+constexpr std::size_t kMaxIncidentEvents = 1000;
 
 /// Passes each event of the files and of memory to `take` once, in journal order.
 Result<void> read_all_events(const std::string& folder, std::span<const Event> recent,
@@ -52,7 +52,7 @@ class IncidentEvents {
     const auto open = open_.find(key);
     if (open != open_.end()) return follow(event, open);
     if (event.change == Change::ended || is_update(event) || !is_in_period(event.at)) return;
-    if (selected_ == kMostIncidentEvents) {
+    if (selected_ == kMaxIncidentEvents) {
       details_.truncated = true;
       return;
     }
@@ -121,7 +121,7 @@ Result<FoundIncidents> read_incidents(const std::string& folder, std::span<const
   FoundIncidents out;
   auto record = index.find(id);
   if (!record) {
-    out.latest = index.list(kMostIncidentsListed);
+    out.latest = index.list(kMaxIncidentsListed);
     return out;
   }
   // A second pass keeps memory use independent of the size of the journal.

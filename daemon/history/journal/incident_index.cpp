@@ -17,7 +17,7 @@
 namespace qw::journal {
 namespace {
 
-constexpr std::size_t kMostEpisodesKept = 100;
+constexpr std::size_t kMaxEpisodesKept = 100;
 /// Alerts name a cause for this long after it has ended.
 constexpr Nanoseconds kCauseLingers = std::chrono::minutes(2);
 /// The first symptom and the first evidence of its cause can come from different probe rounds.
@@ -61,7 +61,7 @@ void add_episode_of(const Event& cause, std::vector<Episode>& episodes) {
   }
   // The cause of a flapping fault lasts between its episodes.
   if (!episodes.empty() && !episodes.back().ended) episodes.back().ended = start_of(cause);
-  if (episodes.size() == kMostEpisodesKept) episodes.erase(episodes.begin());
+  if (episodes.size() == kMaxEpisodesKept) episodes.erase(episodes.begin());
   episodes.push_back({.number = number, .since = start_of(cause)});
 }
 
@@ -114,11 +114,11 @@ void IncidentIndex::take(const Event& event) {
 }
 
 std::size_t IncidentIndex::add(Entries& entries, IncidentRecord record) {
-  if (entries.size() >= kMost) {
+  if (entries.size() >= kMaxEntries) {
     const auto ended = std::ranges::find_if(entries, [](const auto& one) { return one.second.open == 0; });
     entries.erase(ended == entries.end() ? entries.begin() : ended);
   }
-  if (latest_.size() >= 4 * kMost)
+  if (latest_.size() >= 4 * kMaxEntries)
     std::erase_if(latest_, [this](const auto& one) {
       return !causes_.contains(one.second) && !series_.contains(one.second);
     });

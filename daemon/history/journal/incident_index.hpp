@@ -36,10 +36,11 @@ struct IncidentRecord {
 /// The value of a label other than alertname, severity, system and target in an event of Kind::alert.
 std::string_view label_of_alert(const Event& event, std::string_view label);
 
-/// Finds the incidents in a stream of events. It keeps only the latest kMost causes and series of problems.
+/// Finds the incidents in a stream of events. It keeps only the latest kMaxEntries causes and series of
+/// problems.
 class IncidentIndex {
  public:
-  static constexpr std::size_t kMost = 2000;
+  static constexpr std::size_t kMaxEntries = 2000;
 
   /// In journal order.
   void take(const Event& event);

@@ -110,9 +110,9 @@ class Fields {
   /// Rejects implausible values, which would overflow in additions.
   template <class Time>
   static bool get_time(std::string_view text, Time base, Time& value) {
-    constexpr Nanoseconds kMost = std::chrono::days(365 * 100);
+    constexpr Nanoseconds kMaxCount = std::chrono::days(365 * 100);
     Nanoseconds since{};
-    if (!get(text, since) || since > kMost || since < -kMost) return false;
+    if (!get(text, since) || since > kMaxCount || since < -kMaxCount) return false;
     value = base + since;
     return true;
   }
@@ -238,7 +238,7 @@ struct Reader::Impl {
       end_poll();
       return read_fields(rest, now->round.looks.emplace_back());
     }
-    if (++facts > kMostFacts) return "too many facts in one probe round";
+    if (++facts > kMaxFacts) return "too many facts in one probe round";
     std::size_t at = 0;
     std::optional<std::string> problem;
     const auto try_list = [&](auto& list) {

@@ -27,7 +27,7 @@ Facts take_poll(Round& round, std::size_t poll);
 class Reader {
  public:
   /// Of one round; further ones are skipped. A cluster of 20,000 partitions has some hundreds.
-  static constexpr std::size_t kMostFacts = 200'000;
+  static constexpr std::size_t kMaxFacts = 200'000;
 
   struct Parts {
     /// The family of a metric that a probe reports by itself; null: there is none of that name.

@@ -13,13 +13,13 @@ namespace {
 
 /// Queued rounds are lost if the process is killed. A power failure also loses the kernel's page cache.
 constexpr Nanoseconds kWriteEvery = std::chrono::seconds(5);
-/// While all members respond, fewer rounds per tick than this wait for up to kMostTicks. A small batch costs
+/// While all members respond, fewer rounds per tick than this wait for up to kMaxTicks. A small batch costs
 /// as much to write as a larger one, and compresses badly.
 constexpr std::size_t kFewRounds = 5;
-constexpr int kMostTicks = 3;
+constexpr int kMaxTicks = 3;
 /// Limits of the queue while the disk is slow. Further rounds are dropped.
-constexpr std::size_t kMostWaiting = 20'000;
-constexpr std::size_t kMostWaitingBytes = 32U << 20U;
+constexpr std::size_t kMaxWaiting = 20'000;
+constexpr std::size_t kMaxWaitingBytes = 32U << 20U;
 
 }  // namespace
 
@@ -49,10 +49,10 @@ void Recorder::set_limit(std::uint64_t max_bytes) {
 void Recorder::on_round(const RoundPtr& round) {
   constexpr std::string_view kQueueFull = "the disk is too slow, and the queue is full";
   if (!files_ || max_bytes_ == 0) return;
-  if (waiting_.size() >= kMostWaiting) return drop(1, kQueueFull);
+  if (waiting_.size() >= kMaxWaiting) return drop(1, kQueueFull);
   if (const auto bytes = fact_bytes(*round->facts) + std::span(round->samples).size_bytes();
       bytes > kManyFactBytes) {
-    if (large_bytes_ >= kMostWaitingBytes) return drop(1, kQueueFull);
+    if (large_bytes_ >= kMaxWaitingBytes) return drop(1, kQueueFull);
     large_bytes_ += bytes;
     large_round_.notify_all();
   }
@@ -75,7 +75,7 @@ Task<void> Recorder::run() {
     const bool few = large_bytes_ == 0 && waiting_.size() < kFewRounds * static_cast<std::size_t>(ticks);
     const bool all_healthy = std::ranges::all_of(
         waiting_, [](const RoundPtr& round) { return round->success && round->facts->unanswered.empty(); });
-    if (few && all_healthy && !forgets_ && ticks < kMostTicks) continue;
+    if (few && all_healthy && !forgets_ && ticks < kMaxTicks) continue;
     ticks = 0;
     co_await flush();
   }

@@ -7,7 +7,7 @@ namespace qw::status {
 namespace {
 
 /// The limit for an explanation. The rest is available as plain text.
-constexpr std::size_t kMostExplained = 100'000;
+constexpr std::size_t kMaxExplained = 100'000;
 
 }  // namespace
 
@@ -17,7 +17,7 @@ std::string alert_page(const View& view, std::string_view name, std::string_view
   html.leaf("h1", name);
   write_alert_list(view, html);
   auto out = page_head(std::string(name) + " \xE2\x80\x93 quorumwatch", path, "", view.wall) + html.take();
-  out += "<section><h2>Explanation</h2><pre>" + escaped_lines(explanation, kMostExplained) + "</pre>";
+  out += "<section><h2>Explanation</h2><pre>" + escaped_lines(explanation, kMaxExplained) + "</pre>";
   Html links;
   links.leaf("a", {{"href", as_text}}, "View as plain text");
   {

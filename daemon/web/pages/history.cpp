@@ -130,7 +130,7 @@ typename Map::mapped_type* find_or_add(Map& map, const typename Map::key_type& k
 }
 
 void add_target(History& history, const TargetId& id, const TargetSample& sample) {
-  auto* target = find_or_add(history.targets, id, History::kMostTargets);
+  auto* target = find_or_add(history.targets, id, History::kMaxTargets);
   if (target == nullptr) {
     history.truncated = true;
     return;
@@ -145,7 +145,7 @@ void add_target(History& history, const TargetId& id, const TargetSample& sample
 
 void add_host(History& history, std::string_view name, const HostSample& sample) {
   if (name.empty() || (!sample.any_up && !sample.any_down)) return;
-  auto* host = find_or_add(history.hosts, std::string(name), History::kMostHosts);
+  auto* host = find_or_add(history.hosts, std::string(name), History::kMaxHosts);
   if (host == nullptr) {
     history.truncated = true;
     return;

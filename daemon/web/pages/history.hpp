@@ -19,7 +19,7 @@ struct History {
   static constexpr Nanoseconds kSlot = std::chrono::seconds(15);
   static constexpr std::size_t kSlots = 120;
   /// Each takes less than 2 kB.
-  static constexpr std::size_t kMostHosts = 2000, kMostTargets = 1000;
+  static constexpr std::size_t kMaxHosts = 2000, kMaxTargets = 1000;
   /// Less than any measured value.
   static constexpr float kUnknown = -1;
 

@@ -16,7 +16,7 @@ using Leaders = History::Leaders;
 using Reach = History::Reach;
 
 /// Of each kind of plot. All other hosts or targets share one more plot, which shows the worst of them.
-constexpr std::size_t kMostStrips = 4, kMostAreas = 2;
+constexpr std::size_t kMaxStrips = 4, kMaxAreas = 2;
 
 /// Keeps the `most` plots of greatest interest, and merges the others into one with `worse`.
 template <class Value, class Worse>
@@ -63,7 +63,7 @@ void write_reachability(Html& html, const History& history, const TimeAxis& axis
                                                         })});
   }
   if (plots.empty()) return;
-  condense(plots, kMostStrips, "host", std::ranges::max);
+  condense(plots, kMaxStrips, "host", std::ranges::max);
   html.leaf("h3", "Reachability");
   for (const auto& plot : plots) {
     History::Slots<Shade> shades;
@@ -92,7 +92,7 @@ void write_leaders(Html& html, const History& history, const TimeAxis& axis) {
     plots.push_back({.name = name_of(id), .slots = slots, .target = &target, .interest = interest});
   }
   if (plots.empty()) return;
-  condense(plots, kMostStrips, "cluster", [](History::Leader one, History::Leader other) {
+  condense(plots, kMaxStrips, "cluster", [](History::Leader one, History::Leader other) {
     return History::Leader{.count = std::max(one.count, other.count)};
   });
   html.leaf("h3", "Leader");
@@ -121,7 +121,7 @@ void add_plot(std::vector<Plot<float>>& plots, std::string name, const History::
 void write_quantity(Html& html, std::vector<Plot<float>> plots, const Quantity& quantity,
                     const TimeAxis& axis) {
   if (plots.empty()) return;
-  condense(plots, kMostAreas, quantity.noun, std::ranges::max);
+  condense(plots, kMaxAreas, quantity.noun, std::ranges::max);
   html.leaf("h3", quantity.title);
   for (const auto& plot : plots) {
     const float peak = std::ranges::max(plot.slots);
@@ -175,7 +175,7 @@ void write_history(const View& view, Html& html) {
                         format_time_of_day(view.wall - (view.now - history.began)).substr(0, 5));
   if (history.truncated)
     note +=
-        fmt::format(" Only {} hosts and {} targets are plotted.", History::kMostHosts, History::kMostTargets);
+        fmt::format(" Only {} hosts and {} targets are plotted.", History::kMaxHosts, History::kMaxTargets);
   html.leaf("p", {{"class", "more"}}, note);
 }
 

@@ -15,7 +15,7 @@ namespace qw::status {
 namespace {
 
 /// As many as fit a phone.
-constexpr std::size_t kMostColumns = 8;
+constexpr std::size_t kMaxColumns = 8;
 constexpr RowList::Limits kHostRows{.rows = 12, .bytes = 5'000};
 /// With more hosts than this, only the unhealthy ones and their peers are shown.
 constexpr std::size_t kAlwaysShown = 8;
@@ -53,7 +53,7 @@ Grid unhealthy_part(const std::vector<HostState>& hosts) {
   }
   std::ranges::sort(candidates);
   for (const auto& [turn, row, target] : candidates) {
-    if (out.columns.size() < kMostColumns) out.columns.insert(*target);
+    if (out.columns.size() < kMaxColumns) out.columns.insert(*target);
   }
   for (const auto& host : hosts) {
     const auto has = [&host](const TargetId& target) { return host.cells.contains(target); };
@@ -136,7 +136,7 @@ void write_hosts(const View& view, Html& html) {
   const auto hosts = host_states(view);
   if (hosts.empty()) return;
   const auto whole = whole_grid(hosts);
-  const bool fits = hosts.size() <= kAlwaysShown && whole.columns.size() <= kMostColumns;
+  const bool fits = hosts.size() <= kAlwaysShown && whole.columns.size() <= kMaxColumns;
   const auto grid = fits ? whole : unhealthy_part(hosts);
   if (grid.rows.empty()) {
     return write_healthy_section(html, "hosts", "Hosts",

@@ -29,7 +29,7 @@ using IncidentProblems = std::vector<journal::Incident>;
 
 constexpr RowList::Limits kIncidentRows{.rows = 60, .bytes = 40'000};
 constexpr RowList::Limits kIncidentEvents{.rows = 300, .bytes = 120'000};
-constexpr std::size_t kMostIncidentSteps = 6;
+constexpr std::size_t kMaxIncidentSteps = 6;
 
 std::string incident_path(std::string_view id) {
   return std::string(rules::kIncidentPages) + percent_encode(id);
@@ -153,7 +153,7 @@ void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps) {
   if (steps.empty()) return;
   const auto section = begin_section(html, "steps", "Steps to take");
   const auto list = html.in("ol", {{"class", "steps"}});
-  for (const auto& step : steps | std::views::take(kMostIncidentSteps)) {
+  for (const auto& step : steps | std::views::take(kMaxIncidentSteps)) {
     const auto item = html.in("li");
     if (!step.text.empty()) write_step_text(html, step.text);
     if (is_web_link(step.runbook)) {

@@ -29,7 +29,7 @@ using journal::Severity;
 
 constexpr RowList::Limits kListRows{.rows = 400, .bytes = 150'000};
 constexpr RowList::Limits kFoundConsumers{.rows = 50, .bytes = 20'000};
-constexpr std::size_t kMostTeams = 50, kMostTargetsOfHost = 12;
+constexpr std::size_t kMaxTeams = 50, kMaxTargetsOfHost = 12;
 constexpr std::array<std::string_view, 4> kListNames{"clusters", "hosts", "alerts", "search"};
 
 std::string_view team_of(const Round& round) {
@@ -56,7 +56,7 @@ class ListWriter {
   void write_teams() {
     std::set<std::string_view> teams;
     for (const auto& round : view_->snapshot->rounds) {
-      if (teams.size() < kMostTeams) teams.insert(team_of(*round));
+      if (teams.size() < kMaxTeams) teams.insert(team_of(*round));
     }
     teams.insert("");
     if (teams.size() == 1) return;
@@ -222,7 +222,7 @@ class ListWriter {
     const auto list = html.in("ul", {{"class", "links"}});
     std::size_t shown = 0;
     for (const auto& [target, members] : host.cells) {
-      if (members.state.health == Health::good && shown >= kMostTargetsOfHost) continue;
+      if (members.state.health == Health::good && shown >= kMaxTargetsOfHost) continue;
       const auto item = html.in("li");
       write_target(html, target);
       if (members.leader) html.text(fmt::format(" \xE2\x98\x85 {}", role_words(target.system).leader));

@@ -17,8 +17,8 @@ namespace qw::status {
 namespace {
 
 /// Nodes or zones. By default, a full mesh has at most 17 nodes.
-constexpr std::size_t kMostMeshRows = 20;
-constexpr std::size_t kMostListedPaths = 10;
+constexpr std::size_t kMaxMeshRows = 20;
+constexpr std::size_t kMaxListedPaths = 10;
 
 /// The paths between two nodes, or between two zones.
 using MeshCell = std::vector<const MeshPath*>;
@@ -81,11 +81,11 @@ void write_mesh_cell(Html& html, const MeshCell& cell) {
 /// `noun` is what the rows are.
 void write_heat_map(Html& html, const MeshCells& cells, std::string_view noun) {
   auto rows = rank_mesh_rows(cells);
-  if (rows.size() > kMostMeshRows) {
+  if (rows.size() > kMaxMeshRows) {
     html.leaf(
         "p", {{"class", "soft"}},
-        fmt::format("Showing the {} of {} with the worst paths.", kMostMeshRows, count(rows.size(), noun)));
-    rows.resize(kMostMeshRows);
+        fmt::format("Showing the {} of {} with the worst paths.", kMaxMeshRows, count(rows.size(), noun)));
+    rows.resize(kMaxMeshRows);
   }
   std::set<std::string> sources, destinations;
   for (const auto& [ends, cell] : cells) {
@@ -124,7 +124,7 @@ void write_worst_paths(Html& html, const MeshPaths& paths) {
   });
   html.leaf("h3", fmt::format("The worst of {}", count(paths.size(), "path")));
   const auto list = html.in("ol", {{"class", "plain paths"}});
-  for (const auto* one : ranked | std::views::take(kMostListedPaths)) {
+  for (const auto* one : ranked | std::views::take(kMaxListedPaths)) {
     const auto& [ends, path] = *one;
     const auto item = html.in("li");
     html.text(fmt::format("{} to {}: ", ends.first, ends.second));
@@ -147,7 +147,7 @@ void write_mesh_map(const Round& round, Html& html) {
     const auto zone = zones.find(node);
     return zone == zones.end() ? "unknown zone" : zone->second;
   });
-  const bool is_large = rank_mesh_rows(by_node).size() > kMostMeshRows;
+  const bool is_large = rank_mesh_rows(by_node).size() > kMaxMeshRows;
   const bool shows_zones = is_large && rank_mesh_rows(by_zone).size() > 1;
   const auto section = begin_section(html, "mesh", "Mesh");
   html.leaf(

@@ -18,7 +18,7 @@ namespace {
 using Side = ClusterMember::Side;
 using MemberList = std::vector<const ClusterMember*>;
 
-constexpr std::size_t kMostDrawnMembers = 40;
+constexpr std::size_t kMaxDrawnMembers = 40;
 constexpr RowList::Limits kShardCells{.rows = 120, .bytes = 20'000};
 
 bool has_failed(const ClusterMember& member) {
@@ -78,7 +78,7 @@ class Forest {
   }
 
   void write_tree(const ClusterMember& root) {
-    if (drawn_.size() >= kMostDrawnMembers) return;
+    if (drawn_.size() >= kMaxDrawnMembers) return;
     const bool is_side = heads_side(root);
     const auto caption = is_side ? caption_of(root) : Caption();
     const auto tree = html_->in("div", {{"class", caption.style}});
@@ -138,7 +138,7 @@ class Forest {
     if (!replicas.empty()) {
       const auto list = html_->in("ul");
       for (const auto* replica : replicas) {
-        if (drawn_.size() < kMostDrawnMembers) write_branch(*replica);
+        if (drawn_.size() < kMaxDrawnMembers) write_branch(*replica);
       }
     }
     write_boxes(voters);
@@ -148,7 +148,7 @@ class Forest {
     if (members.empty()) return;
     const auto row = html_->in("div", {{"class", "boxes"}});
     for (const auto* member : members) {
-      if (drawn_.size() < kMostDrawnMembers) write_box(*member);
+      if (drawn_.size() < kMaxDrawnMembers) write_box(*member);
     }
   }
 

@@ -66,7 +66,7 @@ void keep_between(Week::Target& target, std::uint32_t first, std::uint32_t last)
     run.length = end > run.first ? end - run.first : 0;
     auto& leader = run.state.leader;
     if (run.length > 0 && leader.count == History::Leaders::one)
-      leader.name = index_of_name(target.leader_names, before.at(leader.name), Week::kMostLeaderNames);
+      leader.name = index_of_name(target.leader_names, before.at(leader.name), Week::kMaxLeaderNames);
   }
   std::erase_if(target.runs, [](const Week::Run& run) { return run.length == 0; });
 }
@@ -79,7 +79,7 @@ void drop_old_slots(Week& week, std::uint32_t newest) {
       keep_between(target, newest - std::min(newest, kept), newest);
       runs += target.runs.size();
     }
-    if (runs <= Week::kMostRuns || kept == kSixHours) break;
+    if (runs <= Week::kMaxRuns || kept == kSixHours) break;
   }
   std::erase_if(week.targets, [](const auto& one) { return one.second.runs.empty(); });
 }
@@ -146,7 +146,7 @@ void add_history(Week& week, const History& history, WallTime end) {
     week.started = *oldest;
   }
   for (const auto& [id, recent] : history.targets) {
-    if (week.targets.size() >= Week::kMostTargets && !week.targets.contains(id)) continue;
+    if (week.targets.size() >= Week::kMaxTargets && !week.targets.contains(id)) continue;
     auto& target = week.targets[id];
     for (std::size_t i = 0; i + 1 < History::kSlots; ++i) {
       const auto middle = end_of_slot(i, end) - History::kSlot / 2;
@@ -156,7 +156,7 @@ void add_history(Week& week, const History& history, WallTime end) {
       if (middle <= week.until || state == Week::State()) continue;
       if (state.leader.count == History::Leaders::one) {
         const auto name = sanitize(name_of_leader(recent, recent.leader.at(i)), Week::kLongestName);
-        state.leader.name = index_of_name(target.leader_names, name, Week::kMostLeaderNames);
+        state.leader.name = index_of_name(target.leader_names, name, Week::kMaxLeaderNames);
       }
       append_state(target.runs, slot_at(middle), state);
     }

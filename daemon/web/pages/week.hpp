@@ -16,9 +16,9 @@ struct Week {
   static constexpr Nanoseconds kSlot = std::chrono::minutes(5);
   static constexpr std::uint32_t kSlots = 7 * 24 * 12;
   /// Of all targets together, at 12 bytes each. Beyond that, the oldest days are dropped.
-  static constexpr std::size_t kMostRuns = 200'000;
-  static constexpr std::size_t kMostTargets = 2000;
-  static constexpr std::size_t kMostLeaderNames = 32;
+  static constexpr std::size_t kMaxRuns = 200'000;
+  static constexpr std::size_t kMaxTargets = 2000;
+  static constexpr std::size_t kMaxLeaderNames = 32;
   static constexpr std::size_t kLongestName = 128;
 
   struct State {

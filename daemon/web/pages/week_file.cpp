@@ -50,10 +50,10 @@ bool read_week_record(std::span<const std::string_view> fields, Week& week, Week
     if (!second || *second > kLatestWeekSecond) return false;
     week.until = WallTime(std::chrono::seconds(static_cast<std::int64_t>(*second)));
   } else if (kind == "target") {
-    if (fields.size() < 3 || week.targets.size() >= Week::kMostTargets) return false;
+    if (fields.size() < 3 || week.targets.size() >= Week::kMaxTargets) return false;
     target = &week.targets[{.system = std::string(fields[1]), .name = std::string(fields[2])}];
   } else if (kind == "leader") {
-    if (target == nullptr || fields.size() < 2 || target->leader_names.size() >= Week::kMostLeaderNames)
+    if (target == nullptr || fields.size() < 2 || target->leader_names.size() >= Week::kMaxLeaderNames)
       return false;
     target->leader_names.emplace_back(fields[1]);
   } else if (kind == "run") {

@@ -10,7 +10,7 @@
 namespace qw::status {
 
 /// Above what the limits of a Week allow.
-inline constexpr std::size_t kMostWeekBytes = 16U << 20U;
+inline constexpr std::size_t kMaxWeekBytes = 16U << 20U;
 
 std::string print_week(const Week& week);
 Result<Week> parse_week(std::string_view text);

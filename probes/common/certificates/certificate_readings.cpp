@@ -78,9 +78,9 @@ std::string_view host_in(std::string_view member) {
 }
 
 Nanoseconds bounded_offset(double value) {
-  constexpr double kMost = seconds(std::chrono::years(60));
+  constexpr double kMaxCount = seconds(std::chrono::years(60));
   return std::chrono::duration_cast<Nanoseconds>(
-      std::chrono::duration<double>(std::clamp(value, -kMost, kMost)));
+      std::chrono::duration<double>(std::clamp(value, -kMaxCount, kMaxCount)));
 }
 
 void add_refusals(const std::vector<PlacedCertificate>& all, const ClockOffset& clock, WallTime now,

@@ -17,11 +17,11 @@ std::string habit_key(const net::Certificate& one) {
 }
 
 Result<net::Served> certificates_in(const std::string& path) {
-  constexpr std::uintmax_t kMostPemBytes = 1U << 20U;
+  constexpr std::uintmax_t kMaxPemBytes = 1U << 20U;
   std::error_code problem;
   // The storage's reader refuses symbolic links, which certbot and Secret volumes use.
   const auto file = std::filesystem::canonical(path, problem);
-  if (problem || std::filesystem::file_size(file, problem) > kMostPemBytes)
+  if (problem || std::filesystem::file_size(file, problem) > kMaxPemBytes)
     return fail(ErrorKind::config, problem ? problem.message() : "the file is larger than 1 MiB");
   std::string text;
   const auto read = storage::read_file(file, [&text](std::string_view block) { text += block; });
@@ -50,14 +50,14 @@ Result<net::Served> worst_of(const std::vector<Result<net::Served>>& all) {
 
 Task<Result<net::Served>> read_every_address(net::Net& net, net::ServedQuestion question,
                                              std::shared_ptr<net::TlsContext> tls, SteadyTime deadline) {
-  constexpr std::size_t kMostHandshakes = 8;
+  constexpr std::size_t kMaxHandshakes = 8;
   const auto addresses = co_await net.resolver().resolve(question.to.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
   if (addresses->size() < 2) co_return co_await net::read_served(net, question, tls, deadline);
   std::vector<std::string> sorted;
   for (const auto& address : *addresses) sorted.push_back(address.to_string());
   std::ranges::sort(sorted);
-  sorted.resize(std::min(sorted.size(), kMostHandshakes));
+  sorted.resize(std::min(sorted.size(), kMaxHandshakes));
   std::vector<Task<Result<net::Served>>> tasks;
   for (const auto& address : sorted) {
     question.address = address;
@@ -229,7 +229,7 @@ Task<bool> CertificateWatch::read_file(std::string path, Nanoseconds timeout) {
 }
 
 void CertificateWatch::note(const std::string& name, Result<net::Served> served, SteadyTime sent) {
-  constexpr std::size_t kMostHabits = 1000;
+  constexpr std::size_t kMaxHabits = 1000;
   auto& source = source_of(name);
   source.next = sent + options_.pause / 10;
   if (!served) {
@@ -241,8 +241,7 @@ void CertificateWatch::note(const std::string& name, Result<net::Served> served,
       served->chain.front().not_after > source.served.chain.front().not_after) {
     // A renewal in the last 1% of the lifetime was an emergency, so it is not remembered.
     const auto& old = source.served.chain.front();
-    if (old.not_after - wall > (old.not_after - old.not_before) / 100 &&
-        habits_.values().size() < kMostHabits)
+    if (old.not_after - wall > (old.not_after - old.not_before) / 100 && habits_.values().size() < kMaxHabits)
       habits_.values()[habit_key(served->chain.front())] =
           std::to_string((old.not_after - wall) / std::chrono::seconds(1));
   }

@@ -48,7 +48,7 @@ Task<Result<TextClient::Response>> TextClient::exchange(net::Stream& stream, std
       co_return std::unexpected(count.error());
     }
     response.text.append(block.data(), *count);
-    if (response.text.size() > kMostBytes)
+    if (response.text.size() > kMaxBytes)
       co_return fail_at(ErrorStep::request,
                         Error(ErrorKind::too_large, "the response exceeds the size limit"));
   }

@@ -21,7 +21,7 @@ class TextClient {
   const std::string& name() const { return name_; }
   const Connector& connector() const { return connector_; }
   struct Response {
-    std::string text;    ///< at most kMostBytes
+    std::string text;    ///< at most kMaxBytes
     RequestTimes times;  ///< without the time to connect
   };
   Task<Result<Response>> query(std::string_view command, SteadyTime deadline);
@@ -30,7 +30,7 @@ class TextClient {
   void forget_timing() { shortest_.reset(); }
 
  private:
-  static constexpr std::size_t kMostBytes = 256U << 10U;
+  static constexpr std::size_t kMaxBytes = 256U << 10U;
 
   Task<Result<Response>> exchange(net::Stream& stream, std::string_view command, SteadyTime deadline);
 

@@ -39,7 +39,7 @@ void EventLedger::follow(std::uint64_t stream, std::uint64_t sequence, EventPlac
     if (sequence - highest > 1) open_gap(stream, sequence - 1, {highest + 1, place, now_});
     remember(highest_, stream, sequence);
   } else if (novelty == Novelty::fresh) {
-    if (was_awaited || old_runs_.size() == kMostOldRuns) {
+    if (was_awaited || old_runs_.size() == kMaxOldRuns) {
       count(counts_.out_of_order, place);
     } else {
       old_runs_.emplace(stream, OldRun{.first = sequence, .last = sequence, .place = place, .since = now_});
@@ -64,7 +64,7 @@ bool EventLedger::continues_old_run(std::uint64_t stream, std::uint64_t sequence
 }
 
 void EventLedger::open_gap(std::uint64_t stream, std::uint64_t last, const Gap& gap) {
-  if (gaps_.size() < kMostGaps) {
+  if (gaps_.size() < kMaxGaps) {
     gaps_.emplace(std::pair(stream, last), gap);
   } else {
     counts_.overflowed = now_;

@@ -26,8 +26,8 @@ class EventLedger {
  public:
   /// At least this many IDs and streams are remembered, and at most twice as many.
   static constexpr std::size_t kRemembered = 200'000;
-  static constexpr std::size_t kMostGaps = 50'000;
-  static constexpr std::size_t kMostOldRuns = 20'000;
+  static constexpr std::size_t kMaxGaps = 50'000;
+  static constexpr std::size_t kMaxOldRuns = 20'000;
 
   explicit EventLedger(Nanoseconds window) : window_(window) {}
 

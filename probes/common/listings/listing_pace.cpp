@@ -24,7 +24,7 @@ namespace {
 
 /// Few values, so that the warning does not change with every listing.
 constexpr int kIntervalSeconds[] = {0, 1, 2, 5, 10, 15, 30, 60, 120, 180, 300, 600, 1800, 3600};
-constexpr Nanoseconds kMostFailedCost = std::chrono::seconds(3);
+constexpr Nanoseconds kMaxFailedCost = std::chrono::seconds(3);
 constexpr int kHurriedRatio = 5;
 constexpr Nanoseconds kHurriedFor = std::chrono::minutes(2);
 /// Beyond this, alerts come too late to call the part monitored.
@@ -49,7 +49,7 @@ Nanoseconds ListingPace::shortest_wait() const {
 }
 
 void ListingPace::note_listing(SteadyTime started, Nanoseconds cost, bool failed) {
-  if (failed) cost = std::min(cost, kMostFailedCost);
+  if (failed) cost = std::min(cost, kMaxFailedCost);
   if (started >= obsolete_before_) started_ = started;
   costs_ = {cost, costs_[0], costs_[1]};
 }

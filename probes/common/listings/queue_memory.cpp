@@ -10,7 +10,7 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::size_t kMostRememberedQueues = 40'000;
+constexpr std::size_t kMaxRememberedQueues = 40'000;
 /// Beyond this number, changes are stored only once a minute.
 constexpr std::size_t kQueuesStoredAtOnce = 1000;
 /// A consumer that stays this long is no operator, even if it never empties the queue.
@@ -42,7 +42,7 @@ Task<void> QueueMemory::load(WallTime now) {
   for (const auto entry : split(bookmarks_.values()["queues"], ',')) {
     const auto parts = split(entry, ':');
     const auto key = parts.size() >= 4 ? parse_hex_uint64(parts[0]) : std::nullopt;
-    if (!key || queues_.size() >= kMostRememberedQueues) continue;
+    if (!key || queues_.size() >= kMaxRememberedQueues) continue;
     const auto since = static_cast<std::uint32_t>(parse_uint64(parts[2]).value_or(0));
     queues_[*key] = {.done = parse_uint64(parts[3]).value_or(0),
                      .seen = whole_unix_seconds(now),
@@ -86,7 +86,7 @@ void QueueMemory::update(Facts& facts, WallTime now) {
       known->second.unmoved_since = 0;
     // Each client has a reply queue with a new name.
     if (backlog.state != QueueState::up || backlog.use == QueueUse::reply) continue;
-    if (queues_.size() < kMostRememberedQueues || queues_.contains(key)) update(queues_[key], backlog, at);
+    if (queues_.size() < kMaxRememberedQueues || queues_.contains(key)) update(queues_[key], backlog, at);
   }
   if (!facts.backlogs.empty()) forget_unseen(at);
   if (changed_ && (queues_.size() <= kQueuesStoredAtOnce || at - packed_at_ >= kMinuteSeconds)) {
@@ -127,7 +127,7 @@ void QueueMemory::update(Queue& queue, Backlog& backlog, std::uint32_t now) {
 }
 
 void QueueMemory::forget_unseen(std::uint32_t now) {
-  const auto patience = queues_.size() < kMostRememberedQueues ? kForgetAfterSeconds : kMinuteSeconds;
+  const auto patience = queues_.size() < kMaxRememberedQueues ? kForgetAfterSeconds : kMinuteSeconds;
   const auto erased =
       std::erase_if(queues_, [&](const auto& entry) { return entry.second.seen + patience < now; });
   changed_ = changed_ || erased > 0;

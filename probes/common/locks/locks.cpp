@@ -56,9 +56,9 @@ struct UnreadLock {
 };
 
 void report_unread(std::span<const UnreadLock> unread, std::size_t configured, Facts& into) {
-  constexpr std::size_t kMostSeries = 200;
+  constexpr std::size_t kMaxSeries = 200;
   if (unread.empty()) return;
-  for (const auto& [lock, error] : unread.first(std::min(unread.size(), kMostSeries)))
+  for (const auto& [lock, error] : unread.first(std::min(unread.size(), kMaxSeries)))
     Readings(into).of("reason", unreadable_reason(error)).of("scope", lock).add(kLockUnreadable, 1);
   // One warning per reason, so that a missing lock does not hide a missing permission.
   std::map<GapReason, std::vector<const UnreadLock*>> by_reason;
@@ -73,9 +73,8 @@ void report_unread(std::span<const UnreadLock> unread, std::size_t configured, F
 }  // namespace
 
 void check_lock_names(config::Fields& fields, std::string_view key, const std::vector<std::string>& names) {
-  constexpr std::size_t kMostLocks = 1000, kLongestName = 512;
-  fields.check(key, names.size() <= kMostLocks,
-               "has more than 1000 names: split them across several targets");
+  constexpr std::size_t kMaxLocks = 1000, kLongestName = 512;
+  fields.check(key, names.size() <= kMaxLocks, "has more than 1000 names: split them across several targets");
   std::set<std::string_view> seen;
   for (const auto& name : names) {
     fields.check(key, !name.empty() && shown_name(name, kLongestName) == name,

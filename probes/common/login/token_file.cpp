@@ -12,7 +12,7 @@
 namespace qw::probes {
 
 Result<Secret> read_token_file(const std::string& path) {
-  constexpr std::size_t kMostBytes = std::size_t{64} << 10U;
+  constexpr std::size_t kMaxBytes = std::size_t{64} << 10U;
   const auto problem = [&path](std::string_view what) {
     return fail(ErrorKind::config, fmt::format("{}: {}", sanitize(path, 4096), what));
   };
@@ -22,12 +22,12 @@ Result<Secret> read_token_file(const std::string& path) {
     return problem(error == std::errc::permission_denied ? "permission denied" : "no such file");
   std::ifstream in(path, std::ios::binary);
   if (!in) return problem("cannot open the file: check its permissions");
-  std::string text(kMostBytes + 1, '\0');
+  std::string text(kMaxBytes + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(in.gcount()));
   Secret token{std::string(trim(text))};
   std::ranges::fill(text, '\0');
-  if (text.size() > kMostBytes) return problem("the file is larger than 64 KiB");
+  if (text.size() > kMaxBytes) return problem("the file is larger than 64 KiB");
   if (token.empty()) return problem("the file contains no token");
   return token;
 }

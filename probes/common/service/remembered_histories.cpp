@@ -18,7 +18,7 @@ namespace {
 constexpr Nanoseconds kHistoryKept = std::chrono::hours(24);
 /// Limits how often the file is written while nothing changes.
 constexpr Nanoseconds kHistoryRefresh = std::chrono::hours(1);
-constexpr std::size_t kMostHistories = 1024;
+constexpr std::size_t kMaxHistories = 1024;
 
 /// A bookmark's key is one of these and the scope.
 constexpr std::string_view kCurrentPrefix = "current:";
@@ -92,7 +92,7 @@ class HistoryProbe final : public Probe {
     // Members that disagree are a split brain, which does not show whose data is the cluster's.
     const auto& next = *histories.front();
     const auto differs = [&next](const DataHistory* other) { return other->identity != next.identity; };
-    if (std::ranges::any_of(histories, differs) || (!current && values.size() >= kMostHistories)) return;
+    if (std::ranges::any_of(histories, differs) || (!current && values.size() >= kMaxHistories)) return;
     values[current_key] = StoredHistory{next.identity, next.position, now}.print();
     if (!current) return;
 

@@ -26,7 +26,7 @@ NodeNameExchange::NodeNameExchange(const ProbeContext& context, std::string own)
 Task<bool> NodeNameExchange::fetch_from(NodeNames::Address address, net::HostPort daemon, PeerApiPtr api,
                                         SteadyTime deadline) {
   net::HttpClient::Options limits;
-  limits.max_body = wire::kMostNodeListBytes;
+  limits.max_body = wire::kMaxNodeListBytes;
   net::HttpClient client(*net_, *clock_, std::move(daemon), api->tls, limits);
   net::HttpRequest get("GET", "/api/v1/local/nodes");
   get.headers = api->headers;

@@ -117,7 +117,7 @@ std::vector<Peer> NodeNames::named(std::vector<Peer> probed, SteadyTime now) con
 wire::NodeList NodeNames::list() const {
   wire::NodeList out{.sender = own_, .addresses = {}};
   for (const auto& [address, entry] : listed_) {
-    if (!entry.node.empty() && out.addresses.size() < wire::kMostNodeAddresses)
+    if (!entry.node.empty() && out.addresses.size() < wire::kMaxNodeAddresses)
       out.addresses.push_back({.address = address.to_string(), .node = entry.node});
   }
   return out;

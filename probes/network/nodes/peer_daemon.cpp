@@ -19,7 +19,7 @@ constexpr Nanoseconds kPeerFetchPause = std::chrono::minutes(1);
 
 net::HttpClient::Options peer_reply_limits() {
   net::HttpClient::Options limits;
-  limits.max_body = kMostSharedBytes;
+  limits.max_body = kMaxSharedBytes;
   return limits;
 }
 

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::array<std::string_view, 4> kCauses{"planned", "unplanned", "unknown", "failed"};
 // Bounds the memory use, whatever the members report.
-constexpr std::size_t kMostRecent = 4096;
+constexpr std::size_t kMaxRecent = 4096;
 constexpr Nanoseconds kLongestWindow = std::chrono::minutes(15);
 // The slowest of the usual defaults: Sentinel's down-after-milliseconds and Patroni's ttl.
 constexpr Nanoseconds kUsualFailover = std::chrono::seconds(30);
@@ -21,7 +21,7 @@ void ElectionTally::add(ElectionCause cause, std::uint64_t elections, SteadyTime
   totals_[std::to_underlying(cause)] += elections;
   if (elections == 0 || cause == ElectionCause::failed) return;
   std::erase_if(recent_, [now](const Held& held) { return held.at + kLongestWindow <= now; });
-  if (recent_.size() == kMostRecent) recent_.erase(recent_.begin());
+  if (recent_.size() == kMaxRecent) recent_.erase(recent_.begin());
   recent_.push_back({now, elections});
 }
 

@@ -11,11 +11,11 @@
 namespace qw::signals {
 namespace {
 
-constexpr std::size_t kMostQueues = 20'000;
+constexpr std::size_t kMaxQueues = 20'000;
 /// 8 MiB in total. With fewer points per queue, the age of a backlog is less exact.
-constexpr std::size_t kMostHistoryPoints = 1U << 19U;
+constexpr std::size_t kMaxHistoryPoints = 1U << 19U;
 /// The most series of one queue, excluding its statuses.
-constexpr std::size_t kMostOfQueue = 14;
+constexpr std::size_t kMaxOfQueue = 14;
 constexpr ConsumerStatus kQueueStatuses[] = {
     ConsumerStatus::lossy,      ConsumerStatus::stopped,   ConsumerStatus::forgotten,
     ConsumerStatus::poison,     ConsumerStatus::failing,   ConsumerStatus::stalled,
@@ -140,7 +140,7 @@ void Backlogs::observe(const Facts& facts) {
   // A deferred round only repeats queues of the last listing.
   if (facts.traits.listing_deferred || facts.backlogs.empty()) return;
   detail_ = facts.traits.consumers;
-  const auto most_points = std::clamp(std::bit_floor(kMostHistoryPoints / facts.backlogs.size()),
+  const auto most_points = std::clamp(std::bit_floor(kMaxHistoryPoints / facts.backlogs.size()),
                                       PositionHistory::kFewestPoints, PositionHistory::kMostPoints);
   for (const auto& backlog : facts.backlogs) {
     const auto known = queues_.find(Key(backlog.topic, backlog.group));
@@ -148,7 +148,7 @@ void Backlogs::observe(const Facts& facts) {
       if (known != queues_.end()) known->unmeasured = true;
     } else if (known != queues_.end()) {
       if (!std::exchange(known->listed, true)) observe_queue(known->progress, backlog, detail_, most_points);
-    } else if (queues_.size() < kMostQueues) {
+    } else if (queues_.size() < kMaxQueues) {
       Queue queue{.names = backlog.topic + backlog.group,
                   .topic_size = static_cast<std::uint32_t>(backlog.topic.size()),
                   .listed = true};
@@ -181,12 +181,12 @@ void Backlogs::report(SteadyTime now, Samples& out) {
       shown.push_back(&queue);
   }
   if (shown.empty()) return;
-  const bool few = shown.size() * (kMostOfQueue + std::size(kQueueStatuses)) <= detail_.series_limit;
+  const bool few = shown.size() * (kMaxOfQueue + std::size(kQueueStatuses)) <= detail_.series_limit;
   if (!few) sort_stably(shown, [](const Queue* queue) { return queue->progress.status(); });
   std::size_t written = 0;
   unexported_ = shown.size();
   for (const auto* queue : shown) {
-    if (written + kMostOfQueue >= detail_.series_limit) break;
+    if (written + kMaxOfQueue >= detail_.series_limit) break;
     QueueWriter writer(queue->key(), queue->progress, out);
     writer.write_status(few);
     const bool measured = queue->listed && queue->progress.last().state == QueueState::up;

@@ -24,7 +24,7 @@ void UnreadableOffsets::add(const FirstReadable& answer) {
   }
   std::erase_if(stretches_, touches);
   stretches_.insert(std::ranges::upper_bound(stretches_, found.from, {}, &Stretch::from), found);
-  if (stretches_.size() > kMostStretches) stretches_.erase(stretches_.begin());
+  if (stretches_.size() > kMaxStretches) stretches_.erase(stretches_.begin());
 }
 
 std::uint64_t UnreadableOffsets::skip(std::uint64_t offset) const {

@@ -11,7 +11,7 @@ namespace qw::signals {
 class UnreadableOffsets {
  public:
   /// Consumers move forward, so the oldest stretches are dropped first.
-  static constexpr std::size_t kMostStretches = 16;
+  static constexpr std::size_t kMaxStretches = 16;
 
   void add(const FirstReadable& answer);
   /// The first offset at or after `offset` that may be a message.

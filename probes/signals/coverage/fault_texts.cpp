@@ -38,7 +38,7 @@ void FaultTexts::note(std::string_view what, Subject subject, std::string_view t
     return label.second.empty() || std::ranges::count(kFaultSubjectLabels, label.first) == 0;
   });
   auto& texts = kinds_[std::string(what)];
-  if (texts.size() >= kMostPerKind && !texts.contains(subject)) {
+  if (texts.size() >= kMaxPerKind && !texts.contains(subject)) {
     const auto ended = std::ranges::find_if(
         texts, [](const auto& entry) { return !entry.second.current && entry.second.absent_rounds > 0; });
     if (ended == texts.end()) return;
@@ -51,7 +51,7 @@ void FaultTexts::note(std::string_view what, Subject subject, std::string_view t
   one.candidate_rounds = safe == one.candidate ? one.candidate_rounds + 1 : 1;
   one.candidate = std::move(safe);
   const bool is_due = std::exchange(one.absent_rounds, 0) > 0 || one.candidate_rounds >= kRoundsToChange;
-  if (one.candidate == one.exported || !is_due || one.changes == kMostChanges) return;
+  if (one.candidate == one.exported || !is_due || one.changes == kMaxChanges) return;
   one.exported = one.candidate;
   ++one.changes;
 }

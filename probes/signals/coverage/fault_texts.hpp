@@ -15,11 +15,11 @@ class FaultTexts {
  public:
   static const MetricFamily kFamily;
   /// Series of one target, for each kind of fault.
-  static constexpr std::size_t kMostPerKind = 10;
-  /// A new text replaces the exported one after this many successive rounds, and at most kMostChanges times
+  static constexpr std::size_t kMaxPerKind = 10;
+  /// A new text replaces the exported one after this many successive rounds, and at most kMaxChanges times
   /// during a fault. A text that contains a counter or a time would otherwise start a series in every round.
   static constexpr unsigned kRoundsToChange = 3;
-  static constexpr unsigned kMostChanges = 5;
+  static constexpr unsigned kMaxChanges = 5;
   /// A fault that returns within this many rounds is the same fault.
   static constexpr unsigned kRoundsRemembered = 120;
 

@@ -12,7 +12,7 @@ namespace {
 /// An upgrade script writes to the system tables of a node outside the cluster, but only in short bursts.
 constexpr unsigned kRoundsWithWrites = 3;
 /// One pair proves a split; the others only keep it proven while members come and go.
-constexpr std::size_t kMostSeparations = 256;
+constexpr std::size_t kMaxSeparations = 256;
 
 /// A system that needs a majority prevents a split, unless it names its sides and two claim that majority.
 bool can_split(const ClusterView& view) {
@@ -91,7 +91,7 @@ std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, con
 
 /// The overlap is proven from the later of the first two replies to the earlier of the last two requests.
 void SplitSides::note(const ClusterView& a, const ClusterView& b, const std::map<Pair, Separation>& before) {
-  if (separations_.size() >= kMostSeparations) return;
+  if (separations_.size() >= kMaxSeparations) return;
   const Pair pair{a.member, b.member};
   Separation separation{.sides = a.side + "\n" + b.side,
                         .since = std::max(a.asked.received, b.asked.received),

@@ -6,14 +6,14 @@
 namespace qw::signals {
 namespace {
 
-constexpr std::size_t kMostShardMembers = 256;
-constexpr std::size_t kMostShardPoints = 32;
+constexpr std::size_t kMaxShardMembers = 256;
+constexpr std::size_t kMaxShardPoints = 32;
 
 }  // namespace
 
 void ShardLag::begin() {
   // A member that misses a round keeps its history, unless there are too many.
-  if (members_.size() > kMostShardMembers)
+  if (members_.size() > kMaxShardMembers)
     std::erase_if(members_, [this](const auto& member) { return !worst_.contains(member.first); });
   worst_.clear();
 }
@@ -39,9 +39,9 @@ void ShardLag::update(Member& member, const ShardReplicas& fact) {
     // A primary that went back belongs to a new index of the same name.
     if (!points.empty() && points.back().position > replica.primary_position) points.clear();
     std::erase_if(points, [&replica](const Point& point) { return point.position <= replica.position; });
-    if (points.size() == kMostShardPoints) {
-      for (std::size_t i = 1; i < kMostShardPoints / 2; ++i) points[i] = points[2 * i];
-      points.resize(kMostShardPoints / 2);
+    if (points.size() == kMaxShardPoints) {
+      for (std::size_t i = 1; i < kMaxShardPoints / 2; ++i) points[i] = points[2 * i];
+      points.resize(kMaxShardPoints / 2);
     }
     if (points.empty() || points.back().position < replica.primary_position)
       points.push_back({fact.asked.received, replica.primary_position});

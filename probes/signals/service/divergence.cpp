@@ -12,9 +12,9 @@ namespace {
 
 /// A server does not read both counters at one instant, so a single contradiction proves nothing.
 constexpr int kEvidenceNeeded = 3;
-constexpr int kMostEvidence = 6;
+constexpr int kMaxEvidence = 6;
 /// The comparison is quadratic.
-constexpr std::size_t kMostComparedStates = 32;
+constexpr std::size_t kMaxComparedStates = 32;
 
 bool lacks_changes(const AppliedState& member, const AppliedState& peer) {
   return member.position >= peer.position && member.changes < peer.changes;
@@ -26,7 +26,7 @@ void Divergence::observe(const Facts& facts) {
   readings_.clear();
   const auto before = std::exchange(evidence_, {});
   const auto states =
-      std::span(facts.applied_states).first(std::min(facts.applied_states.size(), kMostComparedStates));
+      std::span(facts.applied_states).first(std::min(facts.applied_states.size(), kMaxComparedStates));
   for (const auto& member : states) {
     std::size_t peers = 0;
     std::size_t conflicts = 0;
@@ -37,7 +37,7 @@ void Divergence::observe(const Facts& facts) {
       const bool contradict = lacks_changes(member, peer) || lacks_changes(peer, member);
       const auto known = before.empty() ? before.end() : before.find({member.member, peer.member});
       const int evidence = (known == before.end() ? 0 : known->second) + (contradict ? 1 : -1);
-      if (evidence > 0) evidence_[{member.member, peer.member}] = std::min(evidence, kMostEvidence);
+      if (evidence > 0) evidence_[{member.member, peer.member}] = std::min(evidence, kMaxEvidence);
       if (evidence < kEvidenceNeeded) continue;
       ++conflicts;
       detail = fmt::format("revision {} at position {}, but {} has revision {} at position {}",

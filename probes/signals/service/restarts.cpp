@@ -10,7 +10,7 @@ namespace {
 /// Servers truncate their uptime to seconds, and some cache it.
 constexpr Nanoseconds kUptimeTolerance = std::chrono::seconds(2);
 constexpr std::size_t kRunsKept = 8;
-constexpr std::size_t kMostProcesses = 4096;
+constexpr std::size_t kMaxProcesses = 4096;
 constexpr Nanoseconds kProcessKept = std::chrono::minutes(20);
 
 }  // namespace
@@ -30,7 +30,7 @@ void Restarts::observe(const Facts& facts) {
   for (auto& [name, member] : members_) member.is_listed = false;
   for (const auto& process : facts.processes) {
     const bool is_known = members_.contains(process.member);
-    if (!is_known && members_.size() >= kMostProcesses) continue;
+    if (!is_known && members_.size() >= kMaxProcesses) continue;
     auto& member = members_[process.member];
     if (is_known && has_restarted(member, process)) ++member.restarts;
     if (std::ranges::find(member.runs, process.run) == member.runs.end()) member.runs.push_back(process.run);

@@ -25,7 +25,7 @@ constexpr Nanoseconds kFailureKept = std::chrono::minutes(2);
 /// Checks do not run in every round.
 constexpr Nanoseconds kSuccessKept = std::chrono::minutes(5);
 /// Member names also come from servers.
-constexpr std::size_t kMostServiceStates = 4096;
+constexpr std::size_t kMaxServiceStates = 4096;
 
 /// The server's own words explain more than a timeout does.
 enum ReasonRank : std::uint8_t { kByTimeout = 1, kByStall, kByRefusal };
@@ -94,7 +94,7 @@ void Service::observe(const Facts& facts) {
   for (const auto& result : stalled)
     add_failure(result, kStallLimit + failover_allowance(result, facts.traits), kByStall);
   for (const auto& result : facts.service) {
-    if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMostServiceStates) continue;
+    if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMaxServiceStates) continue;
     auto& state = states_[{result.operation, result.member}];
     // One write can succeed while others are refused, for example in another virtual host.
     if (state.failure && state.failure->current) continue;
@@ -111,7 +111,7 @@ void Service::observe(const Facts& facts) {
 
 void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int rank) {
   const Key key(result.operation, result.member);
-  if (states_.size() >= kMostServiceStates && !states_.contains(key)) return;
+  if (states_.size() >= kMaxServiceStates && !states_.contains(key)) return;
   auto& state = states_[key];
   state.success.reset();
   // A check also times out if the daemon itself is paused, so one result must not prove an outage.

@@ -12,7 +12,7 @@
 namespace qw::signals {
 namespace {
 
-constexpr std::size_t kMostChannelErrors = 5;
+constexpr std::size_t kMaxChannelErrors = 5;
 
 void drop_derived(Facts& facts) {
   facts.positions.clear();
@@ -40,7 +40,7 @@ void add_channels(const Topology& topology, const Writer& writer, Facts& into) {
       add_reading(kMysqlChannelUp, writer.state, one.runs() ? 1 : 0, "", into);
       if (!one.name.empty()) into.readings.back().labels.emplace_back("name", one.name);
     }
-    if (one.runs() || ++stopped > kMostChannelErrors) continue;
+    if (one.runs() || ++stopped > kMaxChannelErrors) continue;
     const std::string state =
         one.connecting && one.applies ? "connecting to " + one.address : "stopped without an error";
     reasons.append(reasons.empty() ? "" : ", ")

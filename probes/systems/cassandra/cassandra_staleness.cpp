@@ -39,7 +39,7 @@ Task<void> CassandraStaleness::poll(std::vector<CassandraConnection*> nodes, Fac
 /// A node that is cut off finds too few replicas while the others serve, so each is tried in turn.
 Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& nodes, Facts& into,
                                      SteadyTime deadline) {
-  constexpr std::size_t kMostWrites = 1024;
+  constexpr std::size_t kMaxWrites = 1024;
   // The number is also the write's timestamp, so that no node's clock decides which write wins.
   const auto statement = fmt::format(
       "INSERT INTO {0} (id, n) VALUES ('{1}', {2}) USING TTL 86400 AND TIMESTAMP {2}", table_, row_, number_);
@@ -47,7 +47,7 @@ Task<void> CassandraStaleness::write(const std::vector<CassandraConnection*>& no
     auto& node = *nodes[failures_ % nodes.size()];
     const auto written = co_await node.query(statement, deadline, wire::cql::Consistency::quorum);
     if (written && written->rows) {
-      if (acknowledged_.size() == kMostWrites)
+      if (acknowledged_.size() == kMaxWrites)
         std::erase_if(acknowledged_,
                       [drops = false](const auto&) mutable { return std::exchange(drops, !drops); });
       acknowledged_[number_] = written->times.received;

@@ -52,7 +52,7 @@ constexpr const MetricFamily* kCockroachFamilies[] = {
     &kMemberServing, &kMembersDown,     &kMembersUnseen,        &kCockroachTripped};
 
 /// Keeps the conversion of a reported number to an integer defined.
-constexpr double kMostLiveNodes = 1e6;
+constexpr double kMaxLiveNodes = 1e6;
 
 struct CockroachOptions {
   Access access;
@@ -111,7 +111,7 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachState> {
            .asked = times,
            .source = "cockroachdb",
            .node = state.identity(),
-           .alive = static_cast<unsigned>(std::clamp(vars.live_nodes.value_or(0), 0.0, kMostLiveNodes)),
+           .alive = static_cast<unsigned>(std::clamp(vars.live_nodes.value_or(0), 0.0, kMaxLiveNodes)),
            .nodes = static_cast<unsigned>(nodes.size()),
            .needs_majority = true,
            .serving = state.ready,

@@ -23,7 +23,7 @@ constexpr Nanoseconds kCostOfNode = std::chrono::microseconds(500);
 /// Up to this many nodes, the size of the pool does not explain a slow reply.
 constexpr std::ptrdiff_t kFewGossipNodes = 100;
 /// A view is recorded in every probe round, and a partitioned pool can have 30,000 disputed nodes.
-constexpr std::size_t kMostDisputed = 1000;
+constexpr std::size_t kMaxDisputed = 1000;
 constexpr std::pair<GossipState, const char*> kGossipStates[] = {{GossipState::alive, "alive"},
                                                                  {GossipState::leaving, "leaving"},
                                                                  {GossipState::left, "left"},
@@ -49,7 +49,7 @@ NodeHashes disputed_in(const std::vector<ConsulGossip::View>& views, const std::
   }
   NodeHashes out;
   for (const auto& [node, count] : reports) {
-    if (count < servers && out.size() < kMostDisputed) out.push_back(node);
+    if (count < servers && out.size() < kMaxDisputed) out.push_back(node);
   }
   return out;
 }

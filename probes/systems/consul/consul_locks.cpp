@@ -42,13 +42,13 @@ Task<Result<ConsulLocks::KeyReply>> ConsulLocks::read_key(std::string name, Stea
 /// The list of holders keeps ended sessions until another contender removes them. As in Consul's own client,
 /// a holder is alive while its session holds its contender key.
 Task<Result<Grant>> ConsulLocks::read_semaphore(std::string name, KeyReply semaphore, SteadyTime deadline) {
-  constexpr std::size_t kMostHolders = 64;
+  constexpr std::size_t kMaxHolders = 64;
   const auto holders = wire::parse_consul_semaphore(net::from_base64(semaphore.key.value).value_or(""));
   if (!holders) co_return std::unexpected(holders.error().within("semaphore"));
   const auto prefix = name.substr(0, name.rfind('/') + 1);
   Grant grant{.scope = {}, .member = keeper_.name(), .asked = semaphore.times};
   for (std::size_t i = 0; i < holders->size() && grant.holder.empty(); ++i) {
-    if (i == kMostHolders)
+    if (i == kMaxHolders)
       co_return fail(ErrorKind::too_large,
                      "the semaphore lists more than 64 holders whose sessions have ended");
     const auto& session = (*holders)[i];

@@ -11,9 +11,9 @@ namespace qw::probes {
 namespace {
 
 /// Two polls miss a record with a tenth of the weight once in 1,000 times.
-constexpr int kMostRepeats = 32;
+constexpr int kMaxRepeats = 32;
 /// Each round records the answers again.
-constexpr std::size_t kMostAddresses = 256;
+constexpr std::size_t kMaxAddresses = 256;
 
 using NameAnswers = std::vector<Result<NameAnswer>>;
 
@@ -76,7 +76,7 @@ bool has_record(const NameAnswer& answer, const NameRecord& record) {
 void add_records(const net::AddressReply& reply, NameAnswer& into) {
   const auto add = [&into](NameRecord record) {
     const auto count = std::ranges::count(into.records, record.type, &NameRecord::type);
-    if (static_cast<std::size_t>(count) < kMostAddresses && !has_record(into, record))
+    if (static_cast<std::size_t>(count) < kMaxAddresses && !has_record(into, record))
       into.records.push_back(std::move(record));
   };
   for (const auto& address : reply.addresses) add(address_record(asio::ip::make_address(address)));
@@ -151,7 +151,7 @@ Task<bool> query_further(const ProbeContext& context, NameServer server, const N
       answer.serial = soa->serial;
     }
   }
-  for (int repeats = 0; repeats < kMostRepeats; ++repeats) {
+  for (int repeats = 0; repeats < kMaxRepeats; ++repeats) {
     const auto type = disputed_type(answer, first);
     if (!type) break;
     const auto reply = co_await query_server(context, server, answer.name, *type, deadline);

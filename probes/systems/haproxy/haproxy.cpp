@@ -17,7 +17,7 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::size_t kMostBackends = 2000;
+constexpr std::size_t kMaxBackends = 2000;
 constexpr Nanoseconds kRetryTooLargeAfter = std::chrono::minutes(1);
 
 struct HaproxyOptions {
@@ -154,7 +154,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
         if (ignored++ == 0) facts.backends.push_back({answer.member, answer.times, name, expect});
         continue;
       }
-      if (!options_.expected.by_name.contains(name) && ++unlisted > kMostBackends) continue;
+      if (!options_.expected.by_name.contains(name) && ++unlisted > kMaxBackends) continue;
       facts.backends.push_back({answer.member, answer.times, name, expect, balancing_of(backend),
                                 backend.used, servers_of(backend)});
       if (expect == BackendExpectation::one_up) add_claims(answer, name, facts);
@@ -171,7 +171,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
           hint("load imbalance cannot be evaluated because HAProxy does not report its balancing algorithm: "
                "set `stats show-legends`, or `level operator` on the socket",
                answer.member));
-    if (unlisted > kMostBackends)
+    if (unlisted > kMaxBackends)
       warn(GapReason::limit,
            "only 2,000 backends are monitored in addition to those named in 'backends': name or ignore the "
            "others there");

@@ -7,7 +7,7 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::uint64_t kMostFetched = 1U << 20U;
+constexpr std::uint64_t kMaxFetched = 1U << 20U;
 
 std::string print_offset(EventPlace place) {
   return fmt::format("offset {} of partition {}", place.second, place.first);
@@ -97,7 +97,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   if (!done) co_return done;
   if (!connection.version_of<FetchRequest>())
     co_return fail(ErrorKind::protocol, "the broker offers no supported Fetch version");
-  const auto most = static_cast<std::int32_t>(std::min(kMostFetched, check_.options().max_bytes_per_second));
+  const auto most = static_cast<std::int32_t>(std::min(kMaxFetched, check_.options().max_bytes_per_second));
   std::vector<KafkaRequest> requests;
   requests.push_back(connection.prepare(FetchRequest{.topic = check_.options().topic,
                                                      .partition = unread.partition,

@@ -12,9 +12,9 @@ namespace kafka = wire::kafka;
 namespace {
 
 /// The limit of a response. Its first batch may exceed it.
-constexpr std::int32_t kMostBytes = 64 << 10;
+constexpr std::int32_t kMaxBytes = 64 << 10;
 /// Per leader and poll. The rest wait for the next poll.
-constexpr std::size_t kMostQuestions = 64;
+constexpr std::size_t kMaxQuestions = 64;
 
 }  // namespace
 
@@ -27,7 +27,7 @@ Task<void> KafkaReads::query(const std::vector<ReadQuestion>& questions, Facts& 
                           !rights_.is_refused(KafkaRights::Right::read_topic, question.topic);
     if (!possible) continue;
     auto& share = shares[partition->leader];
-    if (share.size() < kMostQuestions) share.push_back(&question);
+    if (share.size() < kMaxQuestions) share.push_back(&question);
   }
   std::vector<Task<bool>> tasks;
   for (auto& [leader, share] : shares) {
@@ -48,7 +48,7 @@ Task<bool> KafkaReads::query_leader(KafkaConnection& connection, std::vector<con
         connection.prepare(kafka::FetchRequest{.topic = question->topic,
                                                .partition = question->partition,
                                                .from = static_cast<std::int64_t>(question->from),
-                                               .most_bytes = kMostBytes}));
+                                               .most_bytes = kMaxBytes}));
   }
   const KafkaTake take = [this, &questions, &into](std::size_t i, const KafkaReply& reply) -> Result<void> {
     const auto read = kafka::FetchReply::read(reply.body, reply.version);

@@ -14,7 +14,7 @@ namespace {
 /// The permission may have been granted in the meantime.
 constexpr std::uint64_t kRetryRefusedAfterRounds = 60;
 /// More than these are not counted.
-constexpr std::size_t kMostNames = 100'000;
+constexpr std::size_t kMaxNames = 100'000;
 constexpr std::size_t kNamed = 3;
 
 struct RightWarning {
@@ -47,7 +47,7 @@ void KafkaRights::refused(Right right, std::string_view name) {
   const auto known = rounds.find(name);
   if (known != rounds.end()) {
     known->second = round_;
-  } else if (rounds.size() < kMostNames) {
+  } else if (rounds.size() < kMaxNames) {
     rounds.emplace(name, round_);
   }
 }

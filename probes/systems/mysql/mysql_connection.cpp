@@ -32,8 +32,8 @@ namespace qw::probes {
 namespace {
 
 /// A set of GTIDs with a thousand servers in it has 60 kB.
-constexpr std::size_t kMostMysqlBytes = 1U << 20U;
-constexpr std::size_t kMostMysqlRows = 1024, kMostMysqlColumns = 128;
+constexpr std::size_t kMaxMysqlBytes = 1U << 20U;
+constexpr std::size_t kMaxMysqlRows = 1024, kMaxMysqlColumns = 128;
 /// The host name may resolve to another address by then. A login also resets the server's count of aborted
 /// handshakes, which includes those of the certificate check.
 constexpr Nanoseconds kMysqlKept = std::chrono::minutes(10);
@@ -126,7 +126,7 @@ wire::SqlRow read_mysql_row(MYSQL_RES* result, MYSQL_ROW row) {
   const auto* const lengths = mysql_fetch_lengths(result);
   const auto* const columns = mysql_fetch_fields(result);
   wire::SqlRow out;
-  for (std::size_t i = 0; i < std::min<std::size_t>(mysql_num_fields(result), kMostMysqlColumns); ++i) {
+  for (std::size_t i = 0; i < std::min<std::size_t>(mysql_num_fields(result), kMaxMysqlColumns); ++i) {
     if (row[i] != nullptr)
       out.values[lower_case(std::string_view(columns[i].name).substr(0, 64))].assign(row[i], lengths[i]);
   }
@@ -143,7 +143,7 @@ thread_local const MysqlHandshake* mysql_handshake = nullptr;
 
 /// Returns a positive number if the socket is ready. Never waits outside a handshake.
 int wait_in_handshake(my_socket socket, my_bool reads, int /*timeout*/) {
-  if (mysql_handshake == nullptr || bytes_received(socket) > kMostMysqlBytes) return 0;
+  if (mysql_handshake == nullptr || bytes_received(socket) > kMaxMysqlBytes) return 0;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(mysql_handshake->deadline -
                                                                  std::chrono::steady_clock::now());
   pollfd watched{socket, static_cast<short>(reads != 0 ? POLLIN : POLLOUT), 0};
@@ -295,7 +295,7 @@ void MysqlConnection::set_options(Handle& handle) const {
   const unsigned no = 0;
   const my_bool yes = 1;
   set(MYSQL_OPT_NONBLOCK, &stack);
-  set(MYSQL_OPT_MAX_ALLOWED_PACKET, &kMostMysqlBytes);
+  set(MYSQL_OPT_MAX_ALLOWED_PACKET, &kMaxMysqlBytes);
   // By default, a server may request any local file, or the password in clear text.
   set(MYSQL_OPT_LOCAL_INFILE, &no);
   std::string plugins = "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519";
@@ -408,7 +408,7 @@ Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadl
   using Descriptor = asio::posix::stream_descriptor;
   while (true) {
     const int socket = mysql_get_socket(handle.mysql);
-    if (bytes_received(socket) + handle.local_bytes > handle.received + kMostMysqlBytes)
+    if (bytes_received(socket) + handle.local_bytes > handle.received + kMaxMysqlBytes)
       co_return fail(ErrorKind::too_large, "the reply is larger than 1 MiB");
     if (handle.awaited == 0) co_return Result<void>();
     const bool writes = (handle.awaited & MYSQL_WAIT_WRITE) != 0;
@@ -440,7 +440,7 @@ Task<Result<SqlAnswer>> MysqlConnection::execute(std::string statement, SteadyTi
   h.go_on = [&h](int ready) { return mysql_fetch_row_cont(&h.row, h.result, ready); };
   std::uint64_t kept = 0;
   while (h.result != nullptr) {
-    if (answer.rows->size() > kMostMysqlRows)
+    if (answer.rows->size() > kMaxMysqlRows)
       co_return fail(ErrorKind::too_large, "the reply has more than 1,024 rows");
     net::clear_tls_errors();
     h.awaited = mysql_fetch_row_start(&h.row, h.result);

@@ -30,7 +30,7 @@ Result<net::HostPort> parse_mysql_member(std::string_view text) {
 }
 
 Access read_mysql_access(config::Fields& fields) {
-  constexpr std::size_t kMostSockets = 16;
+  constexpr std::size_t kMaxSockets = 16;
   Access out;
   std::vector<std::string> texts, addresses;
   out.found = fields.addresses("members", &texts, {.canonical = &canonical_mysql_member},
@@ -47,7 +47,7 @@ Access read_mysql_access(config::Fields& fields) {
       fields.check("members", false, quote_typed(text) + ": " + socket.error().message());
     }
   }
-  fields.check("members", seen.size() <= kMostSockets, "has more than 16 Unix sockets");
+  fields.check("members", seen.size() <= kMaxSockets, "has more than 16 Unix sockets");
   out.members.assign(seen.begin(), seen.end());
   std::ranges::move(read_members(fields, {.default_port = kMysqlPort}, addresses, seen),
                     std::back_inserter(out.members));

@@ -26,9 +26,9 @@ namespace {
 // A leader sends a heartbeat each second, and gives up after 10 to 20 s without a quorum.
 constexpr Nanoseconds kLostAfter = std::chrono::seconds(10);
 /// Each account costs a request. The streams of further accounts are evaluated without terms.
-constexpr std::size_t kMostAccounts = 32;
+constexpr std::size_t kMaxAccounts = 32;
 /// With more consumers on a server, terms are requested stream by stream, as for that many accounts.
-constexpr std::uint64_t kMostRaftsListed = 1000;
+constexpr std::uint64_t kMaxRaftsListed = 1000;
 constexpr Nanoseconds kLargeRememberedFor = std::chrono::minutes(10);
 /// Turning this many streams into facts takes about a millisecond.
 constexpr std::size_t kManyStreams = 300;
@@ -138,9 +138,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
   Task<Result<void>> fetch_terms(HttpMember& member, ServerAnswer& answer, SteadyTime deadline) const {
     std::set<std::string> queries{""};
     // The page of an account has the groups of all its consumers too.
-    const bool by_stream = answer.state.jetstream.consumers > kMostRaftsListed;
+    const bool by_stream = answer.state.jetstream.consumers > kMaxRaftsListed;
     for (const auto& stream : answer.state.jetstream.streams) {
-      if (queries.size() > kMostAccounts) break;
+      if (queries.size() > kMaxAccounts) break;
       const auto account = "?acc=" + net::encode_part(stream.account_id);
       if (!by_stream) {
         queries.insert(account);

@@ -15,7 +15,7 @@ constexpr Nanoseconds kConsumerElection = std::chrono::seconds(10);
 constexpr Nanoseconds kGoneReportedFor = std::chrono::hours(1);
 /// The counts of a consumer survive this long without a leader.
 constexpr Nanoseconds kCountsKeptFor = std::chrono::minutes(1);
-constexpr std::size_t kMostNatsConsumers = 40'000;
+constexpr std::size_t kMaxNatsConsumers = 40'000;
 
 // Names may contain spaces, which bookmarks may not.
 std::string hex_of_name(std::string_view name) {
@@ -89,7 +89,7 @@ void NatsConsumers::add(std::span<const Answer<NatsState>> answers, const NatsMe
   const auto all = list(answers);
   into.backlogs.reserve(all.size());
   for (const auto& [key, listed] : all) {
-    if (known_.size() >= kMostNatsConsumers && !known_.contains(key)) continue;
+    if (known_.size() >= kMaxNatsConsumers && !known_.contains(key)) continue;
     auto& known = known_[key];
     if (known.led == SteadyTime()) known.led = now;
     if (listed.leader == nullptr) continue;

@@ -117,7 +117,7 @@ void NatsListing::start(NatsRound& round) {
   for (auto& part : *parts_) {
     const auto& state = part.answer.state;
     if (state.with_consumers || state.jetstream.streams.empty()) continue;
-    if (state.to_list > wire::kMostNatsListed) {
+    if (state.to_list > wire::kMaxNatsListed) {
       part.error = Error(ErrorKind::too_large, "too many consumers");
       continue;
     }

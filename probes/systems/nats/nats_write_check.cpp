@@ -62,8 +62,8 @@ Task<Result<wire::NatsOperation>> NatsWriter::publish(SteadyTime deadline) {
                          .append(request.reveal()));
   }
   auto written = co_await stream_->write(request.reveal(), deadline);
-  constexpr int kMostOperations = 1000;
-  for (int i = 0; written && i < kMostOperations; ++i) {
+  constexpr int kMaxOperations = 1000;
+  for (int i = 0; written && i < kMaxOperations; ++i) {
     auto reply = co_await receive(deadline);
     if (!reply ||
         (reply->kind != Kind::ping && reply->kind != Kind::other && reply->kind != Kind::tls_required))

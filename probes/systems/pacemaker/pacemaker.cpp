@@ -42,9 +42,9 @@ class CrmMon {
 
   /// Any client of the HTTP server can call this, so concurrency is limited.
   Task<Result<std::string>> query_for_peer(SteadyTime deadline) {
-    constexpr long kMostAtOnce = 8;
+    constexpr long kMaxAtOnce = 8;
     const auto turn = turns_;
-    if (turn.use_count() > kMostAtOnce) co_return fail(ErrorKind::internal, "too many concurrent requests");
+    if (turn.use_count() > kMaxAtOnce) co_return fail(ErrorKind::internal, "too many concurrent requests");
     auto text = co_await query(deadline);
     co_return text;
   }

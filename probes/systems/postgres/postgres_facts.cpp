@@ -234,9 +234,9 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
     const auto& table = answers[part].table;
     if (!table) {
       (is_unsupported_by_postgres(table.error()) ? said.unsupported : said.hidden).push_back(name);
-    } else if (table->size() > kMostRows) {
+    } else if (table->size() > kMaxRows) {
       said.cut.push_back(name);
-      reader(PostgresTable(table->begin(), table->begin() + kMostRows), said);
+      reader(PostgresTable(table->begin(), table->begin() + kMaxRows), said);
     } else {
       reader(*table, said);
     }

@@ -110,12 +110,12 @@ std::vector<std::string> statements(int server_version, bool is_confirmation) {
   std::vector<std::string> out;
   for (const auto text : {kRole, kLog, kIdentity, kReceiver}) out.emplace_back(text);
   if (is_confirmation) return out;
-  out.push_back(fmt::format(kSenders, kMostRows + 1));
+  out.push_back(fmt::format(kSenders, kMaxRows + 1));
   out.push_back(
       fmt::format(kSlots, fmt::arg("synced", server_version < kVersion17 ? "false" : "synced"),
                   fmt::arg("lost", server_version < kVersion13 ? "NULL::boolean" : "(wal_status = 'lost')"),
-                  fmt::arg("most", kMostRows + 1)));
-  out.push_back(fmt::format(kCommits, kMostRows));
+                  fmt::arg("most", kMaxRows + 1)));
+  out.push_back(fmt::format(kCommits, kMaxRows));
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),

@@ -63,7 +63,7 @@ struct ActivityColumn {
 };
 
 /// The limit on the rows that are read of senders and slots.
-inline constexpr std::size_t kMostRows = 64;
+inline constexpr std::size_t kMaxRows = 64;
 
 std::vector<std::string> statements(int server_version, bool is_confirmation);
 

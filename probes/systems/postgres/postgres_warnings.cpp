@@ -53,9 +53,9 @@ void add_warnings(const PostgresSaid& server, Facts& into) {
     hidden(GapPart::replication, GapReason::limit,
            part == "slots"
                ? fmt::format("only the first {} replication slots are monitored: drop unused slots",
-                             postgres::kMostRows)
+                             postgres::kMaxRows)
                : fmt::format("only the first {} WAL senders are monitored: list the standbys as members",
-                             postgres::kMostRows));
+                             postgres::kMaxRows));
   }
 }
 

@@ -15,7 +15,7 @@ namespace qw::probes {
 namespace {
 
 /// Each queue costs a request, which the broker forwards to all members of the queue.
-constexpr std::size_t kMostReplicated = 20;
+constexpr std::size_t kMaxReplicated = 20;
 /// As long as elections count as recent.
 constexpr Nanoseconds kNewLeaderReportedFor = std::chrono::minutes(15);
 
@@ -96,13 +96,13 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
   leaders_ = std::move(leaders);
 
   sort_stably(replicated, [&ranked](std::size_t at) { return ~ranked[at].second->published.value_or(0); });
-  replicated.resize(std::min(replicated.size(), kMostReplicated));
+  replicated.resize(std::min(replicated.size(), kMaxReplicated));
   for (const auto at : replicated) ranked[at].first = std::min(ranked[at].first, QueueNeed::busy);
   std::set<const wire::RabbitmqQueue*> busiest;
   for (const auto at : replicated) busiest.insert(ranked[at].second);
 
-  if (ranked.size() > kMostReported) sort_stably(ranked, &Ranked::first);
-  ranked.resize(std::min(ranked.size(), kMostReported));
+  if (ranked.size() > kMaxReported) sort_stably(ranked, &Ranked::first);
+  ranked.resize(std::min(ranked.size(), kMaxReported));
   omitted_ = static_cast<std::uint32_t>(queues.size() - ranked.size());
   reported_.clear();
   busiest_.clear();

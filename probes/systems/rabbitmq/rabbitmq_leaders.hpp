@@ -25,7 +25,7 @@ class RabbitmqLeaders {
  public:
   /// Every queue is checked, but only this many get facts: those that are worst off. That is twice as many
   /// as a target exports, and each costs 10 kB.
-  static constexpr std::size_t kMostReported = 400;
+  static constexpr std::size_t kMaxReported = 400;
 
   /// Takes the monitored quorum queues of a listing.
   void take(std::span<const wire::RabbitmqQueue* const> queues, SteadyTime now);

@@ -20,9 +20,9 @@ constexpr std::uint64_t kFewQueues = 100;
 /// Up to this many, the survey is quick enough to come first.
 constexpr std::uint64_t kQuickSurveyQueues = 1000;
 /// A request for one queue costs the broker about 1 ms, however many there are.
-constexpr std::size_t kMostNamedQueues = 32;
+constexpr std::size_t kMaxNamedQueues = 32;
 /// Of a first listing that is still running, this many are shown, for `once`.
-constexpr std::size_t kMostPreviewed = 2000;
+constexpr std::size_t kMaxPreviewed = 2000;
 constexpr ListingSubject kRabbitmqSubject{.part = GapPart::queues,
                                           .things = "queues",
                                           .remedy = "select fewer by name or prefix with 'queues.include'"};
@@ -149,7 +149,7 @@ Task<bool> RabbitmqQueues::stand_in(Facts& into) {
     const auto& arrived = attempt_.listing->queues;
     RabbitmqListing part;
     part.queues.assign(arrived.begin(),
-                       arrived.begin() + std::min(std::ssize(arrived), std::ptrdiff_t{kMostPreviewed}));
+                       arrived.begin() + std::min(std::ssize(arrived), std::ptrdiff_t{kMaxPreviewed}));
     part.vhosts = attempt_.listing->vhosts;
     co_await report(part, false, into);
     background_.forget();
@@ -232,7 +232,7 @@ void RabbitmqQueues::plan_names(const RabbitmqBacklogs::Listed& listed, bool all
   names_.clear();
   if (!all_found || down_ > 0 || !filter_.has_only_plain_names()) return;
   const auto needed = RabbitmqBacklogs::find_needed(listed);
-  if (needed.size() > kMostNamedQueues) return;
+  if (needed.size() > kMaxNamedQueues) return;
   for (const auto* queue : needed) names_.emplace_back(queue->vhost, queue->name);
 }
 

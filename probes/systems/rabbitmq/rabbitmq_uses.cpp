@@ -123,8 +123,8 @@ RabbitmqUses::Use RabbitmqUses::use_of(const wire::RabbitmqQueue& queue, const L
 std::vector<RabbitmqUses::Use> RabbitmqUses::find(const RabbitmqQueueList& queues,
                                                   const HadConsumer& had_consumer, bool complete) {
   // The bound is for a broker that never delivers a complete list.
-  constexpr std::size_t kMostRemembered = 40'000;
-  if (complete || dead_.size() > kMostRemembered) dead_.clear();
+  constexpr std::size_t kMaxRemembered = 40'000;
+  if (complete || dead_.size() > kMaxRemembered) dead_.clear();
   route_default_exchange(queues);
   Listing listing{.by_topic = {}, .had_consumer = &had_consumer};
   for (const auto& queue : queues) {
@@ -157,7 +157,7 @@ std::vector<RabbitmqUses::Use> RabbitmqUses::find(const RabbitmqQueueList& queue
 
 std::vector<wire::RabbitmqQueue> RabbitmqUses::find_neighbours(const RabbitmqQueueList& queues,
                                                                const std::vector<bool>& monitored) const {
-  constexpr std::size_t kMostNeighbours = 1000;
+  constexpr std::size_t kMaxNeighbours = 1000;
   std::set<std::string> topics, targets;
   std::set<const std::vector<std::string>*> ways;
   for (std::size_t i = 0; i < queues.size(); ++i) {
@@ -170,7 +170,7 @@ std::vector<wire::RabbitmqQueue> RabbitmqUses::find_neighbours(const RabbitmqQue
   std::map<const std::vector<std::string>*, unsigned> sources;
   constexpr unsigned kSourcesOfRoute = 8;
   std::vector<wire::RabbitmqQueue> out;
-  for (std::size_t i = 0; i < queues.size() && out.size() < kMostNeighbours; ++i) {
+  for (std::size_t i = 0; i < queues.size() && out.size() < kMaxNeighbours; ++i) {
     if (monitored[i]) continue;
     const auto& way = targets_of(queues[i]);
     const bool source = ++sources[&way] <= kSourcesOfRoute &&

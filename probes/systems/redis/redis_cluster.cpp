@@ -34,7 +34,7 @@ namespace {
 // after a change, and otherwise at this interval.
 constexpr Nanoseconds kListAgain = std::chrono::seconds(30);
 // While nothing changes, only this many nodes are queried at that interval, and the others rarely.
-constexpr unsigned kMostListsAgain = 16;
+constexpr unsigned kMaxListsAgain = 16;
 constexpr Nanoseconds kListAgainAtLatest = std::chrono::minutes(10);
 // Each refusal is a line in the ACL LOG.
 constexpr Nanoseconds kTryRefusedAgain = std::chrono::minutes(1);
@@ -85,7 +85,7 @@ Task<Result<void>> RedisCluster::query_node(RedisConnection& connection, const R
       listing_since_ = now;
       lists_again_ = 0;
     }
-    if (same && ++lists_again_ > kMostListsAgain && now - report.listed < kListAgainAtLatest)
+    if (same && ++lists_again_ > kMaxListsAgain && now - report.listed < kListAgainAtLatest)
       co_return Result<void>();
   }
   const auto list = co_await query_cluster_command("NODES", connection, deadline);

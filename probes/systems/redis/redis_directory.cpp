@@ -7,11 +7,11 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::size_t kMostListedNodes = 64;
+constexpr std::size_t kMaxListedNodes = 64;
 
 void add_listed_node(const wire::SentinelMaster& node, std::set<net::HostPort>& into) {
   const auto address = net::HostPort::parse(net::HostPort{node.ip, node.port}.print(), node.port);
-  if (address && into.size() < kMostListedNodes) into.insert(*address);
+  if (address && into.size() < kMaxListedNodes) into.insert(*address);
 }
 
 }  // namespace

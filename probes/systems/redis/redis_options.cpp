@@ -105,8 +105,8 @@ void check(config::Fields& fields, RedisOptions& options) {
   options.nodes = read_members(fields, {.default_port = kRedisPort}, options.members, seen);
   options.sentinel_nodes =
       read_members(fields, {.key = "sentinels", .default_port = kSentinelPort}, options.sentinels, seen);
-  constexpr std::size_t kMostLists = 1000;
-  fields.check("lists", options.lists.size() <= kMostLists,
+  constexpr std::size_t kMaxLists = 1000;
+  fields.check("lists", options.lists.size() <= kMaxLists,
                "has more than 1000 keys: split them across several targets");
   fields.check("sentinel_master", !options.sentinel_master || options.has_sentinels, "needs 'sentinels'");
   check_elasticache(fields, options);

@@ -107,8 +107,8 @@ Task<std::vector<std::string>> RedisService::add_facts(std::span<const RedisResp
     poll.masters[node->member] = node;
     if (!node->info_refused) with_info.push_back({node->member, true});
   }
-  constexpr std::size_t kMostMasters = 4096;
-  if (masters_.size() > kMostMasters) masters_.clear();
+  constexpr std::size_t kMaxMasters = 4096;
+  if (masters_.size() > kMaxMasters) masters_.clear();
   co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
                         into, deadline);
   co_return masters;

@@ -5,7 +5,7 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::size_t kMostHistories = 8;  // of a node
+constexpr std::size_t kMaxHistories = 8;  // of a node
 
 bool contains(const std::vector<std::string>& histories, const std::string& replid) {
   return std::ranges::find(histories, replid) != histories.end();
@@ -13,7 +13,7 @@ bool contains(const std::vector<std::string>& histories, const std::string& repl
 
 void note(std::vector<std::string>& histories, const std::string& replid) {
   if (replid.empty() || contains(histories, replid)) return;
-  if (histories.size() == kMostHistories) histories.erase(histories.begin());
+  if (histories.size() == kMaxHistories) histories.erase(histories.begin());
   histories.push_back(replid);
 }
 

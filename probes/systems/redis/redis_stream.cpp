@@ -9,10 +9,10 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::size_t kMostGroups = 200;
+constexpr std::size_t kMaxGroups = 200;
 // XRANGE sends whole entries, only to be counted.
-constexpr std::uint64_t kMostCounted = 10'000;
-constexpr std::size_t kMostCountedBytes = 4U << 20U;
+constexpr std::uint64_t kMaxCounted = 10'000;
+constexpr std::size_t kMaxCountedBytes = 4U << 20U;
 constexpr std::uint64_t kAlwaysCounted = 100;
 
 bool is_before_all(wire::EntryId id, const wire::StreamInfo& stream) {
@@ -44,8 +44,8 @@ Task<Result<void>> RedisStream::query_groups(std::string member, RedisDatabase m
   if (!groups || !stream) co_return std::unexpected(groups ? stream.error() : groups.error());
   note_end(stream->last);
   Result<void> outcome;
-  if (groups->size() > kMostGroups) {
-    groups->resize(kMostGroups);
+  if (groups->size() > kMaxGroups) {
+    groups->resize(kMaxGroups);
     outcome = fail(ErrorKind::too_large, "the stream has more than 200 consumer groups");
   }
   std::map<std::string, Seen> all;
@@ -92,9 +92,9 @@ Task<Result<void>> RedisStream::count_waiting(Seen& now, RedisDatabase master, S
   }
   const auto expected = expect_waiting(now);
   RedisEntries entries(master, key_.key, now.group.delivered, now.stream.last);
-  const auto most = expected > kAlwaysCounted ? 1 : kMostCounted;
+  const auto most = expected > kAlwaysCounted ? 1 : kMaxCounted;
   Result<void> outcome;
-  for (std::size_t bytes = 0; !entries.at_end() && backlog.waiting < most && bytes < kMostCountedBytes;) {
+  for (std::size_t bytes = 0; !entries.at_end() && backlog.waiting < most && bytes < kMaxCountedBytes;) {
     const auto page = co_await entries.next(deadline);
     if (!page) {
       outcome = std::unexpected(page.error());
@@ -187,8 +187,8 @@ Task<Result<void>> RedisStream::query_pending(Seen& now, RedisDatabase master, S
 }
 
 void RedisStream::note_end(wire::EntryId last) {
-  constexpr std::size_t kMostEnds = 256;
-  if (ends_.size() == kMostEnds) {
+  constexpr std::size_t kMaxEnds = 256;
+  if (ends_.size() == kMaxEnds) {
     bool kept = false;
     std::erase_if(ends_, [&kept](const wire::EntryId&) { return std::exchange(kept, !kept); });
   }

@@ -24,8 +24,8 @@ CheckResult redis_write_failure(const wire::RespValue& reply) {
 }  // namespace
 
 Task<CheckResult> RedisWriter::write(std::shared_ptr<RedisWriter> self, SteadyTime deadline) {
-  constexpr int kMostKeysTried = 64;
-  for (int tried = 0; tried < kMostKeysTried; ++tried) {
+  constexpr int kMaxKeysTried = 64;
+  for (int tried = 0; tried < kMaxKeysTried; ++tried) {
     RedisPipeline pipeline;
     pipeline.add({"SET", fmt::format("quorumwatch:write-check:{}", self->key_number_), "1", "EX", "3600"});
     const auto exchange = co_await self->connection_.exchange(pipeline, deadline);

@@ -12,9 +12,9 @@ namespace {
 
 constexpr std::size_t kWorkflowTasks = 0, kActivityTasks = 1;
 /// The newest running workflows. Each costs a request.
-constexpr std::size_t kMostSampled = 50;
+constexpr std::size_t kMaxSampled = 50;
 /// Old workflows are checked for retries even if nothing is suspect, so fewer are.
-constexpr std::size_t kMostCheckedForRetries = 20;
+constexpr std::size_t kMaxCheckedForRetries = 20;
 /// As many windows as the queue signal allows for retries.
 constexpr int kOldWorkflowWindows = 5;
 /// The server caches its statistics for 5 s, including the age of the oldest task.
@@ -85,7 +85,7 @@ Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalLi
   const auto own = fmt::format(" AND TaskQueue='{}'", name_);
   // Servers before 1.30 do not know this attribute.
   auto sample = co_await take_sample(server, budget, own + " AND TemporalReportedProblems IS NOT NULL",
-                                     kMostSampled, deadline);
+                                     kMaxSampled, deadline);
   auto most_retried = sample.value_or(Sample()).tasks[kWorkflowTasks];
   bool interrupted = sample && sample->interrupted;
   if (sample) {
@@ -93,7 +93,7 @@ Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalLi
     sample->whole = false;
   }
   if (!sample || are_counts_suspect())
-    sample = co_await take_sample(server, budget, own, kMostSampled, deadline);
+    sample = co_await take_sample(server, budget, own, kMaxSampled, deadline);
   // A slow server must not resolve the alert of a workflow that was not reached this time.
   interrupted = interrupted || !sample || sample->interrupted;
   if (interrupted && sample_.tasks[kWorkflowTasks].attempts > most_retried.attempts)
@@ -105,7 +105,7 @@ Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalLi
   }
   if (!sample) co_return std::unexpected(sample.error());
   if (is_activity_count_suspect()) {
-    auto all = co_await take_sample(server, budget, "", kMostSampled, deadline);
+    auto all = co_await take_sample(server, budget, "", kMaxSampled, deadline);
     if (!all) co_return std::unexpected(all.error());
     of_namespace_ = std::move(*all);
   } else {
@@ -129,7 +129,7 @@ Task<void> TemporalQueue::find_retries(HttpMember& server, TemporalListBudget& b
     searched_for_retries_ = listed_;
     const auto old = fmt::format(" AND TaskQueue='{}' AND StartTime<'{}'", name_,
                                  format_time(now_ - (kOldWorkflowWindows * window_)));
-    auto listed = co_await take_sample(server, budget, old, kMostCheckedForRetries, deadline);
+    auto listed = co_await take_sample(server, budget, old, kMaxCheckedForRetries, deadline);
     if (listed) found = std::move(*listed);
   }
   co_await describe(server, std::vector(followed.begin(), followed.end()), found, deadline);

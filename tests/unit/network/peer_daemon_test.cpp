@@ -136,8 +136,7 @@ TEST_F(PeerFetch, TimeoutsOfAPeerThatHasSharedDoNotPauseFetching) {
 }
 
 TEST_F(PeerFetch, OversizedAndForeignRepliesAreIgnoredAndPauseFetching) {
-  const auto& large =
-      add_peer("127.0.0.2", response(200, std::string(kShared).append(kMostSharedBytes, 'x')));
+  const auto& large = add_peer("127.0.0.2", response(200, std::string(kShared).append(kMaxSharedBytes, 'x')));
   const auto& foreign = add_peer("127.0.0.3", response(200, "<html>"));
   const auto& endless = add_peer("127.0.0.4", "HTTP/1.1 200 OK\r\n\r\n", net::test::flood);
   servers_.back()->script().endless = std::string(4096, 'x');

@@ -160,7 +160,7 @@ TEST(UnreadableOffsets, AnswersAreJoinedAndBounded) {
   known.truncate(22);
   EXPECT_EQ(known.skip(10), 10U);
   for (std::uint64_t i = 0; i < 100; ++i) known.add(read(i * 10, i * 10 + 5, i * 10 + 5));
-  EXPECT_EQ(known.size(), UnreadableOffsets::kMostStretches);
+  EXPECT_EQ(known.size(), UnreadableOffsets::kMaxStretches);
   EXPECT_EQ(known.skip(990), 995U) << "readers go forward";
 }
 

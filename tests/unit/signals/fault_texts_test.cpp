@@ -62,7 +62,7 @@ TEST_F(FaultTextsTest, OneFaultStartsALimitedNumberOfSeries) {
   std::set<std::vector<std::string>> seen;
   for (unsigned round = 0; round < 1000; ++round)
     seen.insert(exported(nodes_down(std::to_string(round / 5))));
-  EXPECT_THAT(seen, SizeIs(1 + FaultTexts::kMostChanges));
+  EXPECT_THAT(seen, SizeIs(1 + FaultTexts::kMaxChanges));
 }
 
 TEST_F(FaultTextsTest, AFlappingFaultIsOneFault) {
@@ -71,7 +71,7 @@ TEST_F(FaultTextsTest, AFlappingFaultIsOneFault) {
     seen.insert(exported(nodes_down(std::to_string(round))));
     EXPECT_THAT(exported({}), IsEmpty());
   }
-  EXPECT_THAT(seen, SizeIs(1 + FaultTexts::kMostChanges));
+  EXPECT_THAT(seen, SizeIs(1 + FaultTexts::kMaxChanges));
   for (unsigned round = 0; round < FaultTexts::kRoundsRemembered; ++round) exported({});
   EXPECT_THAT(exported(nodes_down("z")), ElementsAre("members_down a: z"));
 }
@@ -82,7 +82,7 @@ TEST_F(FaultTextsTest, ManyFailedProbesDoNotDisplaceAnotherKindOfFault) {
     facts.unanswered.push_back(
         {.member = std::to_string(member), .asked = {}, .error = Error(ErrorKind::timeout, "timeout")});
   }
-  EXPECT_THAT(exported(facts), SizeIs(FaultTexts::kMostPerKind + 1));
+  EXPECT_THAT(exported(facts), SizeIs(FaultTexts::kMaxPerKind + 1));
 }
 
 }  // namespace

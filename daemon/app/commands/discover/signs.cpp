@@ -10,7 +10,7 @@
 namespace qw::discover {
 namespace {
 
-constexpr std::size_t kMostArgumentsSearched = 200;
+constexpr std::size_t kMaxArgumentsSearched = 200;
 
 bool is_configuration_name(std::string_view path) {
   constexpr std::string_view kEndings[] = {".conf", ".cfg", ".hcl", ".json", ".yaml", ".yml"};
@@ -20,7 +20,7 @@ bool is_configuration_name(std::string_view path) {
 }  // namespace
 
 Signs::Signs(const Process& process, HostFiles& files) {
-  for (const auto& argument : process.args | std::views::take(kMostArgumentsSearched)) {
+  for (const auto& argument : process.args | std::views::take(kMaxArgumentsSearched)) {
     lines_.push_back(argument);
     const auto path = argument.substr(argument.find('=') + 1);
     if (is_configuration_name(path)) {

@@ -18,7 +18,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostAwsBytes = std::size_t{64} << 10U;
+constexpr std::size_t kMaxAwsBytes = std::size_t{64} << 10U;
 constexpr std::size_t kLongestRoleName = 64;
 
 using AwsValues = std::map<std::string, std::string, std::less<>>;
@@ -32,7 +32,7 @@ AwsValues read_xml_texts(std::string_view xml) {
     std::string text;
   } reading;
   auto* const parser = reading.parser.get();
-  if (parser == nullptr || xml.size() > kMostAwsBytes) return {};
+  if (parser == nullptr || xml.size() > kMaxAwsBytes) return {};
   XML_SetUserData(parser, &reading);
   XML_SetElementHandler(
       parser,
@@ -84,7 +84,7 @@ std::optional<AwsValues> read_ini_section(std::string_view file, std::string_vie
 }  // namespace
 
 Result<std::optional<AwsKeys>> parse_aws_profile(std::string_view file, std::string_view profile) {
-  if (file.size() > kMostAwsBytes) return fail(ErrorKind::too_large, "the file is larger than 64 KiB");
+  if (file.size() > kMaxAwsBytes) return fail(ErrorKind::too_large, "the file is larger than 64 KiB");
   auto values = read_ini_section(file, profile);
   if (!values) return std::optional<AwsKeys>();
   // Ignoring these would log in under another identity than the AWS CLI does.

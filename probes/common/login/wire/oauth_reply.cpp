@@ -11,10 +11,10 @@ namespace qw::wire {
 namespace {
 
 /// Keeps times within the range of WallTime: the year 2200.
-constexpr std::uint64_t kMostTokenSeconds = 7'258'118'400;
+constexpr std::uint64_t kMaxTokenSeconds = 7'258'118'400;
 
 std::chrono::seconds token_seconds(std::uint64_t count) {
-  return std::chrono::seconds(static_cast<std::int64_t>(std::min(count, kMostTokenSeconds)));
+  return std::chrono::seconds(static_cast<std::int64_t>(std::min(count, kMaxTokenSeconds)));
 }
 
 }  // namespace

@@ -29,8 +29,8 @@ Result<NodeList> parse_node_list(std::string_view text) {
   if (!text.starts_with(kNodeListHeader) || !text.ends_with('\n'))
     return fail(ErrorKind::protocol, "the response is not a list of nodes");
   text.remove_prefix(kNodeListHeader.size());
-  if (text.size() > kMostNodeListBytes ||
-      std::cmp_greater(std::ranges::count(text, '\n'), kMostNodeAddresses + 1))
+  if (text.size() > kMaxNodeListBytes ||
+      std::cmp_greater(std::ranges::count(text, '\n'), kMaxNodeAddresses + 1))
     return fail(ErrorKind::too_large, "the response lists too many nodes");
   NodeList out;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {

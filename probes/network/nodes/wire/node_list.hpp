@@ -9,8 +9,8 @@
 /// The text in which daemons exchange the names of their nodes. docs/http-api.md describes it.
 namespace qw::wire {
 
-inline constexpr std::size_t kMostNodeAddresses = 2048;
-inline constexpr std::size_t kMostNodeListBytes = 1U << 20U;
+inline constexpr std::size_t kMaxNodeAddresses = 2048;
+inline constexpr std::size_t kMaxNodeListBytes = 1U << 20U;
 
 struct NodeAddress {
   std::string address;

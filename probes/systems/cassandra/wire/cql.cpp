@@ -22,7 +22,7 @@ enum class ColumnType : std::uint8_t {
   inet = 16,
   list = 32
 };
-constexpr std::size_t kMostCells = 100'000;
+constexpr std::size_t kMaxCells = 100'000;
 
 std::string sized(std::string_view bytes) {
   std::string out;
@@ -94,7 +94,7 @@ Result<Head> read_head(std::string_view head) {
 
 Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret& password) {
   constexpr std::int32_t kRows = 2;
-  BigEndian in(body, false, kMostCells);
+  BigEndian in(body, false, kMaxCells);
   for (int warnings = head.warns ? in.uint16() : 0; warnings > 0; --warnings) in.skip_text();
   if (head.opcode == Opcode::error) {
     const auto code = fmt::format("{:#06x}", in.int32());

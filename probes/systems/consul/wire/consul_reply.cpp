@@ -69,8 +69,8 @@ Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body) {
 std::unique_ptr<JsonStream<std::vector<GossipNode>>> stream_consul_gossip() {
   return std::make_unique<JsonListStream<std::vector<GossipNode>>>(
       [](std::string_view item, std::vector<GossipNode>& into) -> Result<void> {
-        constexpr std::size_t kMostGossipNodes = 100'000;
-        if (into.size() == kMostGossipNodes) return fail(ErrorKind::too_large, "more than 100,000 nodes");
+        constexpr std::size_t kMaxGossipNodes = 100'000;
+        if (into.size() == kMaxGossipNodes) return fail(ErrorKind::too_large, "more than 100,000 nodes");
         auto node = JsonReader::of(item);
         const auto status = node.plain("Status");
         const bool known = status <= std::to_underlying(GossipState::failed);

@@ -6,7 +6,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostCsvColumns = 1024, kMostCsvRows = 100'000;
+constexpr std::size_t kMaxCsvColumns = 1024, kMaxCsvRows = 100'000;
 
 /// The description of a failed check is quoted, and may contain commas.
 std::vector<std::string_view> take_cells(std::string_view& rest) {
@@ -14,7 +14,7 @@ std::vector<std::string_view> take_cells(std::string_view& rest) {
   rest.remove_prefix(std::min(rest.size(), line.size() + 1));
   std::vector<std::string_view> out;
   bool quoted = false;
-  for (std::size_t from = 0, at = 0; at <= line.size() && out.size() < kMostCsvColumns; ++at) {
+  for (std::size_t from = 0, at = 0; at <= line.size() && out.size() < kMaxCsvColumns; ++at) {
     if (at == line.size() || (line[at] == ',' && !quoted)) {
       out.push_back(line.substr(from, at - from));
       from = at + 1;
@@ -82,8 +82,7 @@ Result<HaproxyStats> parse_haproxy_stats(std::string_view csv) {
   for (std::size_t i = 0; const auto name : take_cells(csv)) columns.emplace(name, i++);
   HaproxyStats out;
   for (std::size_t rows = 0; !csv.empty(); ++rows) {
-    if (rows == kMostCsvRows)
-      return fail(ErrorKind::too_large, "the statistics have more than 100,000 lines");
+    if (rows == kMaxCsvRows) return fail(ErrorKind::too_large, "the statistics have more than 100,000 lines");
     const StatsRow row{&columns, take_cells(csv)};
     const bool is_server = row["type"] == "2";
     if (!is_server && row["type"] != "1") continue;

@@ -11,8 +11,8 @@
 namespace qw::wire::kafka {
 namespace {
 
-constexpr int kMostUnpackedLog = 25;
-constexpr std::size_t kMostUnpacked = std::size_t{1} << kMostUnpackedLog;
+constexpr int kMaxUnpackedLog = 25;
+constexpr std::size_t kMaxUnpacked = std::size_t{1} << kMaxUnpackedLog;
 using Unpacked = std::array<char, 16 << 10>;
 
 bool unpack_gzip(std::string_view packed, std::string& out) {
@@ -21,7 +21,7 @@ bool unpack_gzip(std::string_view packed, std::string& out) {
   Gunzip gunzip;
   for (std::size_t at = 0; at < packed.size(); at += kPiece) {
     if (!gunzip.add(packed.substr(at, kPiece), [&out](std::string_view text) { out += text; }) ||
-        out.size() > kMostUnpacked)
+        out.size() > kMaxUnpacked)
       return false;
   }
   return gunzip.is_whole();
@@ -31,7 +31,7 @@ bool unpack_snappy_block(std::string_view packed, std::string& out) {
   std::size_t size = 0;
   const auto at = out.size();
   if (snappy_uncompressed_length(packed.data(), packed.size(), &size) != SNAPPY_OK ||
-      size > kMostUnpacked - at)
+      size > kMaxUnpacked - at)
     return false;
   out.resize(at + size);
   return snappy_uncompress(packed.data(), packed.size(), out.data() + at, &size) == SNAPPY_OK;
@@ -54,7 +54,7 @@ bool unpack_lz4(std::string_view packed, std::string& out) {
   const std::unique_ptr<LZ4F_dctx, decltype(&LZ4F_freeDecompressionContext)> context(
       made, &LZ4F_freeDecompressionContext);
   Unpacked block{};
-  while (out.size() <= kMostUnpacked) {
+  while (out.size() <= kMaxUnpacked) {
     auto taken = packed.size(), given = block.size();
     const auto remaining = LZ4F_decompress(made, block.data(), &given, packed.data(), &taken, nullptr);
     if (LZ4F_isError(remaining) != 0 || taken + given == 0) break;
@@ -68,10 +68,10 @@ bool unpack_lz4(std::string_view packed, std::string& out) {
 bool unpack_zstd(std::string_view packed, std::string& out) {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), &ZSTD_freeDCtx);
   if (!context) return false;
-  ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kMostUnpackedLog);
+  ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kMaxUnpackedLog);
   ZSTD_inBuffer from{packed.data(), packed.size(), 0};
   Unpacked block{};
-  while (out.size() <= kMostUnpacked) {
+  while (out.size() <= kMaxUnpacked) {
     ZSTD_outBuffer to{block.data(), block.size(), 0};
     const auto remaining = ZSTD_decompressStream(context.get(), &to, &from);
     if (ZSTD_isError(remaining) != 0) break;

@@ -15,7 +15,7 @@ constexpr std::size_t kRecordsFrom = 61;
 constexpr std::int16_t kCodec = 0x07;
 constexpr std::int16_t kTransactional = 0x10;
 constexpr std::int16_t kControl = 0x20;
-constexpr std::int64_t kMostOffset = std::numeric_limits<std::int64_t>::max() - INT32_MAX - 1;
+constexpr std::int64_t kMaxOffset = std::numeric_limits<std::int64_t>::max() - INT32_MAX - 1;
 
 struct Batch {
   std::int64_t first = 0;
@@ -54,7 +54,7 @@ std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records)
     batch.messages = 1;
   }
   const bool sound = in.ok() && format >= 0 && format <= 2 && size > 0 && more >= 0 && batch.messages >= 0 &&
-                     batch.first >= 0 && batch.first < kMostOffset;
+                     batch.first >= 0 && batch.first < kMaxOffset;
   if (!sound) return std::nullopt;
   batch.last += more;
   return std::pair(batch, kSizedFrom + static_cast<std::size_t>(size));
@@ -102,9 +102,9 @@ std::optional<std::string_view> take_sized(std::string_view& rest) {
 
 /// Omits headers with a null value, and all headers after the first 256.
 void read_headers(std::string_view rest, EventRecord& into) {
-  constexpr std::int64_t kMostHeaders = 256;
+  constexpr std::int64_t kMaxHeaders = 256;
   into.headers.clear();
-  for (auto left = std::min(take_zigzag(rest), kMostHeaders); left > 0; --left) {
+  for (auto left = std::min(take_zigzag(rest), kMaxHeaders); left > 0; --left) {
     const auto name = take_sized(rest);
     const auto value = take_sized(rest);
     if (name && value) into.headers.emplace_back(*name, *value);

@@ -9,7 +9,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostGtidRanges = 20'000;
+constexpr std::size_t kMaxGtidRanges = 20'000;
 
 auto too_many_gtids() {
   return fail(ErrorKind::too_large, "the GTID set has more than 20,000 intervals");
@@ -36,7 +36,7 @@ Result<Gtids> parse_mysql_gtids(std::string_view executed) {
       auto& end = ends[{parts[0], tag}];
       if (!first || !last || *last < *first || *first <= end)
         return fail(ErrorKind::protocol, "invalid GTID set: the intervals are not in ascending order");
-      if (out.size() == kMostGtidRanges) return too_many_gtids();
+      if (out.size() == kMaxGtidRanges) return too_many_gtids();
       end = *last;
       out.push_back(
           {.origin = std::string(parts[0]), .stream = std::string(tag), .first = *first, .last = end});
@@ -54,7 +54,7 @@ Result<Gtids> parse_mariadb_gtids(std::string_view logged, std::string_view appl
       const auto number = parts.size() == 3 ? parse_uint64(parts[2]) : std::nullopt;
       if (!number || !parse_uint64(parts[0]) || !parse_uint64(parts[1]))
         return fail(ErrorKind::protocol, "invalid GTID: expected DOMAIN-SERVER-NUMBER");
-      if (out.size() == kMostGtidRanges) return too_many_gtids();
+      if (out.size() == kMaxGtidRanges) return too_many_gtids();
       out.push_back({.origin = std::string(parts[1]),
                      .stream = std::string(parts[0]),
                      .last = *number,

@@ -118,7 +118,7 @@ class NatsJszStream final : public JsonStream<NatsJetStream> {
 };
 
 Result<void> NatsJszStream::take(std::size_t number, std::string_view item) {
-  if (++taken_ > kMostNatsListed) return fail(ErrorKind::too_large, "more than 50,000 consumers");
+  if (++taken_ > kMaxNatsListed) return fail(ErrorKind::too_large, "more than 50,000 consumers");
   auto& list = lists_[number];
   ++list.count;
   auto from = JsonReader::of(item);

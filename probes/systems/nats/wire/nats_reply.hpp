@@ -89,7 +89,7 @@ struct NatsJetStream {
 Result<NatsJetStream> parse_nats_jsz(std::string_view body);
 
 /// A server lists every consumer that it has a replica of.
-inline constexpr std::uint64_t kMostNatsListed = 50'000;
+inline constexpr std::uint64_t kMaxNatsListed = 50'000;
 struct NatsConsumerChoice {
   std::string server;  ///< if not empty, only names are kept of consumers that another one leads
   std::set<std::string, std::less<>> streams;  ///< if not empty, the consumers of other streams are dropped

@@ -8,7 +8,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostDependencies = 50'000;
+constexpr std::size_t kMaxDependencies = 50'000;
 
 bool starts_resource(std::string_view action) {
   return action.empty() || action == "start" || action == "promote";
@@ -85,7 +85,7 @@ class ConstraintReader : public XmlReader {
 }  // namespace
 
 void PacemakerDependencies::add(const std::string& dependent, const std::string& needed) {
-  if (edges_.size() < kMostDependencies) edges_.emplace(needed, dependent);
+  if (edges_.size() < kMaxDependencies) edges_.emplace(needed, dependent);
 }
 
 void PacemakerDependencies::add_constraints(std::string_view xml) {

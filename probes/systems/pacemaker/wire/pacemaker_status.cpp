@@ -11,7 +11,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostNodes = 64, kMostResources = 2000, kMostDepth = 16;
+constexpr std::size_t kMaxNodes = 64, kMaxResources = 2000, kMaxDepth = 16;
 
 /// The instances of a clone may have a number after their name.
 std::string without_instance(std::string_view id) {
@@ -39,8 +39,8 @@ class StatusReader : public XmlReader {
   void begin(std::string_view element, XmlAttributes has) override {
     const std::string parent = path_.empty() ? "" : path_.back();
     path_.emplace_back(element);
-    if (path_.size() > kMostDepth || out_.nodes.size() > kMostNodes ||
-        out_.resources.size() + out_.clones.size() > kMostResources)
+    if (path_.size() > kMaxDepth || out_.nodes.size() > kMaxNodes ||
+        out_.resources.size() + out_.clones.size() > kMaxResources)
       stop();
     if (element == "current_dc") {
       out_.quorate = has.is("with_quorum");

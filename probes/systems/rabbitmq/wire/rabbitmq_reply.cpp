@@ -8,7 +8,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kMostRabbitmqEntries = 100'000;
+constexpr std::size_t kMaxRabbitmqEntries = 100'000;
 
 void read_queue_settings(JsonReader& from, RabbitmqQueue& out) {
   const auto arguments = from.if_inner("arguments"), policy = from.if_inner("effective_policy_definition");
@@ -49,7 +49,7 @@ void read_queue_counts(JsonReader& from, RabbitmqQueue& out) {
 
 /// `before`: the queues so far, of which a recent one may have the same placement.
 RabbitmqQueue read_rabbitmq_queue(JsonReader& item, std::span<const RabbitmqQueue> before) {
-  constexpr std::size_t kMostCompared = 32;
+  constexpr std::size_t kMaxCompared = 32;
   RabbitmqQueue queue;
   queue.vhost = item.name("vhost");
   queue.name = item.name("name");
@@ -67,7 +67,7 @@ RabbitmqQueue read_rabbitmq_queue(JsonReader& item, std::span<const RabbitmqQueu
   if (!item.if_name("online")) placement.online = item.names("online");
   std::ranges::sort(placement.members);
   std::ranges::sort(placement.online);
-  const auto recent = before.last(std::min(before.size(), kMostCompared));
+  const auto recent = before.last(std::min(before.size(), kMaxCompared));
   const auto same =
       std::ranges::find_if(recent, [&](const auto& other) { return *other.placement == placement; });
   queue.placement = same != recent.end() ? same->placement
@@ -136,7 +136,7 @@ std::unique_ptr<JsonStream<std::vector<RabbitmqBinding>>> stream_rabbitmq_bindin
           into.push_back(
               {one.name("vhost"), one.name("source"), one.name("destination"), one.name("routing_key")});
         if (!one.good()) return one.error();
-        if (into.size() > kMostRabbitmqEntries)
+        if (into.size() > kMaxRabbitmqEntries)
           return fail(ErrorKind::too_large, "dead-letter exchanges have more than 100,000 bindings");
         return {};
       });
@@ -148,7 +148,7 @@ std::unique_ptr<JsonStream<std::set<std::string>>> stream_rabbitmq_vhosts() {
         auto one = JsonReader::of(item);
         into.insert(one.name(one.has("vhost") ? "vhost" : "name"));
         if (!one.good()) return one.error();
-        if (into.size() > kMostRabbitmqEntries)
+        if (into.size() > kMaxRabbitmqEntries)
           return fail(ErrorKind::too_large, "more than 100,000 virtual hosts");
         return {};
       });

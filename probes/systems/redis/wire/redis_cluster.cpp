@@ -10,7 +10,7 @@ namespace qw::wire {
 namespace {
 
 // Redis is made for 1,000 nodes.
-constexpr std::size_t kMostNodes = 2048;
+constexpr std::size_t kMaxNodes = 2048;
 enum NodeColumn : std::size_t {
   kId,
   kAddress,
@@ -77,7 +77,7 @@ Result<RedisClusterInfo> parse_cluster_info(std::string_view text) {
 }
 
 Result<std::vector<RedisClusterNode>> parse_cluster_nodes(std::string_view text) {
-  if (std::cmp_greater(std::ranges::count(text, '\n'), kMostNodes))
+  if (std::cmp_greater(std::ranges::count(text, '\n'), kMaxNodes))
     return fail(ErrorKind::too_large, "CLUSTER NODES: more than 2,048 nodes");
   std::vector<RedisClusterNode> out;
   for (const auto line : split(trim(text), '\n')) {

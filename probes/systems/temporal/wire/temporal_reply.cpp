@@ -20,7 +20,7 @@ Nanoseconds read_proto_duration(std::string_view text) {
 
 /// Older servers do not report the retry policy, and the default one is assumed.
 Nanoseconds sum_retry_intervals(JsonReader options, std::uint64_t attempt) {
-  constexpr std::uint64_t kMostSummed = 100;
+  constexpr std::uint64_t kMaxSummed = 100;
   constexpr double kYearSeconds = 365.0 * 86'400;
   auto policy = options.if_inner("retryPolicy");
   const auto duration = [&policy](std::string_view key, double otherwise) {
@@ -37,11 +37,11 @@ Nanoseconds sum_retry_intervals(JsonReader options, std::uint64_t attempt) {
   // The interval before the current attempt may not be over.
   const auto intervals = attempt - std::min<std::uint64_t>(attempt, 2);
   double sum = 0;
-  for (std::uint64_t i = 0; i < std::min(intervals, kMostSummed); ++i) {
+  for (std::uint64_t i = 0; i < std::min(intervals, kMaxSummed); ++i) {
     sum += interval;
     interval = std::min(interval * coefficient, longest);
   }
-  sum += interval * static_cast<double>(intervals - std::min(intervals, kMostSummed));
+  sum += interval * static_cast<double>(intervals - std::min(intervals, kMaxSummed));
   return std::chrono::duration_cast<Nanoseconds>(std::chrono::duration<double>(std::min(sum, kYearSeconds)));
 }
 

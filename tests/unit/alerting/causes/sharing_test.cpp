@@ -38,7 +38,7 @@ Observation echo_of(const std::string& origin, const std::string& host, Outcome 
 /// A full response, in which every failure has another origin and subject.
 Observations invented_failures(const std::string& prefix, int second = 0) {
   Observations out;
-  for (std::size_t i = 0; i < kMostSharedObservations; ++i)
+  for (std::size_t i = 0; i < kMaxSharedObservations; ++i)
     out.push_back(echo_of(fmt::format("{}-from-{}", prefix, i), fmt::format("{}-to-{}", prefix, i),
                           Outcome::timed_out, second));
   return out;
@@ -121,7 +121,7 @@ TEST(PeerObservations, StayBoundedWhenAllPeersInventFailures) {
     fetch_into(peers, std::move(fetched), second);
     const auto current = peers.current("own", at_second(second));
     EXPECT_LE(current.size(), 2000U);
-    EXPECT_LE(select_from(current).size(), kMostSharedObservations);
+    EXPECT_LE(select_from(current).size(), kMaxSharedObservations);
   }
 }
 
@@ -147,7 +147,7 @@ TEST(SelectShared, AFloodOfRelayedFailuresDoesNotDisplaceOwnObservations) {
   all.push_back(echo_of("", "a", Outcome::timed_out));
   all.push_back(echo_of("", "b", Outcome::succeeded));
   const auto text = print_observations(select_from(all), at_second(0));
-  EXPECT_LE(text.size(), kMostSharedBytes);
+  EXPECT_LE(text.size(), kMaxSharedBytes);
   auto received = installation::parse_served(text, "own", at_second(0));
   std::erase_if(received, [](const Observation& one) { return one.origin != "own"; });
   EXPECT_THAT(received,

@@ -90,16 +90,16 @@ TEST_F(ObservationText, OldObservationsAreNeitherSharedNorAccepted) {
 }
 
 TEST_F(ObservationText, TheNumberOfObservationsIsLimited) {
-  const auto text = print_observations(Observations(kMostSharedObservations + 1, example()), kNow);
-  EXPECT_EQ(parse(text).value().size(), kMostSharedObservations);
+  const auto text = print_observations(Observations(kMaxSharedObservations + 1, example()), kNow);
+  EXPECT_EQ(parse(text).value().size(), kMaxSharedObservations);
   EXPECT_EQ(parse(text + line("echo\tlossy\t0\t0\t0\t")).error().kind(), ErrorKind::too_large);
 }
 
 TEST_F(ObservationText, TheSizeIsLimited) {
   auto large = example();
   large.detail = large.member = large.host = large.target = std::string(1000, 'x');
-  const auto text = print_observations(Observations(kMostSharedObservations, large), kNow);
-  EXPECT_LE(text.size(), kMostSharedBytes);
+  const auto text = print_observations(Observations(kMaxSharedObservations, large), kNow);
+  EXPECT_LE(text.size(), kMaxSharedBytes);
   EXPECT_GT(parse(text).value().size(), 200U);
   EXPECT_EQ(parse_lines(line("echo\tlossy\t0\t0\t0\t" + large.detail)).at(0).detail.size(), 260U);
   EXPECT_EQ(parse(text + std::string(2000, 'x')).error().kind(), ErrorKind::too_large);

@@ -232,10 +232,10 @@ TEST(Recording, ARoundWithoutEndTakesNoMoreMemory) {
   auto text = write_one(Round());
   text.resize(text.size() - 4);
   text += "look\n";
-  for (std::size_t i = 0; i < Reader::kMostFacts + 3; ++i) text += "warning\n";
+  for (std::size_t i = 0; i < Reader::kMaxFacts + 3; ++i) text += "warning\n";
   const auto again = read_text(text);
   ASSERT_EQ(again.all.size(), 1U);
-  EXPECT_EQ(again.all[0].round.facts->warnings.size(), Reader::kMostFacts);
+  EXPECT_EQ(again.all[0].round.facts->warnings.size(), Reader::kMaxFacts);
   EXPECT_EQ(again.outcome.skipped, 3U);
 }
 

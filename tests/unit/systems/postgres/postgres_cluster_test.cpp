@@ -523,7 +523,7 @@ TEST_F(PostgresClusterTest, WarnsAboutPartsThatCannotBeMonitored) {
   EXPECT_TRUE(texts[1].contains("template1")) << texts[1];
 
   auto many = primary_rows();
-  for (std::size_t i = 0; i <= postgres::kMostRows; ++i)
+  for (std::size_t i = 0; i <= postgres::kMaxRows; ++i)
     many.slots.push_back({fmt::format("s{}", i), "1", "0", "1"});
   const Facts facts = poll({responding(0, many)});
   texts = warnings_of(facts, kFirst);

@@ -103,7 +103,7 @@ TEST_F(StatusHistory, IsBoundedHoweverManyLeadersAndHostsThereAre) {
   RoundBuilder mesh("nodes", "mesh");
   for (int i = 0; i < 2500; ++i) mesh.add(kUp, i % 2, {{"member", fmt::format("node-{}", i)}});
   pass(5s, {mesh.build()});
-  EXPECT_EQ(view.history->hosts.size(), History::kMostHosts);
+  EXPECT_EQ(view.history->hosts.size(), History::kMaxHosts);
   const auto html = html_in(view, "part-history");
   EXPECT_THAT(html, AllOf(HasSubstr("1996 other hosts"), HasSubstr("Only 2000 hosts")));
   EXPECT_LT(html.size(), 10'000U);

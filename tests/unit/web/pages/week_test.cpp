@@ -105,11 +105,11 @@ TEST_F(StatusWeek, IsBoundedHoweverOftenTargetsChange) {
   }
   add_history(week, History(), now);
   const auto& runs = week.targets.begin()->second.runs;
-  EXPECT_LE(runs.size() * 110, Week::kMostRuns);
+  EXPECT_LE(runs.size() * 110, Week::kMaxRuns);
   EXPECT_EQ(runs.back().first, newest - 1);
   week = {};
   for (int i = 0; i < 50; ++i) pass(5min, fmt::format("pod-{}", i));
-  EXPECT_EQ(week.targets.at(id).leader_names.size(), Week::kMostLeaderNames);
+  EXPECT_EQ(week.targets.at(id).leader_names.size(), Week::kMaxLeaderNames);
   EXPECT_EQ(week.targets.at(id).leader_names.back(), "another member");
 }
 
