@@ -85,7 +85,7 @@ class Smoke(Pasting):
         )
 
     def test_each_outage_pages_and_resolves(self):
-        self.watcher.shows("q_leaders", 1, 1, 1)
+        self.watcher.expect_values("q_leaders", 1, 1, 1)
         self.pager.notified("dead-mans-switch", alertname="QuorumwatchWatchdog")
         self.assertEqual(self.pager.alerts("pager"), [])
 
@@ -105,7 +105,7 @@ class Smoke(Pasting):
         self.redis(1, "replicaof", *self.members["redis"][0].split(":"))
         for system, alert in PAGES.items():
             self.pager.notified("pager", "resolved", alertname=alert, system=system)
-        self.watcher.shows("q_leaders", 1, 1, 1)
+        self.watcher.expect_values("q_leaders", 1, 1, 1)
 
 
 if __name__ == "__main__":

@@ -59,9 +59,9 @@ class LoopbackDemo(unittest.TestCase):
         until(printed, ALERT_DELAY + PATIENCE, lambda: f"{pattern} is not in:\n{self.log.read_text()}", pause=0.5)
 
     def is_healthy(self):
-        self.daemon.shows("q_leaders", 1, 1, 1, 1)
-        self.daemon.shows('q_replication_link_up{system=~"redis|postgres"}', 1, 1, 1)
-        self.daemon.shows('q_consumer_status{status="ok"}', 1)
+        self.daemon.expect_values("q_leaders", 1, 1, 1, 1)
+        self.daemon.expect_values('q_replication_link_up{system=~"redis|postgres"}', 1, 1, 1)
+        self.daemon.expect_values('q_consumer_status{status="ok"}', 1)
 
     def notifies_and_recovers(self, faults):
         for fault, alert in faults.items():

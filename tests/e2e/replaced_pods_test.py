@@ -109,8 +109,8 @@ class ReplacedPods(Watching):
         nodes = ("node1", "node2", "node3")
         self.start(*nodes)
         for node in nodes:
-            self.on(node).shows('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
-            self.on(node).shows(
+            self.on(node).expect_values('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
+            self.on(node).expect_values(
                 f'ALERTS{{alertname="QuorumwatchOfNode",alertstate="firing",host="{node}",member=""}}', 1
             )
         before = {node: self.since(node, "OfNode")[0] for node in nodes}
@@ -138,7 +138,7 @@ class ReplacedPods(Watching):
             self.inherited_start(node, "OfDaemon")
             until(lambda node=node: "took over" in self.log(node), PATIENCE, lambda node=node: self.log(node))
         for node in nodes:
-            self.on(node).shows('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
+            self.on(node).expect_values('count by (host) (q_member_up{system="nodes",host=~"node[123]"} == 1)', 1, 1, 1)
 
     def test_a_pod_on_a_new_node_joins_an_alert_that_it_raises_too(self):
         self.write("quorumwatch.yml", CONFIG + '  - {system: redis, name: dead, members: ["127.0.0.1:1"]}\n')
@@ -166,12 +166,12 @@ class ReplacedPods(Watching):
     def test_the_other_node_of_two_fails(self):
         self.start("node1", "node2")
         daemon = self.on("node1")
-        daemon.shows('q_mesh_reflector_up{member="node2"}', 1)
+        daemon.expect_values('q_mesh_reflector_up{member="node2"}', 1)
         self.stop("node2")
-        daemon.raises("PeersSilent", "node2")
+        daemon.expect_alert("PeersSilent", "node2")
         self.lab("cut", self.pods["node2"]["name"], "--from", self.pods["node1"]["name"])
-        daemon.shows('q_member_up{member="node2",host="node2"}', 0)
-        daemon.raises("MemberUnanswered", "node2")
+        daemon.expect_values('q_member_up{member="node2",host="node2"}', 0)
+        daemon.expect_alert("MemberUnanswered", "node2")
         self.assertEqual(daemon.values('min_over_time(q_probe_success{system="nodes"}[10s])'), [1])
 
     def copy(self, keeper, node):

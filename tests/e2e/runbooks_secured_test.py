@@ -165,7 +165,7 @@ class Secured(unittest.TestCase):
         (self.home / "quorumwatch.yml").write_text(json.dumps(config))
         self.daemon = LocalDaemon(self.home, self.home / "quorumwatch.yml")
         self.addCleanup(self.daemon.stop)
-        self.daemon.shows("q_probe_success", *[1] * len(targets))
+        self.daemon.expect_values("q_probe_success", *[1] * len(targets))
 
     def page(self, path):
         page = ServedPage(self.daemon.get(path))
@@ -254,7 +254,7 @@ class Secured(unittest.TestCase):
 
         # The status of the survivor is needed when no login can succeed. etcdctl fails because the other member is down.
         self.lab("kill", "etcd-2")
-        self.daemon.shows('q_member_up{target="v4"}', 0, 1)
+        self.daemon.expect_values('q_member_up{target="v4"}', 0, 1)
         page = self.page("/runbooks/QuorumwatchQuorumLost?system=etcd&target=v4")
         status = next(block for block in page.blocks if "endpoint status" in block)
         self.assertIn(f"| https://{addresses['v4'][0]} |", self.paste(f"{page.setup}set +e\n{status}true").stdout)
@@ -299,7 +299,7 @@ class Secured(unittest.TestCase):
             f"{cli}cli -n 3 xadd {name} '*' a b; cli -n 3 xgroup create {name} {name} 0; cli -n 3 xreadgroup group {name} reader-1 streams {name} '>'\n"
             "cli rpush jobs 1 2 3 4 5 6 7"
         )
-        self.daemon.shows('count(count by (target) (q_consumer_status{consumer_group!="",topic=~"db3.*"}))', 2)
+        self.daemon.expect_values('count(count by (target) (q_consumer_status{consumer_group!="",topic=~"db3.*"}))', 2)
         for target, member in (("v4", self.ipv4(data)[1]), ("v6", v6[1])):
             blocks = [block for block in first_commands("redis") if "cluster nodes" not in block.text]
             output = self.run_first_commands(
@@ -445,7 +445,7 @@ class Secured(unittest.TestCase):
                 **keys,
             },
         )
-        self.daemon.shows('count(count by (target) (q_lock_in_use{scope="service/leader"}))', 2)
+        self.daemon.expect_values('count(count by (target) (q_lock_in_use{scope="service/leader"}))', 2)
         for target in ("v6", "named"):
             output = self.run_first_commands("consul", target, scope="service/leader")
             self.assertIn("state = Leader", output)

@@ -47,14 +47,14 @@ class Daemon:
         body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get("/"))
         return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", body)).split())
 
-    def shows(self, query, *values):
+    def expect_values(self, query, *values):
         until(
             lambda: self.values(query) == sorted(values),
             PATIENCE,
             lambda: f"{query} is {self.values(query)}, not {values}\n{self.page()[:3000]}",
         )
 
-    def says(self, words):
+    def expect_text(self, words):
         until(
             lambda: re.search(words, self.page()),
             PATIENCE,
@@ -69,7 +69,7 @@ class Daemon:
             if name is None or one["labels"]["alertname"] == "Quorumwatch" + name
         ]
 
-    def raises(self, name, mentioning=""):
+    def expect_alert(self, name, mentioning=""):
         """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
         until(
             lambda: any(mentioning in one["annotations"]["description"] for one in self.alerts(name)),
@@ -77,7 +77,7 @@ class Daemon:
             lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
         )
 
-    def resolves(self, **allowed):
+    def expect_resolved(self, **allowed):
         """Waits until no alert is pending or firing, before and after a whole round. `allowed`: exceptions, each with its reason.
 
         An alert that is pending for a moment, as after one slow reply, never fires; one that stays pending would, and fails the test."""
@@ -102,9 +102,9 @@ class Daemon:
 
         until(stays_quiet, PATIENCE, lambda: f"pending or firing: {active()}\n{self.page()[:3000]}")
 
-    def is_quiet(self, **allowed):
+    def expect_quiet(self, **allowed):
         """The end of a healthy phase: no alert has fired so far, and none is pending."""
-        self.resolves(**allowed)
+        self.expect_resolved(**allowed)
         if fired := self.fired() - set(allowed):
             raise AssertionError(f"fired: {fired}\n{self.page()[:3000]}")
 

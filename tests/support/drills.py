@@ -86,8 +86,8 @@ class Drill(unittest.TestCase):
         (self.home / "quorumwatch.yml").write_text(json.dumps(config))
         self.daemon = LocalDaemon(self.home, self.home / "quorumwatch.yml")
         self.addCleanup(self.daemon.stop)
-        self.daemon.shows("q_replication_link_up", *[1] * (len(servers) - 1))
-        self.daemon.shows("q_leader_claim", 1, *[0] * (len(servers) - 1))
+        self.daemon.expect_values("q_replication_link_up", *[1] * (len(servers) - 1))
+        self.daemon.expect_values("q_leader_claim", 1, *[0] * (len(servers) - 1))
 
     def write(self, server):
         number = next(self.numbers)
@@ -108,7 +108,7 @@ class Drill(unittest.TestCase):
             ignoring=AssertionError,
         )
 
-    def shows(self, path, *texts):
+    def expect_page(self, path, *texts):
         """Waits until the page has all texts, and returns it."""
 
         def read():
@@ -129,22 +129,22 @@ class Drill(unittest.TestCase):
 
     def open_runbook(self, alert, *texts, **labels):
         query = urllib.parse.urlencode({"system": self.system, "target": "shop", **labels})
-        self.pages[alert] = self.shows(f"/runbooks/Quorumwatch{alert}?{query}", *texts)
+        self.pages[alert] = self.expect_page(f"/runbooks/Quorumwatch{alert}?{query}", *texts)
 
     def recommends(self, server):
         """The alert, the incident report, the cluster's page and the runbook all say to keep this server."""
         advice = f"Keep {self.member(server)}"
         self.first_step("SplitBrain", advice + ", which")
         until(lambda: "First step: " + advice in self.report(), PATIENCE, self.report, pause=0.5)
-        page = self.shows(f"/target/{self.system}/shop", "Keep this primary")
+        page = self.expect_page(f"/target/{self.system}/shop", "Keep this primary")
         self.assertEqual(re.search(r'(?s)"tree new".*?<strong>(.*?)<', page)[1], self.member(server))
         self.open_runbook("SplitBrain", f"<strong>{advice}.")
 
     def recommends_neither(self):
         """For a split brain in which clients write to both sides."""
-        self.daemon.shows('q_split_brain_side_info{state="undecided",reason=~"is receiving writes.*"}', 1, 1)
+        self.daemon.expect_values('q_split_brain_side_info{state="undecided",reason=~"is receiving writes.*"}', 1, 1)
         self.first_step("SplitBrain", "you must choose")
-        self.assertNotIn("tree new", self.shows(f"/target/{self.system}/shop", "you must choose"))
+        self.assertNotIn("tree new", self.expect_page(f"/target/{self.system}/shop", "you must choose"))
         self.open_runbook("SplitBrain", "you must choose.</strong>")
         self.assertNotRegex(self.pages["SplitBrain"], r"export \w+_(OLD|NEW)=")
 
@@ -189,7 +189,7 @@ class Drill(unittest.TestCase):
             "the replicas to match the primary",
             ignoring=AssertionError,
         )
-        self.daemon.resolves(**allowed)
+        self.daemon.expect_resolved(**allowed)
         if "DivergedWrites" in allowed:
             self.first_step("DivergedWrites", "no server needs a repair")
             self.assertNotIn("leader is", self.daemon.alerts("DivergedWrites")[0]["annotations"]["description"])

@@ -65,7 +65,7 @@ class Watching(Pasting):
 
     def assert_metrics_are_sound(self, daemon):
         """No clock is held to more than a Date can prove, promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
-        daemon.shows(
+        daemon.expect_values(
             'q_clock_state{state="cannot_prove"} == 1 and ignoring (state, source) q_clock_bound_seconds{source="http_date"}'
         )
         names = set(re.findall(r"(?m)^quorumwatch_\w+", daemon.get("/metrics")))

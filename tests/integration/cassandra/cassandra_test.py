@@ -32,14 +32,14 @@ class Cassandra(Watching):
         role, *rest = self.paste("cassandra").replace("': 3", "': 1").split(";")[:-1]
         self.run_until_taken(address, role)
         daemon = self.watch(printed("cassandra", [address, "", ""]).replace(", , ", ""))
-        daemon.says("GRANT SELECT ON system_views.gossip_info")
-        daemon.shows("q_cassandra_schema_versions", 1)
-        daemon.shows("q_members_down")
+        daemon.expect_text("GRANT SELECT ON system_views.gossip_info")
+        daemon.expect_values("q_cassandra_schema_versions", 1)
+        daemon.expect_values("q_members_down")
         for statement in rest:
             self.run_until_taken(address, statement)
         for query in ("q_target_warnings", "q_members_down", "q_cassandra_stale_seconds"):
-            daemon.shows(query, 0)
-        daemon.is_quiet()
+            daemon.expect_values(query, 0)
+        daemon.expect_quiet()
 
     @unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes of CPU; tests/run deep runs it")
     def test_cut_and_replacement(self):
@@ -50,37 +50,37 @@ class Cassandra(Watching):
             run(statement)
         daemon = self.watch(printed("cassandra", [first, second, third]))
         for query in ("q_members_unseen", "q_cassandra_schema_odd", "q_cassandra_stale_seconds"):
-            daemon.shows(query, 0, 0, 0)
-        daemon.is_quiet()
+            daemon.expect_values(query, 0, 0, 0)
+        daemon.expect_quiet()
 
         self.lab("cut", "cassandra-3")
         run("ALTER TABLE quorumwatch.staleness WITH comment = 'changed'")
-        daemon.shows("q_members_unseen", 1, 1, 2)
-        daemon.shows("q_quorum_failures_tolerated", 0)
-        daemon.raises("ViewsDiffer")
-        daemon.raises("StaleReads", third)
-        daemon.raises("SchemaDisagreement", third)
-        daemon.shows('count(ALERTS{alertname="QuorumwatchSchemaDisagreement"})', 1)
+        daemon.expect_values("q_members_unseen", 1, 1, 2)
+        daemon.expect_values("q_quorum_failures_tolerated", 0)
+        daemon.expect_alert("ViewsDiffer")
+        daemon.expect_alert("StaleReads", third)
+        daemon.expect_alert("SchemaDisagreement", third)
+        daemon.expect_values('count(ALERTS{alertname="QuorumwatchSchemaDisagreement"})', 1)
         self.assert_metrics_are_sound(daemon)
 
         self.lab("kill", "cassandra-3")
-        daemon.shows("q_members_down", 1, 1)
-        daemon.raises("MemberUnanswered")
+        daemon.expect_values("q_members_down", 1, 1)
+        daemon.expect_alert("MemberUnanswered")
         self.lab("kill", "daemon")
         (fourth,) = self.servers("cassandra", "--replace", "cassandra-3")
         daemon = self.watch(printed("cassandra", [first, second, fourth]), name="after")
-        daemon.shows(
+        daemon.expect_values(
             "q_members_down + q_members_unseen + q_cassandra_schema_odd + q_cassandra_failed_replacements + q_cassandra_stale_seconds",
             0,
             0,
             0,
         )
-        daemon.is_quiet()
+        daemon.expect_quiet()
 
         for node in ("cassandra-2", "cassandra-4"):
             self.lab("kill", node)
-        daemon.raises("QuorumLost")
-        daemon.shows("q_cassandra_quorum_write_success", 0)
+        daemon.expect_alert("QuorumLost")
+        daemon.expect_values("q_cassandra_quorum_write_success", 0)
 
 
 if __name__ == "__main__":

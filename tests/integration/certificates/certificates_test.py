@@ -107,8 +107,8 @@ class Certificates(Watching):
             "".join(f"- {{system: certificates, name: {name}, {keys}}}\n" for name, keys in targets.items()),
             prefix=["unshare", "-m", "sh", "-c", f'mount --bind {self.path("hosts")} /etc/hosts && exec "$@"', "-"],
         )
-        daemon.shows("count(q_member_up == 1)", 12)
-        daemon.raises("MonitoringIncomplete", "vague")
+        daemon.expect_values("count(q_member_up == 1)", 12)
+        daemon.expect_alert("MonitoringIncomplete", "vague")
         daemon.rounds(1)
         self.assertCountEqual(
             [
@@ -136,7 +136,7 @@ class Certificates(Watching):
             "the issuer CN=team is neither sent by the server nor trusted",
             r"is for other.example, not for api.example \(at 127.0.0.2\)",
         ):
-            daemon.says(words)
+            daemon.expect_text(words)
 
     def test_any_target_can_state_that_its_operator_renews_late(self):
         self.issue("late", "root", (-75, 15))
@@ -169,8 +169,8 @@ class Certificates(Watching):
             )
         )
         # A third of the lead time is the margin.
-        daemon.shows('q_certificate_renewal_seconds{target="stated",part="leaf"}', 7 * 86400 * 2 / 3)
-        daemon.raises("CertificateOverdue", "guessed")
+        daemon.expect_values('q_certificate_renewal_seconds{target="stated",part="leaf"}', 7 * 86400 * 2 / 3)
+        daemon.expect_alert("CertificateOverdue", "guessed")
         self.assertEqual([one["labels"]["target"] for one in daemon.alerts("CertificateOverdue")], ["guessed"])
 
     def test_the_stated_renewal_also_applies_to_a_ca_with_the_same_lifetime(self):
@@ -181,8 +181,8 @@ class Certificates(Watching):
             self.shell(f"cat of-{issuer}.crt {issuer}.crt >{issuer}.chain")
             targets += f"- {{system: certificates, name: {issuer}, files: [{issuer}.chain], renew_before: 7d}}\n"
         daemon = self.watch(targets)
-        daemon.shows('q_certificate_renewal_seconds{target="operator",part="authority"}', 7 * 86400 * 2 / 3)
-        daemon.shows('q_certificate_renewal_seconds{target="root",part="authority"}', 30 * 86400 * 2 / 3)
+        daemon.expect_values('q_certificate_renewal_seconds{target="operator",part="authority"}', 7 * 86400 * 2 / 3)
+        daemon.expect_values('q_certificate_renewal_seconds{target="root",part="authority"}', 30 * 86400 * 2 / 3)
 
     def test_starttls(self):
         (database,) = self.servers("mysql", "--tls", "--members", "1")

@@ -32,16 +32,16 @@ class Cockroachdb(Watching):
                 )["address"]
             )
         daemon = self.watch(printed("cockroachdb", addresses).replace("15s", "1s"))
-        daemon.shows("q_members_unseen", 0, 0, 0)
-        daemon.is_quiet()
+        daemon.expect_values("q_members_unseen", 0, 0, 0)
+        daemon.expect_quiet()
         self.node_says("3", 3, 0, tripped=1)
-        daemon.raises("CircuitBreakerTripped", addresses[2])
-        daemon.shows("q_cockroachdb_unavailable_ranges", 0, 0, 0)
+        daemon.expect_alert("CircuitBreakerTripped", addresses[2])
+        daemon.expect_values("q_cockroachdb_unavailable_ranges", 0, 0, 0)
         self.node_says("3", 1, 3e8)
-        daemon.raises("ClockNearMaxOffset", addresses[2])
-        daemon.raises("ViewsDiffer")
+        daemon.expect_alert("ClockNearMaxOffset", addresses[2])
+        daemon.expect_alert("ViewsDiffer")
         self.node_says("1", 3, 0, unavailable=2)
-        daemon.raises("RangesUnavailable")
+        daemon.expect_alert("RangesUnavailable")
         self.assert_metrics_are_sound(daemon)
 
 

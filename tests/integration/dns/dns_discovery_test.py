@@ -40,18 +40,18 @@ class DnsDiscovery(Watching):
                 "sh",
             ],
         )
-        daemon.shows("q_member_up", 1, 1)
+        daemon.expect_values("q_member_up", 1, 1)
 
         self.change_records({})
-        daemon.shows("q_members_discovery_failed", 1)
+        daemon.expect_values("q_members_discovery_failed", 1)
         daemon.rounds(2)
-        daemon.shows("q_member_up", 1, 1)
+        daemon.expect_values("q_member_up", 1, 1)
 
         self.change_records(members)
-        daemon.shows("q_member_up", 1, 1, 1)
-        daemon.shows("q_members_discovery_failed", 0)
-        daemon.shows("q_leaders", 1)
-        daemon.resolves()
+        daemon.expect_values("q_member_up", 1, 1, 1)
+        daemon.expect_values("q_members_discovery_failed", 0)
+        daemon.expect_values("q_leaders", 1)
+        daemon.expect_resolved()
 
 
 if __name__ == "__main__":

@@ -38,20 +38,20 @@ class Search(Watching):
         (first,) = self.servers("opensearch", "--members", "1")
         request(first, "POST", "/logs/_doc", {"text": "one"})
         daemon = self.watch_nodes([first])
-        daemon.shows('q_shards_unassigned{system="elasticsearch"}', 1)
-        daemon.shows("q_shards_leaderless", 0)
-        daemon.is_quiet()
+        daemon.expect_values('q_shards_unassigned{system="elasticsearch"}', 1)
+        daemon.expect_values("q_shards_leaderless", 0)
+        daemon.expect_quiet()
         self.assert_metrics_are_sound(daemon)
 
         request(first, "PUT", "/logs/_settings", {"index.blocks.read_only_allow_delete": True})
-        daemon.raises("AlarmActive", "flood-stage")
-        daemon.says("logs")
+        daemon.expect_alert("AlarmActive", "flood-stage")
+        daemon.expect_text("logs")
         request(first, "PUT", "/logs/_settings", {"index.blocks.read_only_allow_delete": None})
-        daemon.resolves()
+        daemon.expect_resolved()
 
         (second,) = self.servers("opensearch", "--members", "1")
         self.lab("kill", "daemon")
-        self.watch_nodes([first, second]).raises("ClusterIdentitySplit")
+        self.watch_nodes([first, second]).expect_alert("ClusterIdentitySplit")
 
     @deep
     def test_routine_work_and_faults_of_three_nodes(self):
@@ -62,8 +62,8 @@ class Search(Watching):
 
         def settle():
             request(addresses[0], "GET", "/_cluster/health/logs?wait_for_status=green&wait_for_nodes=3")
-            daemon.shows("q_quorum_failures_tolerated", 1)
-            daemon.shows("q_replication_link_up", 1, 1)
+            daemon.expect_values("q_quorum_failures_tolerated", 1)
+            daemon.expect_values("q_replication_link_up", 1, 1)
 
         def master():
             return until(
@@ -79,13 +79,13 @@ class Search(Watching):
             daemon.rounds(2)
             self.lab("start", name)
         settle()
-        daemon.is_quiet()
-        daemon.shows('q_leader_elections_total{cause=~"failed|unplanned"}', 0, 0)
+        daemon.expect_quiet()
+        daemon.expect_values('q_leader_elections_total{cause=~"failed|unplanned"}', 0, 0)
         self.run_runbook_commands(addresses)
 
         request(addresses[0], "POST", f"/_cluster/voting_config_exclusions?node_names={names[master()]}")
-        daemon.raises("QuorumAtRisk")
-        daemon.shows('q_leader_elections_total{cause="planned"}', 1)
+        daemon.expect_alert("QuorumAtRisk")
+        daemon.expect_values('q_leader_elections_total{cause="planned"}', 1)
         request(addresses[0], "DELETE", "/_cluster/voting_config_exclusions?wait_for_removal=false")
         settle()
 
@@ -110,19 +110,19 @@ class Search(Watching):
                 None,
                 3,
             )
-        daemon.shows(
+        daemon.expect_values(
             f'q_replication_lag_entries{{member="{replica}:9200"}} == 1 and q_replication_lag_seconds > 0 and q_replication_link_up == 1',
             1,
         )
-        daemon.raises("ReplicationLinkDown", replica)
+        daemon.expect_alert("ReplicationLinkDown", replica)
         self.lab("heal")
         settle()
 
         (elections,) = daemon.values("sum(q_leader_elections_total)")
         old = master()
         self.lab("cut", names[old])
-        daemon.shows(f'q_leader_claim{{member!="{old}:9200"}} == 1', 1)
-        daemon.shows("sum(q_leader_elections_total)", elections + 1)
+        daemon.expect_values(f'q_leader_claim{{member!="{old}:9200"}} == 1', 1)
+        daemon.expect_values("sum(q_leader_elections_total)", elections + 1)
         self.lab("heal")
         settle()
         self.assertLessEqual(daemon.fired(), {"ReplicationLinkDown", "ReplicationLag"})
@@ -134,8 +134,8 @@ class Search(Watching):
             {"settings": {"number_of_replicas": 0, "routing.allocation.require._name": "opensearch-3"}},
         )
         self.lab("kill", "opensearch-3")
-        daemon.raises("PartitionsLeaderless", "1 shard(s)")
-        daemon.says("unreplicated")
+        daemon.expect_alert("PartitionsLeaderless", "1 shard(s)")
+        daemon.expect_text("unreplicated")
         self.lab("kill", "opensearch-2")
         until(lambda: "QuorumLost" in daemon.fired(), PATIENCE, "QuorumLost to fire")
 
@@ -156,12 +156,12 @@ class Search(Watching):
         master, data = self.servers("opensearch", "--members", "1", "--data-nodes", "1")
         request(data, "POST", "/logs/_doc", {"text": "one"})
         daemon = self.watch_nodes([master, data])
-        daemon.shows("q_replication_link_up", 1)
-        daemon.is_quiet()
+        daemon.expect_values("q_replication_link_up", 1)
+        daemon.expect_quiet()
         self.lab("kill", "opensearch-1")
         shutil.rmtree(self.path("lab/data/opensearch-1/data"))
         self.lab("start", "opensearch-1")
-        daemon.raises("ClusterIdentitySplit")
+        daemon.expect_alert("ClusterIdentitySplit")
         self.assertEqual(request(master, "GET", "/_cluster/health")["status"], "green")
 
     @deep
@@ -178,9 +178,9 @@ class Search(Watching):
             + "  api_key_file: elasticsearch.key\n"
         )
         daemon = self.watch(with_user + with_key, interval="3s")
-        daemon.shows("q_leaders", 1, 1)
-        daemon.shows("q_shards_leaderless", 0, 0)
-        daemon.is_quiet(
+        daemon.expect_values("q_leaders", 1, 1)
+        daemon.expect_values("q_shards_leaderless", 0, 0)
+        daemon.expect_quiet(
             **dict.fromkeys(
                 ("CertificateExpires", "CertificateOverdue"), "the lab's certificates are valid for two days"
             )

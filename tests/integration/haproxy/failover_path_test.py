@@ -132,16 +132,16 @@ class FailoverPath(Watching):
             + f"- {{system: haproxy, name: local, members: [{self.path('socket')}]}}\n"
             + printed("dns", [fresh, stale, zone["address"]])
         )
-        daemon.shows("q_dns_behind_seconds", 0, 0, 0)
-        daemon.shows('q_leader_claim{member="pg1"}', 1)
-        daemon.shows("q_backend_usable_servers", 1, 1, 2, 2)
-        daemon.is_quiet(DnsTtlTooLong="the resolver `stale` caches for 3000 s")
+        daemon.expect_values("q_dns_behind_seconds", 0, 0, 0)
+        daemon.expect_values('q_leader_claim{member="pg1"}', 1)
+        daemon.expect_values("q_backend_usable_servers", 1, 1, 2, 2)
+        daemon.expect_quiet(DnsTtlTooLong="the resolver `stale` caches for 3000 s")
         for _ in range(400):
             with contextlib.suppress(OSError):
                 urllib.request.urlopen(f"http://{proxy['address']}/", timeout=10).close()
-        daemon.says("bad passes its health checks but fails most requests")
-        daemon.raises("BackendFailing")
-        daemon.shows("round(q_backend_imbalance_ratio, 0.5)", 1, 1)
+        daemon.expect_text("bad passes its health checks but fails most requests")
+        daemon.expect_alert("BackendFailing")
+        daemon.expect_values("round(q_backend_imbalance_ratio, 0.5)", 1, 1)
         for _ in range(3):
             os.kill(proxy["pid"], signal.SIGUSR2)
             daemon.rounds(1)
@@ -150,22 +150,22 @@ class FailoverPath(Watching):
         self.shell(f"psql -h {new} -U postgres -c 'select pg_promote()'")
         self.write("hosts", f"{new} orders.db.example\n")
         os.kill(zone["pid"], signal.SIGHUP)
-        daemon.raises("DnsBehind", stale)
-        daemon.shows("count(q_dns_behind_seconds == 0)", 2)
+        daemon.expect_alert("DnsBehind", stale)
+        daemon.expect_values("count(q_dns_behind_seconds == 0)", 2)
         for words in (
             rf"{stale}:53 orders.db.example: DNS record is out of date: the server returns {old}, but the leader is {new}:5432; stale for at least \d+",
             "haproxy front pg .{0,30}pg2",
         ):
-            daemon.says(words)
+            daemon.expect_text(words)
         eventually(lambda: self.assertEqual(daemon.fired(), {"DnsBehind"}))
         self.assertIn(
             "DNS record is out of date", self.shell("./quorumwatch once --config.file=quorumwatch.yml || true")
         )
-        daemon.raises("DnsTtlTooLong")
+        daemon.expect_alert("DnsTtlTooLong")
 
         self.lab("start", "postgres-1")
-        daemon.shows('q_split_brain{kind="unfenced", scope="pg"}', 1)
-        daemon.raises("SplitBrain")
+        daemon.expect_values('q_split_brain{kind="unfenced", scope="pg"}', 1)
+        daemon.expect_alert("SplitBrain")
         self.assert_metrics_are_sound(daemon)
 
     def test_backends_that_cannot_serve(self):
@@ -176,15 +176,15 @@ class FailoverPath(Watching):
         daemon = self.watch(
             f"- {{system: haproxy, name: front, members: ['{proxy}:8404'], backends: [{{match: 'idle-.*', expect: ignore}}]}}\n"
         )
-        daemon.shows("q_backend_usable_servers", 1, 1, 1)
+        daemon.expect_values("q_backend_usable_servers", 1, 1, 1)
         self.shell(f"curl -s 'http://{proxy}/{{discovered,sorry,broken,idle-blue}}/[1-20]'")
-        daemon.raises("BackendOnBackup", "backend sorry")
-        daemon.raises("BackendDown", f"backend broken on {proxy}:8404 fails every request")
-        daemon.shows('q_backend_expected_servers{backend="discovered"}', 1)
+        daemon.expect_alert("BackendOnBackup", "backend sorry")
+        daemon.expect_alert("BackendDown", f"backend broken on {proxy}:8404 fails every request")
+        daemon.expect_values('q_backend_expected_servers{backend="discovered"}', 1)
         self.write("hosts", "")
         os.kill(zone["pid"], signal.SIGHUP)
-        daemon.raises("BackendDown", "backend discovered")
-        daemon.says("service discovery returns no address")
+        daemon.expect_alert("BackendDown", "backend discovered")
+        daemon.expect_text("service discovery returns no address")
         self.assertEqual(
             sorted(one["labels"]["backend"] for one in daemon.alerts() if "backend" in one["labels"]),
             ["broken", "discovered", "sorry"],
@@ -227,14 +227,14 @@ class FailoverPath(Watching):
             ),
             interval="5s",
         )
-        daemon.raises("DnsNameMissing", "gone.example")
-        daemon.raises("DnsServersDisagree", "twins")
-        daemon.raises("DnsTtlTooLong", "moved")
-        daemon.says(
+        daemon.expect_alert("DnsNameMissing", "gone.example")
+        daemon.expect_alert("DnsServersDisagree", "twins")
+        daemon.expect_alert("DnsTtlTooLong", "moved")
+        daemon.expect_text(
             rf"{old}:53 db.example: DNS record is out of date: .{{0,60}}its SOA serial is 7, and {new}:53 has 8"
         )
-        daemon.shows('q_dns_behind_seconds{target="weighted"}', 0, 0)
-        daemon.shows('q_dns_ttl_seconds{target="managed"}', 5)
+        daemon.expect_values('q_dns_behind_seconds{target="weighted"}', 0, 0)
+        daemon.expect_values('q_dns_ttl_seconds{target="managed"}', 5)
         self.assertEqual(
             sorted(
                 one["labels"]["target"]
@@ -282,13 +282,13 @@ class FailoverPath(Watching):
         daemon = self.watch(
             printed("certificates", [address]) + f"- {{system: clocks, name: time, members: ['ntp://{address}']}}\n"
         )
-        daemon.raises("CertificateRefused", f"by the clock of {address}:443")
-        daemon.says(
+        daemon.expect_alert("CertificateRefused", f"by the clock of {address}:443")
+        daemon.expect_text(
             r"clock is [23] d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2 d|1 d 23 h) by the local clock"
         )
-        daemon.shows("q_certificate_file_newer", 1)
-        daemon.raises("CertificateNotLoaded")
-        daemon.raises("ClockSkewed")
+        daemon.expect_values("q_certificate_file_newer", 1)
+        daemon.expect_alert("CertificateNotLoaded")
+        daemon.expect_alert("ClockSkewed")
         self.assert_metrics_are_sound(daemon)
 
     def test_a_target_with_tls_watches_its_certificates(self):
@@ -296,8 +296,8 @@ class FailoverPath(Watching):
         daemon = self.watch(
             f"- {{system: postgres, name: orders, members: [{address}], username: monitor, tls: {{ca_file: lab/certs/ca.crt}}}}\n"
         )
-        daemon.shows("round(q_certificate_expiry_seconds / 3600)", 48, 48)
-        daemon.is_quiet()
+        daemon.expect_values("round(q_certificate_expiry_seconds / 3600)", 48, 48)
+        daemon.expect_quiet()
 
 
 if __name__ == "__main__":

@@ -79,19 +79,19 @@ class Events(Watching):
         )
         daemon = self.watch(targets)
         daemon.rounds(2)
-        daemon.shows("q_events_behind_seconds", 0, 0)
-        daemon.is_quiet()
+        daemon.expect_values("q_events_behind_seconds", 0, 0)
+        daemon.expect_quiet()
 
         events = faulty_events()
         self.to_redis(events)
         for part, codec in enumerate(("none", "gzip", "snappy", "lz4", "zstd")):
             self.to_kafka([event for event in events if int(event[0][1:]) % 5 == part], {"compression.codec": codec})
-        daemon.shows("q_events_read_total", len(events), len(events))
+        daemon.expect_values("q_events_read_total", len(events), len(events))
         for kind, count in FAULTS.items():
-            daemon.shows(f"q_events_{kind}_total", count, count)
-        daemon.says(r"1234 out of order so far, first at offset \d+ of partition \d")
+            daemon.expect_values(f"q_events_{kind}_total", count, count)
+        daemon.expect_text(r"1234 out of order so far, first at offset \d+ of partition \d")
         for alert in ("EventsMissing", "EventsOutOfOrder", "EventIdCollisions"):
-            daemon.raises(alert)
+            daemon.expect_alert(alert)
         eventually(lambda: self.assertIn("first at entry", daemon.get("/api/v1/journal")))
         self.assertNotIn("secret-", "".join(map(daemon.get, ("/", "/api/v1/journal", "/api/v1/targets"))))
         self.assert_metrics_are_sound(daemon)
@@ -105,8 +105,8 @@ class Events(Watching):
         daemon = self.watch(
             targets.replace("stream: /videoId", "stream: key").replace("id: /eventId", "id: 'header:ce_id'")
         )
-        daemon.shows("q_events_read_total", 3, 3)
-        daemon.shows("q_events_out_of_order_total", 1, 1)
+        daemon.expect_values("q_events_read_total", 3, 3)
+        daemon.expect_values("q_events_out_of_order_total", 1, 1)
 
         self.lab("kill", "daemon")
         for send in (self.to_kafka, self.to_redis):
@@ -114,9 +114,9 @@ class Events(Watching):
         daemon = self.watch(
             targets.replace("missing_after: 15s", "missing_after: 0s, window: 5s, max_bytes_per_second: 100")
         )
-        daemon.says("skipped because the check was (behind for a whole window|a full window behind)")
-        daemon.shows("q_events_skips_total", 1, 1)
-        daemon.shows("q_events_missing_total", 0, 0)
+        daemon.expect_text("skipped because the check was (behind for a whole window|a full window behind)")
+        daemon.expect_values("q_events_skips_total", 1, 1)
+        daemon.expect_values("q_events_missing_total", 0, 0)
 
 
 if __name__ == "__main__":

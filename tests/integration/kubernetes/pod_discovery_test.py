@@ -186,41 +186,41 @@ class PodDiscovery(Watching):
         self.assertEqual(refused.returncode, 1, refused.stderr)
         self.assertIn("grant the account list and watch", refused.stderr)
         daemon = self.start_daemon("first")
-        daemon.raises("MembersNotFound", "lacks permission")
+        daemon.expect_alert("MembersNotFound", "lacks permission")
         self.assertEqual(
             [("cloudnative-pg", "shop")],
             [(one["labels"]["target"], one["labels"]["team"]) for one in daemon.alerts("MembersNotFound")],
         )
         self.grant()
-        daemon.shows('q_member_up{target="orders"}', 1, 1)
-        daemon.shows('q_replication_link_up{target="orders", member="orders-2:5432"}', 1)
-        daemon.shows('q_member_up{member="orders-2:5432", host="node-b"}', 1)
-        daemon.shows("q_members_discovery_failed", 0, 0)
+        daemon.expect_values('q_member_up{target="orders"}', 1, 1)
+        daemon.expect_values('q_replication_link_up{target="orders", member="orders-2:5432"}', 1)
+        daemon.expect_values('q_member_up{member="orders-2:5432", host="node-b"}', 1)
+        daemon.expect_values("q_members_discovery_failed", 0, 0)
         lists = self.api.lists()
 
         # A second cluster, and a third whose password comes later.
         self.add_secrets("billing")
         began = time.monotonic()
         self.api.create("billing-1", instance("billing"), billing)
-        daemon.shows('q_leaders{target="billing"}', 1)
+        daemon.expect_values('q_leaders{target="billing"}', 1)
         print(f"a new cluster was monitored after {time.monotonic() - began:.1f} s")
         self.api.create("late-1", instance("late"))
-        daemon.raises("MembersNotFound", "password file is missing")
+        daemon.expect_alert("MembersNotFound", "password file is missing")
         self.add_secrets("late")
-        daemon.says("the Pod has no IP address")
-        daemon.shows("q_members_discovery_failed == 1")
-        daemon.raises("TargetDown", "postgres late")
+        daemon.expect_text("the Pod has no IP address")
+        daemon.expect_values("q_members_discovery_failed == 1")
+        daemon.expect_alert("TargetDown", "postgres late")
 
         # A Pod is deleted in order, and returns with another address.
         probes = 'q_member_probes_total{member="orders-2:5432"}'
         (before,) = daemon.values(probes)
         self.api.delete("orders-2", grace=600)
-        daemon.shows('q_member_up{target="orders"}', 1)
+        daemon.expect_values('q_member_up{target="orders"}', 1)
         self.lab("kill", "--in-order", "postgres-2")
         self.api.delete("orders-2")
         self.api.create("orders-2", instance("orders"), spare, "node-b")
-        daemon.shows('q_member_up{member="orders-2:5432"}', 1)
-        daemon.shows('q_replication_link_up{member="orders-2:5432"}', 1)
+        daemon.expect_values('q_member_up{member="orders-2:5432"}', 1)
+        daemon.expect_values('q_replication_link_up{member="orders-2:5432"}', 1)
         self.assertGreater(daemon.values(probes), [before])
         self.assertEqual([0], daemon.values(f"resets({probes}[10m])"))
         self.assertEqual([0], daemon.values('sum(q_leader_elections_total{target="orders"})'))
@@ -228,10 +228,10 @@ class PodDiscovery(Watching):
         # A reload keeps the watch and the targets. A lost cluster alerts, and so does a Pod that does not terminate.
         os.kill(self.node("first")["pid"], signal.SIGHUP)
         self.api.delete("billing-1")
-        daemon.raises("TargetDown", "postgres billing")
+        daemon.expect_alert("TargetDown", "postgres billing")
         self.api.delete("orders-2", grace=1)
-        daemon.says("still terminating after its grace period")
-        daemon.shows('q_member_up{member="orders-2:5432"}', 0)
+        daemon.expect_text("still terminating after its grace period")
+        daemon.expect_values('q_member_up{member="orders-2:5432"}', 0)
         self.assertEqual(lists, self.api.lists())
 
         # The commands probe only once, so the TLS handshake and the login must fit into one timeout on a busy machine.
@@ -242,9 +242,9 @@ class PodDiscovery(Watching):
         self.write("quorumwatch.yml", configuration)
 
         self.lab("kill", "apiserver-1")
-        daemon.raises("MembersNotFound", "API server is unavailable")
+        daemon.expect_alert("MembersNotFound", "API server is unavailable")
         daemon.rounds(2)
-        daemon.shows('q_member_up{target="orders"}', 0, 1)
+        daemon.expect_values('q_member_up{target="orders"}', 0, 1)
         output = daemon.get("/metrics") + daemon.page() + daemon.get("/api/v1/journal?limit=1000") + refused.stderr
         until(lambda: "billing-1" not in self.read("state/pods.state"), PATIENCE, "the Pods to be saved")
         self.lab("kill", "--in-order", "first")
@@ -255,13 +255,13 @@ class PodDiscovery(Watching):
 
         # A restart during the outage resolves nothing.
         daemon = self.start_daemon("second")
-        daemon.shows('q_member_up{member="orders-1:5432", host="node-a"}', 1)
-        daemon.raises("TargetDown", "postgres billing")
+        daemon.expect_values('q_member_up{member="orders-1:5432", host="node-a"}', 1)
+        daemon.expect_alert("TargetDown", "postgres billing")
 
         self.write("teams/shop.yml", self.read("teams/shop.yml").replace("group_by:", "forget_after: 1s, group_by:"))
         os.kill(self.node("second")["pid"], signal.SIGHUP)
-        daemon.shows('q_probe_success{target="billing"}')
-        daemon.shows('q_probe_success{target="orders"}', 1)
+        daemon.expect_values('q_probe_success{target="billing"}')
+        daemon.expect_values('q_probe_success{target="orders"}', 1)
 
     def test_the_kafka_write_check_works_with_discovered_pods(self):
         (broker,) = self.servers("kafka", "--nodes", "1")
@@ -276,8 +276,8 @@ class PodDiscovery(Watching):
             "bootstrap: {kubernetes: {namespace: shop, selector: app=kafka, port: 9092}}}\n",
         )
         daemon = self.start_daemon("daemon")
-        daemon.shows("q_kafka_canary_received_total > bool 0", 1)
-        daemon.shows('min(q_service_up{operation="write"})', 1)
+        daemon.expect_values("q_kafka_canary_received_total > bool 0", 1)
+        daemon.expect_values('min(q_service_up{operation="write"})', 1)
 
     def read(self, name):
         with open(self.path(name), encoding="utf-8") as file:
@@ -364,7 +364,7 @@ class PodDiscovery(Watching):
                 f"targets: [{{system: postgres, name: db, username: monitor, interval: 2s, members: {members}}}]",
             )
             daemon = self.start_daemon(name)
-            daemon.shows("count(q_member_up)", 50)
+            daemon.expect_values("count(q_member_up)", 50)
             lists = self.api.lists()
             # The longest watch lasts 180 s, and the next one must resume without a list.
             for _ in range(10 if name == "discovered" else 2):

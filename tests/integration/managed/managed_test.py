@@ -351,7 +351,7 @@ class Databases(Managed):
         self.identity.mode = "rejecting"
         started = time.monotonic()
         daemon = self.watch(*map(self.target, self.gateways), timeout="2s")
-        daemon.raises("TargetDown", "cannot obtain an OAuth token or AWS credentials")
+        daemon.expect_alert("TargetDown", "cannot obtain an OAuth token or AWS credentials")
         daemon.rounds(10)
         # The pauses are 1, 2, 4... seconds, for each of the three targets.
         self.assertLessEqual(len(self.identity.requests["sts"]), 3 * int(time.monotonic() - started + 1).bit_length())
@@ -365,11 +365,11 @@ class Databases(Managed):
         daemon.rounds(8)
         for gateway, count in zip(self.gateways.values(), before, strict=True):
             self.assertLessEqual(len(gateway.passwords) - count, 1 + (time.monotonic() - started) // 5)
-        daemon.raises("TargetDown", "The login or a certificate is rejected")
+        daemon.expect_alert("TargetDown", "The login or a certificate is rejected")
 
         for gateway in self.gateways.values():
             gateway.denies = False
-        daemon.shows("q_probe_success", 1, 1, 1)
+        daemon.expect_values("q_probe_success", 1, 1, 1)
         until(lambda: not daemon.alerts("TargetDown"), PATIENCE, "TargetDown to resolve")
         self.stop(daemon)
 
@@ -497,7 +497,7 @@ num.io.threads=2
         # librdkafka alone would retry at least every 2 seconds.
         until(lambda: time.monotonic() - self.oauth.last_rejection > 4, PATIENCE, "a pause between the canary's logins")
         self.oauth.rejected_client = None
-        daemon.shows("q_kafka_canary_received_total > bool 0", 1)
+        daemon.expect_values("q_kafka_canary_received_total > bool 0", 1)
         self.stop(daemon)
 
     def test_targets_stay_connected_through_renewals_and_recover_from_an_outage_of_the_identity_provider(self):
@@ -516,7 +516,7 @@ num.io.threads=2
                     PATIENCE,
                     self.log,
                 )
-                daemon.shows(f"q_kafka_canary_received_total{{target='{name}'}} > bool {received + 2}", 1)
+                daemon.expect_values(f"q_kafka_canary_received_total{{target='{name}'}} > bool {received + 2}", 1)
             self.assertEqual(daemon.values("q_kafka_canary_lost_total + q_kafka_canary_duplicated_total"), [0, 0])
 
         assert_canaries_work()
@@ -542,11 +542,11 @@ num.io.threads=2
         self.assertGreaterEqual(len(set(self.msk.accepted)), RENEWALS // 2 + 1)
 
         self.identity.mode = "rejecting"
-        daemon.shows("q_probe_success", 0, 0)
-        daemon.raises("TargetDown", "cannot obtain an OAuth token or AWS credentials")
+        daemon.expect_values("q_probe_success", 0, 0)
+        daemon.expect_alert("TargetDown", "cannot obtain an OAuth token or AWS credentials")
         eventually(lambda: self.assertIn("invalid_client", daemon.get("/target/kafka/oauth")))
         self.identity.mode = "up"
-        daemon.shows("q_probe_success", 1, 1)
+        daemon.expect_values("q_probe_success", 1, 1)
         assert_canaries_work()
 
         # A request that hangs does not delay the shutdown.

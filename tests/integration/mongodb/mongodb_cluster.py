@@ -69,9 +69,9 @@ class MongoCluster(Watching):
         self.lab("start", name)
         eventually(lambda: mongodb.hello(address), "the empty server")
 
-    def shows_elections(self, daemon, planned, unplanned):
+    def expect_elections(self, daemon, planned, unplanned):
         for cause, count in (("planned", planned), ("unplanned", unplanned), ("unknown", 0)):
-            daemon.shows(f'sum(q_leader_elections_total{{cause="{cause}"}})', count)
+            daemon.expect_values(f'sum(q_leader_elections_total{{cause="{cause}"}})', count)
 
 
 def of(address):

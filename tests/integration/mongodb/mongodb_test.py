@@ -71,28 +71,28 @@ class Mongodb(MongoCluster):
         )
         self.check_bad_replies()
         daemon = self.watch(self.target(), interval="1s")
-        daemon.shows("q_quorum_failures_tolerated", 1)
-        daemon.shows("q_replication_lag_seconds", 0, 0)
-        daemon.shows("q_commits_hanging", 0)
-        daemon.shows("count(count by (member) (q_clock_bound_seconds))", 4)
-        daemon.shows(f"q_replication_link_up{of(arbiter)}")
-        daemon.says("has not replicated the user")
-        daemon.is_quiet()
+        daemon.expect_values("q_quorum_failures_tolerated", 1)
+        daemon.expect_values("q_replication_lag_seconds", 0, 0)
+        daemon.expect_values("q_commits_hanging", 0)
+        daemon.expect_values("count(count by (member) (q_clock_bound_seconds))", 4)
+        daemon.expect_values(f"q_replication_link_up{of(arbiter)}")
+        daemon.expect_text("has not replicated the user")
+        daemon.expect_quiet()
         self.assert_metrics_are_sound(daemon)
 
         old = self.primary()
         mongodb.run(old, {"replSetStepDown": 60})
-        self.shows_elections(daemon, planned=1, unplanned=0)
-        daemon.shows('q_mongodb_election_info{reason="stepUpRequestSkipDryRun"}', 1)
+        self.expect_elections(daemon, planned=1, unplanned=0)
+        daemon.expect_values('q_mongodb_election_info{reason="stepUpRequestSkipDryRun"}', 1)
 
         new = self.primary(but=old)
         self.lab("kill", self.name_of(old))
         with self.assertRaisesRegex(ask.NotReady, "timed out"):
             mongodb.write(new, wait_ms=500)
-        daemon.raises("CommitsHang", mentioning="majority")
-        daemon.shows("q_leaders", 1)
+        daemon.expect_alert("CommitsHang", mentioning="majority")
+        daemon.expect_values("q_leaders", 1)
         self.lab("start", self.name_of(old))
-        daemon.resolves()
+        daemon.expect_resolved()
 
     @deep
     def test_step_downs_and_kills_are_counted_once_with_their_cause(self):
@@ -101,7 +101,7 @@ class Mongodb(MongoCluster):
         planned = unplanned = 0
         for number in range(30):
             self.await_replication()
-            daemon.shows("q_quorum_failures_tolerated", 1)
+            daemon.expect_values("q_quorum_failures_tolerated", 1)
             old = self.primary()
             name = self.name_of(old)
             if number % 2:
@@ -114,11 +114,11 @@ class Mongodb(MongoCluster):
                 self.lab("kill", "--in-order", name)
                 planned += 1
             self.primary(but=old)
-            self.shows_elections(daemon, planned, unplanned)
+            self.expect_elections(daemon, planned, unplanned)
             if self.lab("show")["nodes"][name]["state"] == "dead":
                 self.lab("start", name)
-        daemon.shows("q_split_brain_overlaps_total{kind='unfenced'}", 0)
-        daemon.shows("q_leader_epoch_regressions_total", 0)
+        daemon.expect_values("q_split_brain_overlaps_total{kind='unfenced'}", 0)
+        daemon.expect_values("q_leader_epoch_regressions_total", 0)
         self.assertLessEqual(
             daemon.fired(), {"UnplannedElections", "ElectionStorm", "MemberUnanswered", "MemberRestarting"}
         )
@@ -128,40 +128,40 @@ class Mongodb(MongoCluster):
         self.start_set(*ELECTION_TIMEOUT)
         daemon = self.watch(self.target(), interval="1s")
         self.await_replication()
-        daemon.shows("q_mongodb_rollbacks_total", 0, 0, 0)
+        daemon.expect_values("q_mongodb_rollbacks_total", 0, 0, 0)
 
         old = self.primary()
         with mongodb.connect(old) as client:
             self.lab("cut", self.name_of(old))
             client.run({"insert": "rows", "documents": [{"_id": "lost"}], "writeConcern": {"w": 1}}, "lab")
-        self.shows_elections(daemon, planned=0, unplanned=1)
-        daemon.raises("ReplicationLinkDown", mentioning=old)
-        daemon.shows("q_quorum_failures_tolerated", 0)
-        daemon.shows(f"q_commits_hanging{of(old)}", 0)
+        self.expect_elections(daemon, planned=0, unplanned=1)
+        daemon.expect_alert("ReplicationLinkDown", mentioning=old)
+        daemon.expect_values("q_quorum_failures_tolerated", 0)
+        daemon.expect_values(f"q_commits_hanging{of(old)}", 0)
         # Until it accepts writes, the new primary could still fetch the document from the old one.
         mongodb.write(self.primary(but=old))
         self.lab("heal")
-        daemon.shows(f"q_mongodb_rollbacks_total{of(old)}", 1)
-        daemon.says("rolled back writes")
+        daemon.expect_values(f"q_mongodb_rollbacks_total{of(old)}", 1)
+        daemon.expect_text("rolled back writes")
         self.await_replication()
 
         paused = self.primary()
         self.lab("stop", self.name_of(paused))
-        self.shows_elections(daemon, planned=0, unplanned=2)
+        self.expect_elections(daemon, planned=0, unplanned=2)
         self.lab("cont", self.name_of(paused))
         self.await_replication()
 
         config = mongodb.run(self.primary(), {"replSetGetConfig": 1})["config"]
         config["members"][self.addresses.index(self.secondaries()[0])]["priority"] = 2
         mongodb.run(self.primary(), {"replSetReconfig": config | {"version": config["version"] + 1}})
-        daemon.shows('q_mongodb_election_info{reason="priorityTakeover"}', 1)
-        self.shows_elections(daemon, planned=1, unplanned=2)
-        daemon.shows("q_leader_epoch_regressions_total", 0)
-        daemon.is_quiet(UnplannedElections="two primaries were lost")
+        daemon.expect_values('q_mongodb_election_info{reason="priorityTakeover"}', 1)
+        self.expect_elections(daemon, planned=1, unplanned=2)
+        daemon.expect_values("q_leader_epoch_regressions_total", 0)
+        daemon.expect_quiet(UnplannedElections="two primaries were lost")
 
         self.lab("kill", *map(self.name_of, self.secondaries()))
-        daemon.raises("QuorumLost")
-        daemon.raises("NoLeader")
+        daemon.expect_alert("QuorumLost")
+        daemon.expect_alert("NoLeader")
 
     @deep
     def test_faults_of_a_secondary(self):
@@ -169,58 +169,58 @@ class Mongodb(MongoCluster):
         delayed = self.addresses[3]
         daemon = self.watch(self.target(), interval="1s")
         secondary = self.secondaries()[0]
-        daemon.shows("count(q_mongodb_oplog_window_seconds)", 4)
+        daemon.expect_values("count(q_mongodb_oplog_window_seconds)", 4)
 
         with mongodb.connect(secondary) as backup:
             backup.run({"fsync": 1, "lock": True})
             mongodb.write(self.primary())
-            daemon.raises("ReplicationLag", mentioning=secondary)
-            daemon.shows(f"q_replication_link_up{of(secondary)}", 1)
+            daemon.expect_alert("ReplicationLag", mentioning=secondary)
+            daemon.expect_values(f"q_replication_link_up{of(secondary)}", 1)
             (lag,) = self.probe(self.target()).values("replication_lag_seconds", member=f"{secondary}:27017")
             self.assertGreater(lag, 0, "a new daemon knows a lower bound from the oplog")
             backup.run({"fsyncUnlock": 1})
-        daemon.resolves()
+        daemon.expect_resolved()
 
         mongodb.run(secondary, {"replSetMaintenance": True})
-        daemon.says("maintenance mode")
-        daemon.resolves()
+        daemon.expect_text("maintenance mode")
+        daemon.expect_resolved()
         mongodb.run(secondary, {"replSetMaintenance": False})
 
         self.lab("cut", self.name_of(secondary))
-        daemon.raises("ReplicationLinkDown", mentioning=secondary)
+        daemon.expect_alert("ReplicationLinkDown", mentioning=secondary)
         self.lab("heal")
         self.await_replication()
 
         self.restart_empty(secondary)
         self.await_replication()
-        daemon.shows("q_mongodb_rollbacks_total", 0, 0, 0, 0)
-        self.shows_elections(daemon, planned=0, unplanned=0)
-        daemon.shows(f"max_over_time(q_replication_lag_seconds{of(delayed)}[10m]) < bool 30", 1)
-        daemon.is_quiet()
+        daemon.expect_values("q_mongodb_rollbacks_total", 0, 0, 0, 0)
+        self.expect_elections(daemon, planned=0, unplanned=0)
+        daemon.expect_values(f"max_over_time(q_replication_lag_seconds{of(delayed)}[10m]) < bool 30", 1)
+        daemon.expect_quiet()
 
     @deep
     def test_a_member_that_lost_its_volume_initiates_a_set_of_the_same_name(self):
         self.start_set(*ELECTION_TIMEOUT)
         daemon = self.watch(self.target(), interval="1s")
-        daemon.is_quiet()
+        daemon.expect_quiet()
         lost = self.secondaries()[0]
         others = [self.name_of(one) for one in self.addresses if one != lost]
         # Otherwise it would get their configuration first.
         self.lab("cut", self.name_of(lost), "--from", *others)
         self.restart_empty(lost)
-        daemon.raises("MemberNotServing", mentioning=lost)
+        daemon.expect_alert("MemberNotServing", mentioning=lost)
         mongodb.run(lost, {"replSetInitiate": {"_id": "rs0", "members": [{"_id": 0, "host": f"{lost}:27017"}]}})
         self.lab("heal")
-        daemon.raises("ClusterIdentitySplit")
+        daemon.expect_alert("ClusterIdentitySplit")
 
         # The same once it has a user again, and reveals its replica set's ID.
         eventually(lambda: mongodb.run(lost, {"createUser": "lab", "pwd": "lab", "roles": ["root"]}), "a user")
         self.add_account(lost)
-        daemon.shows("q_target_incomplete")
-        daemon.shows('q_split_brain{kind="identity"}', 1)
+        daemon.expect_values("q_target_incomplete")
+        daemon.expect_values('q_split_brain{kind="identity"}', 1)
         # And for a daemon that has no login at all.
         self.lab("kill", "--in-order", "daemon")
-        self.watch(f"- {{system: mongodb, name: catalog, members: {self.addresses}}}\n", "anonymous").raises(
+        self.watch(f"- {{system: mongodb, name: catalog, members: {self.addresses}}}\n", "anonymous").expect_alert(
             "ClusterIdentitySplit"
         )
 
@@ -229,7 +229,7 @@ class Mongodb(MongoCluster):
         self.start_set(*ELECTION_TIMEOUT)
         daemon = self.watch(self.target(), interval="1s")
         self.await_replication()
-        daemon.is_quiet()
+        daemon.expect_quiet()
         alone = self.secondaries()[0]
         self.lab("cut", self.name_of(alone))
         config = mongodb.run(alone, {"replSetGetConfig": 1})["config"]
@@ -237,10 +237,10 @@ class Mongodb(MongoCluster):
             alone,
             {"replSetReconfig": config | {"members": [config["members"][self.addresses.index(alone)]]}, "force": True},
         )
-        daemon.raises("SplitBrain")
+        daemon.expect_alert("SplitBrain")
         self.lab("heal")
-        daemon.raises("MemberNotServing")
-        daemon.says("not part of a replica set")
+        daemon.expect_alert("MemberNotServing")
+        daemon.expect_text("not part of a replica set")
 
     @deep
     def test_sharded_cluster(self):
@@ -254,25 +254,25 @@ class Mongodb(MongoCluster):
         self.assertEqual(first.warned("the login failed on shard1, shard2"), {""})
 
         daemon = self.watch(self.target([router]), interval="1s")
-        daemon.raises("MonitoringIncomplete")
+        daemon.expect_alert("MonitoringIncomplete")
         for members in (shards[:2], shards[3:5]):
             self.add_account(mongodb.primaries(members)[0])
-        daemon.shows("count(q_member_up == 1)", 8)
-        daemon.is_quiet()
+        daemon.expect_values("count(q_member_up == 1)", 8)
+        daemon.expect_quiet()
         self.assertEqual(
             len(self.probe(self.target([router])).values("member_up")), 8, "one round finds the hidden members"
         )
 
         mongodb.run(mongodb.primaries(shards[:2])[0], {"replSetStepDown": 15})
-        daemon.shows('q_leader_elections_total{cause="planned", scope="shard1"}', 1)
+        daemon.expect_values('q_leader_elections_total{cause="planned", scope="shard1"}', 1)
         self.lab("kill", self.name_of(shards[3]))
-        daemon.raises("QuorumLost", mentioning="shard2")
+        daemon.expect_alert("QuorumLost", mentioning="shard2")
         self.lab("start", self.name_of(shards[3]))
-        daemon.resolves()
+        daemon.expect_resolved()
         self.lab("kill", self.name_of(config))
-        daemon.raises("QuorumLost", mentioning="settings")
+        daemon.expect_alert("QuorumLost", mentioning="settings")
         self.lab("kill", self.name_of(router))
-        daemon.raises("TargetDown")
+        daemon.expect_alert("TargetDown")
 
     @deep
     def test_logins_seed_list_and_runbooks(self):
@@ -368,10 +368,10 @@ class Mongodb(MongoCluster):
     def test_standalone(self):
         self.start_set("--standalone")
         daemon = self.watch(self.target())
-        daemon.shows("count(count by (member) (q_clock_bound_seconds))", 1)
-        daemon.shows("q_leaders")
-        daemon.shows("q_target_warnings", 0)
-        daemon.is_quiet()
+        daemon.expect_values("count(count by (member) (q_clock_bound_seconds))", 1)
+        daemon.expect_values("q_leaders")
+        daemon.expect_values("q_target_warnings", 0)
+        daemon.expect_quiet()
 
 
 if __name__ == "__main__":

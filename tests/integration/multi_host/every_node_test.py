@@ -57,14 +57,14 @@ class EveryNode(Watching):
         isolated, *others = daemons
         in_prometheus = self.start_prometheus(daemons)
         for daemon in daemons:
-            daemon.shows('q_split_brain{kind="unfenced"}', 0)
+            daemon.expect_values('q_split_brain{kind="unfenced"}', 0)
 
         self.lab("cut", "redis-1")
         with ask.Redis(hosts[0], 6379, timeout=30) as redis:
             redis.ask("SET", "doomed", "write")
-        isolated.raises("IsolatedLeader", f"{members[0]} accepts writes while it is cut off")
-        isolated.raises("QuorumLost", "as seen from ")
-        isolated.says("accepts writes while cut off from the majority")
+        isolated.expect_alert("IsolatedLeader", f"{members[0]} accepts writes while it is cut off")
+        isolated.expect_alert("QuorumLost", "as seen from ")
+        isolated.expect_text("accepts writes while cut off from the majority")
         panels = [
             query.filled({})
             for query in dashboards.queries("split-brain", dashboards.load()["split-brain"])
@@ -72,7 +72,7 @@ class EveryNode(Watching):
         ]
         self.assertEqual(len(panels), 2)
         for query in panels:
-            isolated.shows(query, 1)
+            isolated.expect_values(query, 1)
         (joined,) = until(lambda: in_prometheus("SplitBrainAcrossDaemons"), PATIENCE, "Prometheus to find two leaders")
         self.assertIn(f"{members[0]} is the leader as seen from {hosts[0]}.", joined)
         for daemon in daemons:
@@ -99,7 +99,7 @@ class EveryNode(Watching):
             PATIENCE,
             "both alerts to resolve",
         )
-        isolated.shows('q_split_brain{kind="unfenced"}', 0)
+        isolated.expect_values('q_split_brain{kind="unfenced"}', 0)
 
     def test_postgres_has_no_voters(self):
         hosts = self.servers("postgres", "--standbys", "2")
@@ -107,19 +107,19 @@ class EveryNode(Watching):
         outside = self.watch(target)
         isolated = self.watch(target, name="daemon-1", at="postgres-1")
         for daemon in (outside, isolated):
-            daemon.shows("q_replication_link_up", 1, 1)
+            daemon.expect_values("q_replication_link_up", 1, 1)
 
         # Only the monitor loses the standbys, and the primary still hears from them.
         for standby in ("postgres-2", "postgres-3"):
             self.lab("cut", standby, "--from", "daemon")
-        outside.shows("q_split_brain_unchecked", 1, 1)
+        outside.expect_values("q_split_brain_unchecked", 1, 1)
         outside.rounds(3)
         self.assertNotIn("IsolatedLeader", outside.fired())
         self.lab("heal")
-        outside.shows("q_split_brain_unchecked")
+        outside.expect_values("q_split_brain_unchecked")
 
         self.lab("cut", "postgres-1")
-        isolated.raises("IsolatedLeader", f"{hosts[0]}:5432 accepts writes")
+        isolated.expect_alert("IsolatedLeader", f"{hosts[0]}:5432 accepts writes")
         self.assertEqual(outside.alerts("IsolatedLeader"), [], "this daemon sees that no standby was promoted")
         self.lab("heal")
         until(lambda: not isolated.alerts("IsolatedLeader"), PATIENCE, "the alert to resolve")

@@ -67,28 +67,30 @@ class Multipath(Watching):
         )
 
         self.has(READY, PENDING, GHOST, GHOST)
-        daemon.shows("q_multipath_usable_paths == q_multipath_expected_paths", 4)
-        daemon.is_quiet()
+        daemon.expect_values("q_multipath_usable_paths == q_multipath_expected_paths", 4)
+        daemon.expect_quiet()
         for paths in ((READY, FAULTY, GHOST, FAULTY), (READY,)):
             self.has(*paths)
-            daemon.shows("q_multipath_usable_paths < q_multipath_expected_paths", len(paths) - paths.count(FAULTY))
-        daemon.raises("PathsDegraded")
+            daemon.expect_values(
+                "q_multipath_usable_paths < q_multipath_expected_paths", len(paths) - paths.count(FAULTY)
+            )
+        daemon.expect_alert("PathsDegraded")
         self.has(FAULTY, FAULTY)
-        daemon.says("mpatha: multipath device has no paths left, and I/O is blocked")
-        daemon.raises("PathsLost")
+        daemon.expect_text("mpatha: multipath device has no paths left, and I/O is blocked")
+        daemon.expect_alert("PathsLost")
         self.assert_metrics_are_sound(daemon)
 
         self.shell("rmdir sys/fs/xfs/dm-0")
-        daemon.shows("q_multipath_leftover", 1)
-        daemon.resolves()
+        daemon.expect_values("q_multipath_leftover", 1)
+        daemon.expect_resolved()
         self.server.text = "timeout\n"
-        daemon.says("uxsock_timeout")
-        daemon.shows("q_multipath_leftover")
-        daemon.raises("TargetDown")
+        daemon.expect_text("uxsock_timeout")
+        daemon.expect_values("q_multipath_leftover")
+        daemon.expect_alert("TargetDown")
         for faults in range(6):
             self.server.text = maps(READY, READY, GHOST, GHOST, faults=faults * 2)
-            daemon.shows("q_multipath_path_faults_total", faults * 2)
-        daemon.raises("PathsFlap")
+            daemon.expect_values("q_multipath_path_faults_total", faults * 2)
+        daemon.expect_alert("PathsFlap")
 
 
 if __name__ == "__main__":

@@ -75,18 +75,18 @@ class Harmless(Watching):
         until(lambda: self.is_up(replica), PATIENCE, "the replica to start")
         mysql.follow(replica, primary)
         daemon = self.watch(target(primary, replica), interval="1s")
-        daemon.shows("q_mysql_replication_stopped", 0, 0)
+        daemon.expect_values("q_mysql_replication_stopped", 0, 0)
 
         sql(
             primary,
             "SET binlog_format = ROW; CREATE TABLE lab.big (b longblob); INSERT INTO lab.big VALUES (repeat('x', 2000000))",
         )
-        daemon.says("STATUS hangs and is not repeated")
+        daemon.expect_text("STATUS hangs and is not repeated")
         daemon.rounds(6)
         self.assertEqual(sql(replica, SESSIONS + " AND info LIKE 'SHOW ALL%'"), "1")
         self.assertLessEqual(int(sql(replica, SESSIONS)), 3)
-        daemon.shows("q_mysql_writable", 0, 1)
-        daemon.shows("count(q_replication_lag_entries > 0)", 1)
+        daemon.expect_values("q_mysql_writable", 0, 1)
+        daemon.expect_values("count(q_replication_lag_entries > 0)", 1)
 
     def test_a_rejected_certificate_or_password_backs_off_until_the_file_changes(self):
         (address,) = self.mariadb("--members", "1", "--tls")
@@ -96,13 +96,13 @@ class Harmless(Watching):
             ("TLS/SSL error", "cp lab/certs/ca.crt ca.crt"),
             ("Access denied", "cp right.password mysql.password"),
         ):
-            daemon.says(error)
+            daemon.expect_text(error)
             before = self.status(address, "Aborted_connects")
             daemon.rounds(14)
             self.assertLessEqual(self.status(address, "Aborted_connects") - before, 7)
             self.assertIn(error, daemon.page())
             self.shell(fix)
-        daemon.shows("q_mysql_writable", 1)
+        daemon.expect_values("q_mysql_writable", 1)
 
         def configure(keys):
             self.write("quorumwatch.yml", "targets:\n" + target(address, keys=keys))
@@ -139,18 +139,18 @@ class Harmless(Watching):
         ).stdout
         self.assertIn(backends.count("monitor"), (1, 2, 3), backends)
         locker.write("ROLLBACK;\n")
-        daemon.shows("q_probe_success", 1)
+        daemon.expect_values("q_probe_success", 1)
 
     def test_a_frozen_server_sees_few_aborted_handshakes(self):
         (address,) = self.mariadb("--members", "1")
         daemon = self.watch(target(address), interval="500ms")
-        daemon.shows("q_mysql_writable", 1)
+        daemon.expect_values("q_mysql_writable", 1)
         before = self.status(address, "Aborted_connects")
         self.lab("stop", "mysql-1")
-        daemon.shows("q_probe_success", 0)
+        daemon.expect_values("q_probe_success", 0)
         daemon.rounds(8)
         self.lab("cont", "mysql-1")
-        daemon.shows("q_mysql_writable", 1)
+        daemon.expect_values("q_mysql_writable", 1)
         self.assertLessEqual(self.status(address, "Aborted_connects") - before, 5)
 
 

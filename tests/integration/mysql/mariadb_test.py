@@ -21,7 +21,7 @@ while True:
 class Mariadb(MysqlCluster):
     def test_mariadb_switch_overs_and_a_second_writer(self):
         daemon = self.cluster(interval="250ms")
-        daemon.is_quiet()
+        daemon.expect_quiet()
         for turn in range(SWITCH_OVERS):
             old, new, other = (self.at[(turn + step) % 3] for step in range(3))
             position = sql(old, WRITE + "SET GLOBAL read_only = 1; SELECT @@gtid_binlog_pos")
@@ -33,11 +33,11 @@ class Mariadb(MysqlCluster):
             )
             for replica in (old, other):
                 mysql.follow(replica, new)
-            daemon.shows(f'q_leader_claim{{member="{new}:3306"}}', 1)
-        daemon.shows("q_replication_lag_entries", 0, 0)
-        daemon.shows("q_split_brain_overlaps_total", 0, 0)
-        daemon.shows("sum(q_leader_elections_total)", SWITCH_OVERS)
-        daemon.is_quiet(ElectionStorm="more than ten switch-overs in a minute")
+            daemon.expect_values(f'q_leader_claim{{member="{new}:3306"}}', 1)
+        daemon.expect_values("q_replication_lag_entries", 0, 0)
+        daemon.expect_values("q_split_brain_overlaps_total", 0, 0)
+        daemon.expect_values("sum(q_leader_elections_total)", SWITCH_OVERS)
+        daemon.expect_quiet(ElectionStorm="more than ten switch-overs in a minute")
         self.second_writer(daemon)
         self.semi_sync_without_replicas(daemon, "rpl_semi_sync_master")
         self.dual_primary_pair(daemon)
@@ -46,19 +46,19 @@ class Mariadb(MysqlCluster):
         first, second, _ = self.at
         split = 'q_split_brain{kind="unfenced"} == 1'
         mysql.follow(first, second)
-        daemon.shows(f'q_replication_link_up{{member="{first}:3306"}}', 1)
+        daemon.expect_values(f'q_replication_link_up{{member="{first}:3306"}}', 1)
         for member in (first, second):
             sql(member, "SET GLOBAL read_only = 0")
-        daemon.shows("q_leader_claim")
+        daemon.expect_values("q_leader_claim")
         for member in (first, second):
             sql(member, "STOP REPLICA")
         for row, member in enumerate((first, second), 1000):
             sql(member, f"SET gtid_domain_id = {row}; INSERT INTO lab.t VALUES ({row})")
-        daemon.shows(split, 1)
+        daemon.expect_values(split, 1)
         for member in (first, second):
             sql(member, "START REPLICA")
-        daemon.shows(split)
-        daemon.shows('ALERTS{alertname=~"Quorumwatch(SplitBrain|NoLeader)"}')
+        daemon.expect_values(split)
+        daemon.expect_values('ALERTS{alertname=~"Quorumwatch(SplitBrain|NoLeader)"}')
 
     def test_mariadb_with_tls_and_without_rights(self):
         self.at = first, _, third = self.servers("mysql", "--tls")
@@ -91,14 +91,14 @@ class Mariadb(MysqlCluster):
         daemon = self.watch(
             f"- {{system: mysql, name: shop, members: [{path}, {path}.typo], username: root}}\n", interval="500ms"
         )
-        daemon.shows(f'q_leader_claim{{member="{path}"}}', 1)
-        daemon.says("cannot connect to the socket: No such file")
+        daemon.expect_values(f'q_leader_claim{{member="{path}"}}', 1)
+        daemon.expect_text("cannot connect to the socket: No such file")
         before = int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1])
         self.lab("stop", "mysql-1")
-        daemon.shows("q_mysql_writable")
+        daemon.expect_values("q_mysql_writable")
         daemon.rounds(8)
         self.lab("cont", "mysql-1")
-        daemon.shows("q_mysql_writable", 1)
+        daemon.expect_values("q_mysql_writable", 1)
         self.assertLessEqual(int(sql(address, "SHOW GLOBAL STATUS LIKE 'Aborted_connects'").split()[1]) - before, 3)
 
     def test_a_server_that_freezes_in_the_handshake_holds_nobody(self):
@@ -111,12 +111,12 @@ class Mariadb(MysqlCluster):
             f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"
             "   tls: {ca_file: lab/certs/ca.crt}}\n"
         )
-        daemon.says("timed out while connecting")
-        daemon.raises("MemberUnanswered")
+        daemon.expect_text("timed out while connecting")
+        daemon.expect_alert("MemberUnanswered")
         for verb, writable in (("stop", []), ("cont", [1])):
             daemon.rounds(2)
             self.lab(verb, "mysql-1")
-            daemon.shows("q_mysql_writable", *writable)
+            daemon.expect_values("q_mysql_writable", *writable)
 
 
 if __name__ == "__main__":

@@ -8,11 +8,11 @@ from support.watching import main
 class PacemakerFencing(PacemakerPair):
     def test_with_fencing_nobody_is_paged(self):
         daemon = self.pair("--fencing")
-        daemon.shows("q_pacemaker_fencing_ready", 1, 1)
+        daemon.expect_values("q_pacemaker_fencing_ready", 1, 1)
         self.lab("cut", "pacemaker-2")
-        daemon.says("the most recently fenced node is pacemaker-2")
-        daemon.shows('q_leader_claim{scope="vip", member="pacemaker-1"}', 1)
-        daemon.is_quiet(
+        daemon.expect_text("the most recently fenced node is pacemaker-2")
+        daemon.expect_values('q_leader_claim{scope="vip", member="pacemaker-1"}', 1)
+        daemon.expect_quiet(
             MemberUnanswered="the daemon of the fenced node is gone with it", HostUnreachable="the fenced node is off"
         )
         stranger = [*self.inside[0], "env", "-C", self.folder, *READER[:5], "--clear-groups"]

@@ -22,11 +22,11 @@ class PacemakerPair(Watching):
                 f"crm_resource --resource vip --clear; crm_resource --resource vip --ban --node pacemaker-{3 - int(node[-1])}",
                 self.inside[0],
             )
-            daemon.shows(f'q_leader_claim{{scope="vip", member="{node}"}}', 1)
+            daemon.expect_values(f'q_leader_claim{{scope="vip", member="{node}"}}', 1)
         self.shell(
             "crm_resource --resource vip --meta --set-parameter resource-stickiness --parameter-value 100; crm_resource --resource vip --clear",
             self.inside[0],
         )
-        daemon.shows("q_leaders", 1)
-        daemon.is_quiet(**{} if "--fencing" in options else {"FencingUnavailable": "fencing is off"})
+        daemon.expect_values("q_leaders", 1)
+        daemon.expect_quiet(**{} if "--fencing" in options else {"FencingUnavailable": "fencing is off"})
         return daemon

@@ -8,15 +8,15 @@ from support.watching import main
 class Pacemaker(PacemakerPair):
     def test_without_fencing_both_run_it(self):
         daemon = self.pair()
-        daemon.shows("q_pacemaker_fencing_ready", 0, 0)
-        daemon.raises("FencingUnavailable")
+        daemon.expect_values("q_pacemaker_fencing_ready", 0, 0)
+        daemon.expect_alert("FencingUnavailable")
         self.stopped_resources(daemon)
         self.shell(
             "nft 'add table ip link; add chain ip link in { type filter hook input priority 0; }; add chain ip link out { type filter hook output "
             "priority 0; }; add rule ip link in iif != lo udp dport 5405 drop; add rule ip link out oif != lo udp dport 5405 drop'",
             self.inside[0],
         )
-        daemon.raises("SplitBrain", "pacemaker pair vip: two members are confirmed")
+        daemon.expect_alert("SplitBrain", "pacemaker pair vip: two members are confirmed")
         self.assert_metrics_are_sound(daemon)
 
     def stopped_resources(self, daemon):
@@ -27,22 +27,22 @@ class Pacemaker(PacemakerPair):
             """cibadmin --create --scope constraints --xml-text '<rsc_location id="ban" rsc="pings"><rule id="all" score="-INFINITY">"""
             """<expression id="any" attribute="#uname" operation="defined"/></rule></rsc_location>'"""
         )
-        daemon.raises("CloneStopped", "ping")
+        daemon.expect_alert("CloneStopped", "ping")
         # Once the clone needs a disabled resource, it is stopped on purpose.
         run(
             """cibadmin --create --scope resources --xml-text '<primitive id="off" class="ocf" provider="lab" type="service">"""
             """<meta_attributes id="meta"><nvpair id="role" name="target-role" value="Stopped"/></meta_attributes></primitive>'"""
         )
         run("""cibadmin --create --scope constraints --xml-text '<rsc_order id="after" first="off" then="pings"/>'""")
-        daemon.shows("q_pacemaker_clone_instances")
-        daemon.shows("q_member_up", 1, 1)
+        daemon.expect_values("q_pacemaker_clone_instances")
+        daemon.expect_values("q_member_up", 1, 1)
 
     def test_where_the_daemons_are_cut_too_it_is_a_danger(self):
         daemon = self.pair()
         self.lab("cut", "pacemaker-2")
-        daemon.raises("UnfencedTakeover", "pacemaker-1 has started vip")
+        daemon.expect_alert("UnfencedTakeover", "pacemaker-1 has started vip")
         self.lab("heal")
-        daemon.shows("q_pacemaker_unfenced_takeover", 0, 0)
+        daemon.expect_values("q_pacemaker_unfenced_takeover", 0, 0)
 
 
 if __name__ == "__main__":

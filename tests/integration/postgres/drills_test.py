@@ -82,7 +82,7 @@ class Manual(PostgresDrill):
         self.rebuild(stray)
         application.stop()
         self.assert_repaired(primary, [standby, stray])
-        self.daemon.shows("q_leader_epoch", 1)
+        self.daemon.expect_values("q_leader_epoch", 1)
         self.refuses("SplitBrain", "stop", "not two writable primaries", PG_OLD=primary, PG_NEW=stray)
 
     def test_failover_with_a_late_write(self):
@@ -139,7 +139,7 @@ class Manual(PostgresDrill):
         self.lab("kill", primary)
         self.lab("start", behind)
         until(lambda: self.rows(behind), PATIENCE, "the standby to start", ignoring=AssertionError)
-        self.daemon.shows("q_replication_link_up", 0, 0)
+        self.daemon.expect_values("q_replication_link_up", 0, 0)
         self.refuses("NoLeader", "promote", "has more WAL", PG_NEW=behind)
         self.take("NoLeader", "promote", PG_NEW=best)
         self.take("NoLeader", "repoint", PG_NEW=best)

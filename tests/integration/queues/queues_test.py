@@ -46,16 +46,16 @@ class Queues(Watching):
             + f"  {WINDOW}\n",
             interval="3s",
         )
-        daemon.shows(
+        daemon.expect_values(
             'count by (system) (q_consumer_lag_messages{topic="jobs", consumer_group!~"activity|mirror.*"} == 0)',
             1,
             1,
             1,
             1,
         )
-        daemon.shows('q_leaders{scope=~"jobs|orders"}', 1, 1)
-        daemon.says("can access 1 of 2 virtual hosts and has no permissions on shop")
-        daemon.is_quiet(
+        daemon.expect_values('q_leaders{scope=~"jobs|orders"}', 1, 1)
+        daemon.expect_text("can access 1 of 2 virtual hosts and has no permissions on shop")
+        daemon.expect_quiet(
             ConsumerStalled="the worker of `orders` hangs from the start",
             MonitoringIncomplete="the account has no permission on the virtual host `shop`",
         )
@@ -100,13 +100,15 @@ class Queues(Watching):
         for system in self.at:
             self.client(system, "jobs", "send", "1", "poison")
             self.client(system, "jobs", "send", "7")
-        daemon.shows('q_consumer_status{status="poison", topic="jobs"} == 1', 1, 1, 1, 1)
-        daemon.says("jobs: poison; a message is redelivered repeatedly and never acknowledged; 7 more queued behind it")
-        daemon.says(r"\(workflow poison-\w+, delivered \d+ times\)")
-        daemon.says("orders: stalled; 4 messages are pending, including 1 delivered but not acknowledged")
-        daemon.shows('q_consumer_lag_messages{consumer_group="mirror copy"}', 0)
-        daemon.shows('count(ALERTS{alertname="QuorumwatchConsumerPoisoned"})', 4)
-        daemon.raises("ConsumerStalled", "orders")
+        daemon.expect_values('q_consumer_status{status="poison", topic="jobs"} == 1', 1, 1, 1, 1)
+        daemon.expect_text(
+            "jobs: poison; a message is redelivered repeatedly and never acknowledged; 7 more queued behind it"
+        )
+        daemon.expect_text(r"\(workflow poison-\w+, delivered \d+ times\)")
+        daemon.expect_text("orders: stalled; 4 messages are pending, including 1 delivered but not acknowledged")
+        daemon.expect_values('q_consumer_lag_messages{consumer_group="mirror copy"}', 0)
+        daemon.expect_values('count(ALERTS{alertname="QuorumwatchConsumerPoisoned"})', 4)
+        daemon.expect_alert("ConsumerStalled", "orders")
         self.assertLessEqual(daemon.fired(), {"ConsumerPoisoned", "ConsumerStalled", "MonitoringIncomplete"})
 
     def death(self, daemon):
@@ -118,9 +120,9 @@ class Queues(Watching):
             [(one["labels"]["system"], one["labels"]["topic"]) for one in daemon.alerts("ConsumerStopped")],
             [(system, "jobs") for system in self.at],
         )
-        daemon.shows('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
-        daemon.shows('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
-        daemon.shows('q_consumer_dead_letters{state="parked"}', 4)
+        daemon.expect_values('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
+        daemon.expect_values('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
+        daemon.expect_values('q_consumer_dead_letters{state="parked"}', 4)
 
     def losses(self, daemon):
         self.client("rabbitmq", "rejected", "declare")
@@ -130,38 +132,38 @@ class Queues(Watching):
         self.client("rabbitmq", "temporary", "send", "2")
         self.client("nats", "orphan", "declare", 'mirror={"name": "missing"}')
         self.client("nats", "capped", "declare", "max_msgs=5")
-        daemon.shows('q_consumer_lost_messages_total{topic="capped"}', 0)
+        daemon.expect_values('q_consumer_lost_messages_total{topic="capped"}', 0)
         self.client("nats", "capped", "send", "12")
-        daemon.shows('q_consumer_lost_messages_total{topic="capped"}', 7)
-        daemon.raises("MessagesLost", "at least")
-        daemon.raises("QueueUnattended", "temporary")
-        daemon.raises("QueueUnavailable", "mirror orphan")
-        daemon.raises("ConsumerFailing", "rejected")
-        daemon.says(r"failed dead_letters \(inferred\) 4 .*later delay \(inferred\) 4")
+        daemon.expect_values('q_consumer_lost_messages_total{topic="capped"}', 7)
+        daemon.expect_alert("MessagesLost", "at least")
+        daemon.expect_alert("QueueUnattended", "temporary")
+        daemon.expect_alert("QueueUnavailable", "mirror orphan")
+        daemon.expect_alert("ConsumerFailing", "rejected")
+        daemon.expect_text(r"failed dead_letters \(inferred\) 4 .*later delay \(inferred\) 4")
         self.lab("kill", "feeder")
 
     def alarms(self, daemon):
-        daemon.shows("count by (system) (q_alarm_active == 0)", 6, 9)
+        daemon.expect_values("count by (system) (q_alarm_active == 0)", 6, 9)
         self.client("nats", "small", "declare", "max_msgs=2", 'discard="new"')
         self.client("nats", "small", "send", "2")
-        daemon.raises("AlarmActive", "stream_full")
+        daemon.expect_alert("AlarmActive", "stream_full")
 
     def cut(self, daemon):
         self.lab("cut", "rabbitmq-3")
         self.lab("cut", "nats-3")
-        daemon.shows(
+        daemon.expect_values(
             'q_quorum_failures_tolerated and q_quorum_members == 3 unless q_quorum_members{system="rabbitmq", scope=""}',
             0,
             0,
             0,
         )
-        daemon.raises("QuorumAtRisk")
-        daemon.says(rf"(possible network partition\)|other nodes as down): rabbit@{self.at['rabbitmq'][2]}")
+        daemon.expect_alert("QuorumAtRisk")
+        daemon.expect_text(rf"(possible network partition\)|other nodes as down): rabbit@{self.at['rabbitmq'][2]}")
         if not os.environ.get("QW_RABBITMQ_VERSION"):
             self.lab("heal")
-            daemon.raises("SplitBrain", "rabbitmq")
-            daemon.raises("MetadataSplit")
-        daemon.shows(
+            daemon.expect_alert("SplitBrain", "rabbitmq")
+            daemon.expect_alert("MetadataSplit")
+        daemon.expect_values(
             'max_over_time(q_split_brain{kind="unfenced"}[1h]) == 1 unless q_split_brain{system="rabbitmq", scope=""}'
         )
         self.assertFalse(daemon.fired() & {"ClusterIdentitySplit", "EpochRegression"})
@@ -179,24 +181,24 @@ class Queues(Watching):
                 printed("redis-streams", [first]).replace(":6379]", f", {second}]") + "  consumer_window: 1s\n",
                 interval="1s",
             )
-            daemon.shows("q_consumer_lag_messages", 0, 50, 200, 200)
-            daemon.says("slow on jobs: stopped; .*?pod-7 has held a message for")
-            daemon.raises("ConsumerStopped", "slow")
-            daemon.shows('q_consumer_status{status="uncommitted"} == 1', 1, 1)
+            daemon.expect_values("q_consumer_lag_messages", 0, 50, 200, 200)
+            daemon.expect_text("slow on jobs: stopped; .*?pod-7 has held a message for")
+            daemon.expect_alert("ConsumerStopped", "slow")
+            daemon.expect_values('q_consumer_status{status="uncommitted"} == 1', 1, 1)
             master.ask("XTRIM", "jobs", "MAXLEN", 100)
-            daemon.shows("q_consumer_lost_messages_total", 0, 90)
-            daemon.raises("MessagesLost")
+            daemon.expect_values("q_consumer_lost_messages_total", 0, 90)
+            daemon.expect_alert("MessagesLost")
 
             master.ask("FAILOVER")
-            daemon.shows(f'q_leader_claim{{member="{second}:6379"}}', 1)
-            daemon.shows("q_consumer_lag_messages", 0, 50, 100, 110)
+            daemon.expect_values(f'q_leader_claim{{member="{second}:6379"}}', 1)
+            daemon.expect_values("q_consumer_lag_messages", 0, 50, 100, 110)
             replica.ask("ACL", "SETUSER", "quorumwatch", "-xrange")
             replica.ask("XGROUP", "CREATE", "jobs", "late", ids[120])
             replica.ask("XGROUP", "CREATECONSUMER", "jobs", "late", "b")
-            daemon.shows('count(q_consumer_lag_seconds{consumer_group="late"} > 0)', 1)
-            daemon.shows('q_consumer_lag_messages{consumer_group="late"}')
-            daemon.shows('q_consumer_lost_messages_total{consumer_group="done"}', 0)
-            daemon.says("XRANGE: NOPERM")
+            daemon.expect_values('count(q_consumer_lag_seconds{consumer_group="late"} > 0)', 1)
+            daemon.expect_values('q_consumer_lag_messages{consumer_group="late"}')
+            daemon.expect_values('q_consumer_lost_messages_total{consumer_group="done"}', 0)
+            daemon.expect_text("XRANGE: NOPERM")
             replica.ask("ACL", "SETUSER", "quorumwatch", "+xrange")
             self.abandon(daemon, replica)
 

@@ -127,7 +127,7 @@ class Manual(RedisDrill):
         self.repair(**self.sides(promoted, primary))
         staying.stop()
         self.assert_repaired(primary, [promoted, replica], self.saved_rows(), **drills.LOSS)
-        self.daemon.raises("DivergedWrites", f"only to {self.member(promoted)}")
+        self.daemon.expect_alert("DivergedWrites", f"only to {self.member(promoted)}")
 
     def test_dead_primary(self):
         primary, behind, best = self.start(2)
@@ -137,7 +137,7 @@ class Manual(RedisDrill):
         self.write(primary)
         self.replicated(best)
         self.lab("kill", primary)
-        self.daemon.shows("q_replication_link_up", 0, 0)
+        self.daemon.expect_values("q_replication_link_up", 0, 0)
         self.refuses("NoLeader", "promote", "has data that REDIS_NEW lacks", REDIS_NEW=self.member(behind))
         self.take("NoLeader", "promote", REDIS_NEW=self.member(best))
         self.replicated(behind)
@@ -196,7 +196,7 @@ class WithSentinel(RedisDrill):
         self.open_runbook("NoLeader")
         self.refuses("NoLeader", "promote", "is a primary")
         self.lab("kill", primary)
-        self.daemon.shows('q_sentinel_master_down{kind="subjective"}', 1)
+        self.daemon.expect_values('q_sentinel_master_down{kind="subjective"}', 1)
         self.take("NoLeader", "promote")
         (new,) = until(
             lambda: set(replicas) & set(sentinel(self.sentinels[0], "MASTER", "mymaster")),

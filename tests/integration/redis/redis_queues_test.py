@@ -60,21 +60,21 @@ class RedisQueues(Watching):
         self.redis.ask("SELECT", 0)
         target = printed("redis-lists", [self.address]) + "  consumer_window: 3s\n"
         daemon = self.watch(target, interval="500ms")
-        daemon.shows("q_consumer_lag_messages", 0, 0)
-        daemon.is_quiet()
+        daemon.expect_values("q_consumer_lag_messages", 0, 0)
+        daemon.expect_quiet()
 
         self.lab("kill", "worker")
         self.send_tasks(7)
-        daemon.shows('q_consumer_lag_messages{topic="db1/celery"}', 7)
-        daemon.raises("ConsumerStalled", "db1/celery")
-        daemon.raises("ConsumerStopped", "db1/celery has a backlog, and no job is seen to leave it")
+        daemon.expect_values('q_consumer_lag_messages{topic="db1/celery"}', 7)
+        daemon.expect_alert("ConsumerStalled", "db1/celery")
+        daemon.expect_alert("ConsumerStopped", "db1/celery has a backlog, and no job is seen to leave it")
         self.assertEqual(len([one for one in daemon.alerts() if "topic" in one["labels"]]), 2)
         self.start_worker("second-worker")
-        daemon.shows("q_consumer_lag_messages", 0, 0)
-        daemon.resolves()
+        daemon.expect_values("q_consumer_lag_messages", 0, 0)
+        daemon.expect_resolved()
 
         self.redis.ask("RPUSH", "queue:default", "first")
-        daemon.raises("ConsumerStalled", "queue:default")
+        daemon.expect_alert("ConsumerStalled", "queue:default")
         daemon.rounds(2)
         lag = 'q_consumer_lag_seconds{topic="queue:default"}'
         (before,) = daemon.values(lag)
@@ -87,11 +87,11 @@ class RedisQueues(Watching):
         self.redis.ask(
             "LPUSH", "queue:default", json.dumps({"jid": "1", "enqueued_at": time.time() - 3600}, separators=(",", ":"))
         )
-        daemon.shows('floor(q_consumer_lag_seconds{topic="queue:default"} / 3600)', 1)
+        daemon.expect_values('floor(q_consumer_lag_seconds{topic="queue:default"} / 3600)', 1)
         self.redis.ask("SET", "queue:default", "text")
-        daemon.says("the list queue:default is not monitored: the key is not a list")
+        daemon.expect_text("the list queue:default is not monitored: the key is not a list")
         self.redis.ask("ACL", "SETUSER", "quorumwatch", "-select")
-        daemon.says(r"the list db1/celery is not monitored: the user lacks \+select")
+        daemon.expect_text(r"the list db1/celery is not monitored: the user lacks \+select")
 
     def test_streams_in_another_database(self):
         self.paste("redis-streams")
@@ -108,33 +108,33 @@ class RedisQueues(Watching):
             .replace("topic: videos", "topic: videos, database: 2, missing_after: 0s"),
             interval="500ms",
         )
-        daemon.shows('q_consumer_lag_messages{topic="db2/jobs"}', 2)
-        daemon.shows("floor(q_consumer_lag_seconds / 3600)", 0)  # the day-old pending entry was trimmed
+        daemon.expect_values('q_consumer_lag_messages{topic="db2/jobs"}', 2)
+        daemon.expect_values("floor(q_consumer_lag_seconds / 3600)", 0)  # the day-old pending entry was trimmed
 
         # Between two probes, 10 unread entries are trimmed and the group reads on.
         self.atomically(
             *[("XADD", "jobs", "MAXLEN", 200, "*", "job", number) for number in range(209)],
             ("XREADGROUP", "GROUP", "workers", "pod", "COUNT", 1, "STREAMS", "jobs", ">"),
         )
-        daemon.shows("q_consumer_unacknowledged_messages", 2)
+        daemon.expect_values("q_consumer_unacknowledged_messages", 2)
         if "redis_version:7.0" in self.redis.ask("INFO", "server"):
-            daemon.shows("q_consumer_lost_messages_total", 9)  # a lower bound
+            daemon.expect_values("q_consumer_lost_messages_total", 9)  # a lower bound
         self.assertLessEqual(daemon.values("q_consumer_lag_messages"), [202])
 
         for number, sent in ((1, 1), (2, 1), (1, 2), (2, 2)):
             self.add_event(number, "ts_ms", sent)
-        daemon.shows('q_events_duplicated_total{topic="db2/videos"}', 2)
+        daemon.expect_values('q_events_duplicated_total{topic="db2/videos"}', 2)
         # A fast worker deletes its entry before the check reads it.
         first = int(time.time() + 60) * 1000
         self.atomically(
             *[("XADD", "videos", f"{first}-{number}", *event(number)) for number in (3, 4, 5)],
             ("XDEL", "videos", f"{first}-4"),
         )
-        daemon.shows("q_events_skips_total", 1)
+        daemon.expect_values("q_events_skips_total", 1)
         daemon.rounds(2)
         for kind in ("missing", "out_of_order", "id_collisions"):
-            daemon.shows(f"q_events_{kind}_total", 0)
-        daemon.shows("q_target_incomplete")
+            daemon.expect_values(f"q_events_{kind}_total", 0)
+        daemon.expect_values("q_target_incomplete")
 
     def add_event(self, number, *more):
         self.redis.ask("XADD", "videos", "*", *event(number), *more)

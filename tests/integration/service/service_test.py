@@ -21,8 +21,8 @@ class Service(Watching):
     def test_an_etcd_member_that_has_skipped_writes_is_named(self):
         hosts = self.servers("etcd", "--pre-vote")
         daemon = self.watch(target("etcd", hosts, 2379))
-        daemon.shows("q_member_diverged", 0, 0, 0)
-        daemon.says("Writes are not verified on 1 target")
+        daemon.expect_values("q_member_diverged", 0, 0, 0)
+        daemon.expect_text("Writes are not verified on 1 target")
 
         # The database has no consistent index before its first write.
         ask.post(hosts[2], 2379, "/v3/kv/put", {"key": "YQ=="}, timeout=30)
@@ -41,34 +41,34 @@ class Service(Watching):
         database = Path(self.path("lab/data/etcd-3/member/snap/db"))
         database.write_bytes(re.sub(rb"(?s)(?<=consistent_index).{8}", lambda _: applied, database.read_bytes()))
         self.lab("start", "etcd-3")
-        daemon.raises("MemberDiverged", f"{hosts[2]}:2379")
-        daemon.shows("q_member_diverged", 0, 0, 1)
+        daemon.expect_alert("MemberDiverged", f"{hosts[2]}:2379")
+        daemon.expect_values("q_member_diverged", 0, 0, 1)
 
     def test_redis_at_its_memory_limit_pages_without_the_write_check(self):
         (host,) = self.servers("redis", "--replicas", "0", "--sentinels", "0")
         daemon = self.watch(target("redis", [host], 6379))
-        daemon.shows("q_probe_success", 1)
+        daemon.expect_values("q_probe_success", 1)
         with ask.Redis(host, 6379, timeout=30) as redis:
             redis.ask("CONFIG", "SET", "maxmemory", "1")
-            daemon.raises("WritesFailing", "maxmemory is reached")
+            daemon.expect_alert("WritesFailing", "maxmemory is reached")
             redis.ask("CONFIG", "SET", "maxmemory", "0")
-        daemon.shows("q_service_outage_seconds")
+        daemon.expect_values("q_service_outage_seconds")
 
     def test_a_nats_stream_that_is_gone_pages_with_the_write_check(self):
         hosts = self.servers("nats")
         targets = target("nats", hosts, 8222, "write_check: true")
         daemon = self.watch(targets)
-        daemon.shows('q_target_incomplete{part="write_check", reason="missing"}', 1)
+        daemon.expect_values('q_target_incomplete{part="write_check", reason="missing"}', 1)
         self.variables = {"NATS_HOST": hosts[0]}
         self.paste("nats-write-check")
-        daemon.shows('q_service_up{operation="write"}', 1)
+        daemon.expect_values('q_service_up{operation="write"}', 1)
         self.shell(
             BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("exec 3", "stream=; exec 3")
         )
-        daemon.raises("WritesFailing", "no stream responds")
+        daemon.expect_alert("WritesFailing", "no stream responds")
 
         self.lab("kill", "daemon")
-        self.watch(targets).shows('q_service_up{operation="write"}', 0)
+        self.watch(targets).expect_values('q_service_up{operation="write"}', 0)
 
     def test_postgres_without_its_synchronous_standby_pages_once(self):
         hosts = self.servers("postgres", "--sync")
@@ -76,7 +76,7 @@ class Service(Watching):
         self.shell("psql -Xc 'CREATE ROLE quorumwatch LOGIN IN ROLE pg_monitor'")
         self.paste("postgres-write-check")
         daemon = self.watch(target("postgres", hosts, 5432, "username: quorumwatch, write_check: true"))
-        daemon.shows('q_service_up{operation="write"}', 1)
+        daemon.expect_values('q_service_up{operation="write"}', 1)
         once = subprocess.run(
             [self.daemon, "once", "--config.file=" + self.path("quorumwatch.yml")],
             capture_output=True,
@@ -86,12 +86,12 @@ class Service(Watching):
         self.assertIn("writes: verified", once.stdout, once.stderr)
 
         self.lab("kill", "postgres-2")
-        daemon.raises("WritesFailing", "Commits are waiting for replicas")
+        daemon.expect_alert("WritesFailing", "Commits are waiting for replicas")
         until(lambda: daemon.values("q_postgres_commits_hanging > 0"), PATIENCE, "a hanging commit")
         until(lambda: not daemon.alerts("CommitsHang"), PATIENCE, "the slower page to be hidden")
         self.assertEqual(daemon.values("q_postgres_commits_hanging > 0"), [1], "only one write is outstanding")
         self.lab("start", "postgres-2")
-        daemon.shows('q_service_up{operation="write"}', 1)
+        daemon.expect_values('q_service_up{operation="write"}', 1)
 
 
 if __name__ == "__main__":

@@ -142,7 +142,7 @@ class StorageFaults(Watching):
         }
         daemons = {name: self.start(name, directory) for name, directory in storage.items()}
         for daemon in daemons.values():
-            daemon.shows("q_leaders", 1)
+            daemon.expect_values("q_leaders", 1)
         frozen = daemons["frozen"]
 
         with contextlib.suppress(OSError):
