@@ -1,9 +1,12 @@
 """Selects the files that clang-tidy, ruff and mypy read. Files that release 955eb63 already had are exempt, wherever they have moved."""
 
+import io
 import os
+import pathlib
 import re
 import subprocess
 import sys
+import tarfile
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
@@ -11,6 +14,7 @@ EXEMPT = "955eb6376fd8"
 # The latest release that is known to be published, with or without a tag.
 PUBLISHED = "0.3.0"
 NOT_HERE = 77
+INCLUDE = re.compile(rb'^#include "(?:\w+/)*([\w.]+)"$', re.M)
 
 
 def git(*words, root=ROOT):
@@ -90,18 +94,18 @@ def base(root=ROOT, environment=os.environ):
     return git("rev-list", "--max-parents=0", "HEAD", root=root)[0].split()[-1], "the first commit"
 
 
+def essence(text):
+    """A C++ file without its blank lines, and without the directories and the order of the project's includes."""
+    return tuple(sorted(INCLUDE.findall(text))), tuple(filter(None, INCLUDE.sub(b"", text).splitlines()))
+
+
 def changed_since(commit, paths, root=ROOT):
-    """Those of `paths` whose content `commit` does not have under any name."""
+    """Those of the C++ files `paths` whose code `commit` does not have under any name."""
     need(commit, root)
-    known = {entry.split()[2] for entry in git("ls-tree", "-rz", commit, root=root)}
-    hashes = subprocess.run(
-        ["git", "-C", root, "hash-object", "--stdin-paths"],
-        input="".join(path + "\n" for path in paths),
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout.split()
-    return [path for path, content in zip(paths, hashes, strict=True) if content not in known]
+    packed = subprocess.run(["git", "-C", root, "archive", commit, "*.[ch]pp"], capture_output=True, check=True).stdout
+    with tarfile.open(fileobj=io.BytesIO(packed)) as archive:
+        known = {essence(archive.extractfile(member).read()) for member in archive if member.isfile()}
+    return [path for path in paths if essence(pathlib.Path(root, path).read_bytes()) not in known]
 
 
 def is_python(path):
