@@ -19,7 +19,7 @@ endfunction()
 schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
 # Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The full tier runs them optimised,
 # if tests/run lists their directory.
-schedule("^unit\\..*\\.(PassesTheShippedFiles|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
+schedule("^unit\\..*\\.(PassesTheShippedFiles|TargetsAreSpreadEvenly|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
 
 # These measure time, and run when no compiler does.
 schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
