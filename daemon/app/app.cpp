@@ -12,27 +12,27 @@
 #include <cstdlib>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
-#include "daemon/app/chronicle.hpp"
 #include "daemon/app/configuration.hpp"
 #include "daemon/app/heartbeat.hpp"
 #include "daemon/app/reflecting.hpp"
 #include "daemon/app/reloads.hpp"
-#include "daemon/app/replays.hpp"
 #include "daemon/app/routes.hpp"
-#include "daemon/app/rule_files.hpp"
-#include "daemon/app/spare_memory.hpp"
-#include "daemon/app/state_copies.hpp"
 #include "daemon/app/systemd/service_manager.hpp"
 #include "daemon/app/watched_targets.hpp"
-#include "daemon/app/week_keeper.hpp"
 #include "daemon/app/workers.hpp"
+#include "daemon/core/async/spare_memory.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/version.hpp"
+#include "daemon/history/chronicle.hpp"
 #include "daemon/history/recording/files.hpp"
+#include "daemon/history/week/week_keeper.hpp"
+#include "daemon/peers/state_copies.hpp"
 #include "daemon/web/metrics/notification_metrics.hpp"
 #include "daemon/web/metrics/reflector_metrics.hpp"
 #include "daemon/web/metrics/start_metrics.hpp"
+#include "daemon/web/replay/replays.hpp"
 
 namespace qw {
 namespace {

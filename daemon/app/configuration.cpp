@@ -7,13 +7,13 @@
 
 #include "config/target_files.hpp"
 #include "config/target_reader.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/reflecting.hpp"
-#include "daemon/app/rule_files.hpp"
 #include "daemon/app/secret_files.hpp"
 #include "daemon/app/server_plan.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/log.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

@@ -5,11 +5,11 @@
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
-#include "daemon/app/chronicle.hpp"
 #include "daemon/app/inputs.hpp"
 #include "daemon/app/watched_targets.hpp"
 #include "daemon/core/async/worker.hpp"
 #include "daemon/core/net/http_server.hpp"
+#include "daemon/history/chronicle.hpp"
 #include "daemon/history/recording/recorder.hpp"
 #include "daemon/web/server/site.hpp"
 #include "probes/network/nodes/reflector.hpp"

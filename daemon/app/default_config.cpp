@@ -1,6 +1,6 @@
 #include "daemon/app/default_config.hpp"
 
-#include "daemon/app/target_plan.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

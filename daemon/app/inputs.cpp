@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "config/document.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/app/default_config.hpp"
-#include "daemon/app/rule_files.hpp"
-#include "daemon/app/target_plan.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

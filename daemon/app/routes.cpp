@@ -6,14 +6,14 @@
 #include <iterator>
 
 #include "daemon/alerting/rules/links.hpp"
-#include "daemon/app/runbook_now.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/targets/target_plan.hpp"
 #include "daemon/web/api/api_causes.hpp"
 #include "daemon/web/api/api_incidents.hpp"
 #include "daemon/web/api/query_json.hpp"
 #include "daemon/web/pages/page.hpp"
+#include "daemon/web/runbooks/runbook_now.hpp"
 #include "daemon/web/runbooks/runbooks.hpp"
 
 namespace qw {

@@ -5,13 +5,13 @@
 #include <string_view>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
-#include "daemon/app/chronicle.hpp"
 #include "daemon/app/configuration.hpp"
 #include "daemon/app/reloads.hpp"
-#include "daemon/app/replays.hpp"
-#include "daemon/app/state_copies.hpp"
 #include "daemon/app/watched_targets.hpp"
 #include "daemon/core/net/http_server.hpp"
+#include "daemon/history/chronicle.hpp"
+#include "daemon/peers/state_copies.hpp"
+#include "daemon/web/replay/replays.hpp"
 #include "daemon/web/server/site.hpp"
 
 namespace qw {

@@ -4,10 +4,10 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "daemon/app/handed_absences.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/model/observation_text.hpp"
+#include "daemon/peers/handed_absences.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

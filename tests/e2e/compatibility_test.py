@@ -26,7 +26,7 @@ from e2e.compat.installation import (
 )
 
 MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/alerting/rules/state_file.hpp
-HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/web/pages/week.hpp
+HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/history/week/week.hpp
 SLACK = 2  # seconds between the save of the state and the modification time of its file
 
 

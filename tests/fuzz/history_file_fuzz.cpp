@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/web/pages/week_file.hpp"
+#include "daemon/history/week/week_file.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   auto week = qw::status::parse_week(std::string_view(reinterpret_cast<const char*>(data), size));

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "daemon/web/api/api_rules_reader.hpp"
+#include "daemon/peers/api_rules_reader.hpp"
 #include "probes/network/nodes/wire/node_list.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/alerting/evaluation/rule_data.hpp"
+#include "daemon/alerting/evaluation/rule_metrics.hpp"
 #include "daemon/alerting/evaluation/state_keeper.hpp"
 #include "daemon/alerting/promql/store_source.hpp"
 #include "daemon/alerting/rules/rule_engine.hpp"
@@ -18,7 +19,6 @@
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/round.hpp"
 #include "daemon/core/series/store.hpp"
-#include "daemon/web/metrics/rule_metrics.hpp"
 
 namespace qw {
 

@@ -8,7 +8,7 @@
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/explain.hpp"
 #include "daemon/alerting/rules/links.hpp"
-#include "daemon/alerting/rules/template/template_builtins.hpp"
+#include "daemon/alerting/templates/template_builtins.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/node_name.hpp"
 #include "daemon/core/base/text.hpp"

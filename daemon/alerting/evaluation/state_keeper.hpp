@@ -2,11 +2,11 @@
 #include <functional>
 #include <optional>
 
+#include "daemon/alerting/evaluation/rule_metrics.hpp"
 #include "daemon/alerting/evaluation/state_store.hpp"
 #include "daemon/alerting/rules/rule_engine.hpp"
 #include "daemon/core/async/condition_variable.hpp"
 #include "daemon/core/async/worker.hpp"
-#include "daemon/web/metrics/rule_metrics.hpp"
 
 namespace qw {
 

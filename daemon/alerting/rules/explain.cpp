@@ -7,7 +7,7 @@
 #include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/printer.hpp"
-#include "daemon/alerting/rules/template/go_format.hpp"
+#include "daemon/alerting/templates/go_format.hpp"
 #include "daemon/core/base/shown_name.hpp"
 
 namespace qw::rules {

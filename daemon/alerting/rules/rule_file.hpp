@@ -8,7 +8,7 @@
 
 #include "config/document.hpp"
 #include "daemon/alerting/promql/ast.hpp"
-#include "daemon/alerting/rules/template/template.hpp"
+#include "daemon/alerting/templates/template.hpp"
 
 namespace qw::rules {
 

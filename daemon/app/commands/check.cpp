@@ -8,14 +8,14 @@
 
 #include "config/problems.hpp"
 #include "config/target_template.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/app/commands/check_warnings.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/notify_plan.hpp"
-#include "daemon/app/rule_files.hpp"
 #include "daemon/app/server_plan.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/targets/discovery/finder.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

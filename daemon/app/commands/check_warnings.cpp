@@ -12,9 +12,9 @@
 #include "config/standard_target.hpp"
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/server_plan.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/model/fact_members.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

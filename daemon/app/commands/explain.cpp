@@ -9,7 +9,7 @@
 
 #include "config/files.hpp"
 #include "daemon/alerting/notify/http_endpoint.hpp"
-#include "daemon/alerting/rules/template/template_builtins.hpp"
+#include "daemon/alerting/templates/template_builtins.hpp"
 #include "daemon/app/commands/netrc.hpp"
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/net/http_client.hpp"

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "config/target_reader.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/targets/discovery/watch.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

@@ -13,9 +13,9 @@
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/round_table.hpp"
 #include "daemon/app/peer_api.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/targets/target_plan.hpp"
 #include "daemon/web/server/site.hpp"
 
 namespace qw {

@@ -12,7 +12,6 @@
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/app/commands/find_members.hpp"
 #include "daemon/app/commands/inputs.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/gzip.hpp"
 #include "daemon/core/base/text.hpp"
@@ -22,6 +21,7 @@
 #include "daemon/history/recording/writer.hpp"
 #include "daemon/history/replay/families.hpp"
 #include "daemon/targets/schedule/scheduler.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

@@ -8,21 +8,21 @@
 #include <ostream>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
-#include "daemon/app/chronicle.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/suggest.hpp"
 #include "daemon/app/commands/text_table.hpp"
-#include "daemon/app/rule_files.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/escape.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/chronicle.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/watch.hpp"
 #include "daemon/history/recording/files.hpp"
 #include "daemon/history/replay/replay.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

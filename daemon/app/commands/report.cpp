@@ -7,9 +7,9 @@
 #include <set>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
-#include "daemon/app/chronicle.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/chronicle.hpp"
 #include "daemon/history/journal/excerpt.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/journal_files.hpp"

@@ -6,13 +6,13 @@
 
 #include "config/document.hpp"
 #include "config/files.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/rules/rule_check.hpp"
 #include "daemon/alerting/rules/rule_test.hpp"
 #include "daemon/alerting/rules/rule_writer.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/reference.hpp"
-#include "daemon/app/rule_files.hpp"
 
 namespace qw {
 namespace {

@@ -7,7 +7,7 @@
 #include <chrono>
 
 #include "daemon/alerting/promql/printer.hpp"
-#include "daemon/alerting/rules/template/go_format.hpp"
+#include "daemon/alerting/templates/go_format.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/web/api/json_stream.hpp"

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "daemon/core/model/role_words.hpp"
+#include "daemon/history/week/week.hpp"
 #include "daemon/web/pages/history_ranges.hpp"
 #include "daemon/web/pages/plot_rows.hpp"
 #include "daemon/web/pages/sections.hpp"
-#include "daemon/web/pages/week.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::status {

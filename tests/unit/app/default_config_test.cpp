@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "daemon/app/target_plan.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

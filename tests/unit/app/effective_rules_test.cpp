@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/rule_writer.hpp"
 #include "daemon/app/inputs.hpp"
-#include "daemon/app/rule_files.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 

@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
+#include "daemon/alerting/loading/builtin_rules.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
-#include "daemon/app/builtin_rules.hpp"
 #include "daemon/app/commands/reference.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event.hpp"

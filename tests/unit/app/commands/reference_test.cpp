@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "daemon/app/target_plan.hpp"
+#include "daemon/targets/target_plan.hpp"
 
 namespace qw {
 namespace {

@@ -6,8 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "daemon/alerting/rules/rule_file.hpp"
-#include "daemon/app/target_plan.hpp"
 #include "daemon/core/files/file_series.hpp"
+#include "daemon/targets/target_plan.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw {

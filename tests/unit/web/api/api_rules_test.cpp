@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "daemon/alerting/rules/scripted_source.hpp"
-#include "daemon/web/api/api_rules_reader.hpp"
+#include "daemon/peers/api_rules_reader.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::exporting {

@@ -1,9 +1,9 @@
-#include "daemon/web/pages/week.hpp"
+#include "daemon/history/week/week.hpp"
 
 #include <fmt/format.h>
 
+#include "daemon/history/week/week_file.hpp"
 #include "daemon/web/pages/sections.hpp"
-#include "daemon/web/pages/week_file.hpp"
 #include "tests/unit/web/pages/small_view.hpp"
 
 namespace qw::status::small {

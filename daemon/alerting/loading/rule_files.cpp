@@ -1,0 +1,133 @@
+#include "daemon/alerting/loading/rule_files.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <glob.h>
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+#include "config/document.hpp"
+#include "config/files.hpp"
+#include "daemon/alerting/loading/builtin_rules.hpp"
+#include "daemon/alerting/loading/rule_overrides.hpp"
+#include "daemon/app/notify_plan.hpp"
+
+namespace qw {
+namespace {
+
+std::vector<std::string> patterns_of(const config::Config& config) {
+  std::vector<std::string> patterns;
+  for (const auto& file : config.rules.files) patterns.push_back(config::resolve_path(file, config.file));
+  return patterns;
+}
+
+void add_builtin_rules(LoadedRules& into) {
+  std::vector<rules::RuleGroup> groups;
+  for (const auto& [name, text] : builtin_rule_files()) {
+    auto read = rules::read_rule_file(text, fmt::format("builtin/{}", name));
+    std::ranges::move(read.problems, std::back_inserter(into.problems));
+    std::ranges::move(read.groups, std::back_inserter(groups));
+  }
+  into.groups.insert(into.groups.begin(), groups.begin(), groups.end());
+}
+
+}  // namespace
+
+std::vector<std::string> expand_pattern(const std::string& pattern) {
+  if (pattern.find_first_of("*?[") == std::string::npos) return {pattern};
+  glob_t found{};
+  const int failed = ::glob(pattern.c_str(), 0, nullptr, &found);
+  std::vector<std::string> out;
+  if (failed == 0) out.assign(found.gl_pathv, found.gl_pathv + found.gl_pathc);
+  ::globfree(&found);
+  return out;
+}
+
+LoadedRules load_rules(const std::vector<std::string>& patterns) {
+  LoadedRules out;
+  std::set<std::string> seen;
+  for (const auto& pattern : patterns) {
+    const auto found = expand_pattern(pattern);
+    if (found.empty()) out.idle.push_back(pattern);
+    for (const auto& file : found) {
+      // Two patterns may find the same file.
+      if (!seen.insert(file).second) continue;
+      out.files.push_back(file);
+      const auto text = config::read_text_file(file, config::kMaxText);
+      if (!text) {
+        out.problems.push_back(
+            {.file = file, .line = 0, .column = 0, .path = "", .text = text.error().message()});
+        continue;
+      }
+      auto read = rules::read_rule_file(*text, file);
+      out.problems.insert(out.problems.end(), read.problems.begin(), read.problems.end());
+      const auto holds_rules = [](const rules::RuleGroup& group) { return !group.rules.empty(); };
+      if (read.problems.empty() && std::ranges::none_of(read.groups, holds_rules)) out.idle.push_back(file);
+      for (auto& group : read.groups) out.groups.push_back(std::move(group));
+    }
+  }
+  return out;
+}
+
+std::string idle_text(const std::vector<std::string>& idle) {
+  if (idle.empty()) return {};
+  return fmt::format(
+      "rules.files: no rules found in {}; use an absolute path or one relative to the configuration file, or "
+      "remove the entry",
+      fmt::join(idle, ", "));
+}
+
+std::size_t line_of_rules(const config::Config& config, const std::string& path) {
+  for (const auto& written : config.rules.files) {
+    if (config::resolve_path(written, config.file) != path || !config.text) continue;
+    const auto at = config.text->find(written);
+    if (at == std::string::npos) return 0;
+    return static_cast<std::size_t>(std::ranges::count(std::string_view(*config.text).substr(0, at), '\n')) +
+           1;
+  }
+  return 0;
+}
+
+LoadedRules load_rules(const config::Config& config) {
+  auto out = load_rules(patterns_of(config));
+  // What cannot even be read is a mistake of the line that names it.
+  for (auto& problem : out.problems) {
+    const auto line = problem.line == 0 ? line_of_rules(config, problem.file) : 0;
+    if (line == 0) continue;
+    problem.file = config.file;
+    problem.line = line;
+    problem.column = 1;
+    problem.path = "rules.files";
+  }
+  if (config.rules.builtin) add_builtin_rules(out);
+  // An override may name an alert in a file that failed to load.
+  if (out.problems.empty()) out.problems = apply_overrides(config, out.groups);
+  return out;
+}
+
+std::vector<config::Problem> rule_warnings(const config::Config& config,
+                                           const std::vector<rules::RuleGroup>& groups) {
+  auto out = rules::find_duplicate_rules(groups);
+  for (auto& duplicate : out)
+    duplicate.text +=
+        "; both are evaluated, so remove one, or tune the original with thresholds or rules.overrides";
+  if (!config.alerting.alertmanagers.empty() && alert_names(groups)->empty()) {
+    out.push_back({.file = config.file,
+                   .line = 0,
+                   .column = 0,
+                   .path = "",
+                   .text = "Alertmanagers are configured but no alerting rules are loaded, so no fault will "
+                           "send an alert; set rules.builtin: true"});
+  }
+  return out;
+}
+
+std::size_t count_rules(const std::vector<rules::RuleGroup>& groups) {
+  std::size_t sum = 0;
+  for (const auto& group : groups) sum += group.rules.size();
+  return sum;
+}
+
+}  // namespace qw

@@ -1,0 +1,109 @@
+#include "daemon/alerting/loading/rule_overrides.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "config/problems.hpp"
+#include "daemon/alerting/rules/fingerprint.hpp"
+#include "daemon/app/notify_plan.hpp"
+#include "daemon/core/base/text.hpp"
+
+namespace qw {
+namespace {
+
+constexpr std::string_view kPrefix = "Quorumwatch";
+
+std::string explain_unknown_alert(const std::string& name, const std::vector<std::string_view>& known) {
+  if (name == notify::kWatchdog || name == notify::kWatchdog.substr(kPrefix.size()))
+    return fmt::format("{} is not a rule; use alerting.watchdog or alerting.relabel", name);
+  if (known.empty()) return "no alerting rules are loaded; remove the override, or set rules.builtin: true";
+  // Compare without the common prefix. It is often omitted, and it would make all short names look alike.
+  const auto stem = [](std::string_view alert) {
+    return alert.starts_with(kPrefix) ? alert.substr(kPrefix.size()) : alert;
+  };
+  std::vector<std::string_view> stems(known.size());
+  std::ranges::transform(known, stems.begin(), stem);
+  auto near = nearest(stem(name), stems);
+  if (near) {
+    near = *std::ranges::find(known, *near, stem);
+  } else if (!name.starts_with(kPrefix)) {
+    near = nearest(name, known);
+  }
+  return fmt::format("unknown alert {}; {}", config::quote(name),
+                     near ? fmt::format("did you mean '{}'?", *near)
+                          : std::string("`quorumwatch rules` prints the built-in alerts"));
+}
+
+rules::RulePtr with_override(const rules::Rule& rule, const config::RuleOverride& change) {
+  auto out = std::make_shared<rules::Rule>(rule);
+  if (change.hold) out->hold = std::chrono::duration_cast<std::chrono::milliseconds>(*change.hold).count();
+  for (const auto& [name, value] : change.labels) {
+    std::erase_if(out->labels, [&name](const auto& label) { return label.name == name; });
+    // apply_overrides() reports invalid templates.
+    out->labels.push_back({.name = name,
+                           .text = rules::Template::parse(value).value_or(rules::Template()),
+                           .place = rule.place});
+  }
+  std::ranges::sort(out->labels, {}, &rules::NamedTemplate::name);
+  return out;
+}
+
+std::vector<config::Problem> check_overrides(const config::Config& config,
+                                             const std::vector<rules::RuleGroup>& groups) {
+  const auto names = alert_names(groups);
+  const std::vector<std::string_view> known(names->begin(), names->end());
+  config::Problems problems(config.file);
+  for (const auto& [name, change] : config.rules.overrides) {
+    const config::Place place{.line = change.line, .column = change.column};
+    const auto full = std::string(kPrefix) + name;
+    if (!names->contains(name) && !names->contains(full))
+      problems.add(place, "rules.overrides", explain_unknown_alert(name, known));
+    if (!names->contains(name) && config.rules.overrides.contains(full))
+      problems.add(place, "rules.overrides",
+                   fmt::format("{} is the same alert as {}", config::quote(name), config::quote(full)));
+    for (const auto& [label, value] : change.labels) {
+      const auto parsed = rules::Template::parse(value);
+      if (parsed) continue;
+      problems.add(
+          place, config::join_path("rules.overrides", name),
+          fmt::format("label {}: invalid template: {}", config::quote(label), parsed.error().message));
+    }
+  }
+  return problems.take();
+}
+
+}  // namespace
+
+std::vector<config::Problem> apply_overrides(const config::Config& config,
+                                             std::vector<rules::RuleGroup>& groups) {
+  const auto& overrides = config.rules.overrides;
+  if (overrides.empty()) return {};
+  auto problems = check_overrides(config, groups);
+  const auto names = alert_names(groups);
+  std::vector<rules::RuleGroup> kept;
+  for (auto& group : groups) {
+    const auto before = std::exchange(group.rules, {});
+    for (const auto& rule : before) {
+      auto found = rule->alerting ? overrides.find(rule->name) : overrides.end();
+      // The prefix may be left out, unless another alert has that name.
+      if (rule->alerting && found == overrides.end() && rule->name.starts_with(kPrefix)) {
+        const auto stem = rule->name.substr(kPrefix.size());
+        if (!names->contains(stem)) found = overrides.find(stem);
+      }
+      if (found == overrides.end()) {
+        group.rules.push_back(rule);
+      } else if (found->second.enabled) {
+        group.rules.push_back(with_override(*rule, found->second));
+      }
+    }
+    // A reload replaces only the groups whose fingerprint changed.
+    group.fingerprint = rules::fingerprint_of(group);
+    if (before.empty() || !group.rules.empty()) kept.push_back(std::move(group));
+  }
+  groups = std::move(kept);
+  return problems;
+}
+
+}  // namespace qw

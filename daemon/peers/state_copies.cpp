@@ -1,0 +1,177 @@
+#include "daemon/peers/state_copies.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "daemon/alerting/evaluation/state_store.hpp"
+#include "daemon/core/base/log.hpp"
+#include "daemon/core/base/node_name.hpp"
+#include "daemon/peers/api_rules_reader.hpp"
+#include "daemon/web/server/form.hpp"
+#include "daemon/web/server/site.hpp"
+
+namespace qw {
+namespace {
+
+constexpr std::string_view kStatePath = "/api/v1/state";
+constexpr Nanoseconds kStateCopiedEvery = std::chrono::seconds(5);
+/// A rollout replaces one of the keepers at a time, and another one may be down.
+constexpr std::size_t kStateKeepers = 3;
+/// DNS lists the other new Pods of a rollout up to 30 s late. Alertmanager keeps an alert for longer.
+constexpr Nanoseconds kStateSoughtFor = std::chrono::seconds(60);
+constexpr Nanoseconds kStateCopyKept = std::chrono::minutes(15);
+constexpr std::size_t kMaxStateCopies = 16;
+
+net::ServerReply state_reply(std::shared_ptr<const std::string> body) {
+  auto out = net::reply(200, "application/octet-stream", "");
+  if (body) out.body = std::move(body);
+  out.headers.emplace_back("Cache-Control", "no-store");
+  return out;
+}
+
+/// Copies of one node's state have the same clock, so the latest was saved last.
+std::optional<rules::SavedState> latest_state_in(const PeerDaemons::Replies& replies) {
+  std::optional<rules::SavedState> latest;
+  for (const auto& reply : replies) {
+    if (!reply || reply->status != 200 || reply->body.empty()) continue;
+    auto state = rules::decode_state(reply->body);
+    if (state && (!latest || state->at > latest->at)) latest = std::move(*state);
+  }
+  return latest;
+}
+
+/// Whether this daemon would raise the alert too, although another daemon did.
+bool is_same_on_all_daemons(const rules::ActiveAlert& alert) {
+  if (!alert.labels.get("instance").empty()) return false;
+  if (alert.target.empty())
+    return alert.labels.get("cause") == "host_unreachable" && alert.labels.get("host") != node_name();
+  return alert.system != "host" && alert.system != "nodes";
+}
+
+/// Keeps the alerts that this daemon raises too, but for a shorter time. It would at once resolve any other.
+rules::SavedState only_older_than(const rules::SavedState& own, rules::SavedState others) {
+  std::map<Labels, rules::Millis> active_at;
+  for (const auto& rule : own.rules) {
+    for (const auto& alert : rule.alerts) {
+      if (alert.state != rules::AlertState::inactive) active_at.emplace(alert.labels, alert.active_at);
+    }
+  }
+  for (auto& rule : others.rules) {
+    std::erase_if(rule.alerts, [&active_at](const auto& alert) {
+      const auto found = active_at.find(alert.labels);
+      return found == active_at.end() || found->second <= alert.active_at;
+    });
+  }
+  return others;
+}
+
+}  // namespace
+
+Task<void> StateCopies::run() {
+  if (node_name().empty()) co_return;
+  recovery_ends_ = parts_.clock->steady() + kStateSoughtFor;
+  while (true) {
+    const auto had_state = parts_.rules->runner().had_state();
+    if (had_state == true) has_recovered_ = true;
+    if (had_state && !has_recovered_) co_await recover();
+    co_await copy_from_peers();
+    const auto now = parts_.clock->steady();
+    const bool slept = co_await async::sleep_until(had_state ? next_tick(now, kStateCopiedEvery)
+                                                             : now + std::chrono::milliseconds(200));
+    if (!slept) co_return;
+  }
+}
+
+Task<void> StateCopies::recover() {
+  const bool is_last_attempt = parts_.clock->steady() >= recovery_ends_;
+  auto state = co_await find_own_state();
+  has_recovered_ = state || is_last_attempt;
+  if (!state) co_return;
+  log::info("took over the alert state from a peer");
+  parts_.rules->inherit(std::move(*state));
+}
+
+Task<std::optional<rules::SavedState>> StateCopies::find_own_state() {
+  const auto daemons = co_await parts_.peers->find();
+  auto replies = co_await parts_.peers->get_all(daemons, std::string(kStatePath) + "?node=" + node_name());
+  const auto older = std::ranges::find_if(replies, [](const auto& one) { return one && one->status == 404; });
+  const auto older_index = static_cast<std::size_t>(older - replies.begin());
+  const auto any = std::ranges::find_if(replies, [](const auto& one) { return one && one->status == 200; });
+  const auto any_index = static_cast<std::size_t>(any - replies.begin());
+  auto decoding = async::run(parts_.pool, [all = std::move(replies)] { return latest_state_in(all); });
+  auto state = co_await std::move(decoding);
+  if (state && *state) co_return std::move(*state);
+  if (older_index < daemons.size()) {
+    auto alerts = co_await alerts_of_peer(daemons[older_index]);
+    co_return alerts;
+  }
+  if (any_index >= daemons.size() || parts_.clock->steady() < recovery_ends_) co_return std::nullopt;
+  // A new node has no copy, and neither has the last Pod of an upgrade from 0.2.0.
+  auto alerts = co_await alerts_of_peer(daemons[any_index]);
+  if (!alerts) co_return std::nullopt;
+  const auto& runner = parts_.rules->runner();
+  auto filtering =
+      async::run(parts_.pool, [all = std::move(*alerts), view = runner.engine().view(), at = runner.now()] {
+        return only_older_than(view.save(at), all);
+      });
+  auto common = co_await std::move(filtering);
+  if (!common) co_return std::nullopt;
+  co_return std::move(*common);
+}
+
+/// Without a copy, which release 0.2.0 does not keep, most of a peer's alerts are also this daemon's.
+Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort daemon) {
+  std::vector<net::HostPort> one{std::move(daemon)};
+  auto replies = co_await parts_.peers->get_all(std::move(one), "/api/v1/rules?type=alert");
+  auto& reply = replies.front();
+  if (!reply || reply->status != 200) co_return std::nullopt;
+  auto reading = async::run(parts_.pool, [body = std::move(reply->body), now = parts_.clock->wall()] {
+    return exporting::read_alerts_of_rules(body, now);
+  });
+  auto state = co_await std::move(reading);
+  if (!state) co_return std::nullopt;
+  for (auto& rule : state->rules) std::erase_if(rule.alerts, std::not_fn(is_same_on_all_daemons));
+  co_return std::move(*state);
+}
+
+Task<void> StateCopies::copy_from_peers() {
+  auto daemons = co_await parts_.peers->find();
+  if (daemons.size() > kStateKeepers) daemons.resize(kStateKeepers);
+  auto replies = co_await parts_.peers->get_all(std::move(daemons), std::string(kStatePath));
+  const auto now = parts_.clock->steady();
+  std::erase_if(copies_, [now](const auto& one) { return now - one.second.fetched > kStateCopyKept; });
+  for (auto& reply : replies) {
+    if (!reply || reply->status != 200) continue;
+    const auto end = reply->body.find('\n');
+    const auto node = reply->body.substr(0, end);
+    if (end == std::string::npos || !is_node_name(node)) continue;
+    reply->body.erase(0, end + 1);
+    copies_[node] = {.fetched = now, .state = std::make_shared<const std::string>(std::move(reply->body))};
+  }
+  while (copies_.size() > kMaxStateCopies)
+    copies_.erase(std::ranges::min_element(copies_, {}, [](const auto& one) { return one.second.fetched; }));
+}
+
+Task<net::ServerReply> StateCopies::reply(std::string query) {
+  const exporting::Form form(query, "");
+  if (const auto node = form.get("node"); !node.empty()) {
+    const auto found = copies_.find(node);
+    co_return state_reply(found == copies_.end() ? nullptr : found->second.state);
+  }
+  if (node_name().empty()) co_return net::text_reply(503, "QUORUMWATCH_NODE is not set\n");
+  if (!has_recovered_) co_return net::text_reply(503, "the daemon is still looking for its earlier state\n");
+  const auto& runner = parts_.rules->runner();
+  auto writing =
+      async::run(parts_.pool, [view = runner.engine().view(), at = runner.now(), time = boot_time()] {
+        auto state = view.save(at);
+        state.boot_id = boot_id();
+        state.boot_time = time;
+        return node_name() + '\n' + rules::encode_state(state);
+      });
+  auto body = co_await std::move(writing);
+  if (!body) co_return exporting::timeout_reply(body.error());
+  co_return state_reply(std::make_shared<const std::string>(std::move(*body)));
+}
+
+}  // namespace qw

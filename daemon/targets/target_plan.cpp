@@ -1,0 +1,127 @@
+#include "daemon/targets/target_plan.hpp"
+
+#include <any>
+#include <memory>
+
+#include "config/target_template.hpp"
+#include "daemon/core/base/node_name.hpp"
+#include "probes/common/connections/name_lookups.hpp"
+#include "probes/common/service/remembered_histories.hpp"
+#include "probes/pod_probe.hpp"
+
+namespace qw {
+
+std::span<const config::Kind> config_kinds() {
+  static const std::vector<config::Kind> kKinds = [] {
+    std::vector<config::Kind> kinds;
+    for (const auto* kind : probes::probe_kinds()) {
+      kinds.push_back(
+          {.system = kind->system,
+           .summary = kind->summary,
+           .read = [kind](config::Fields& fields) -> std::any { return kind->read(fields); },
+           .aliases = kind->aliases,
+           // All daemons give this target the same name, so only the label tells their alerts apart.
+           .host = kind->system == "host" ? node_name() : ""});
+    }
+    return kinds;
+  }();
+  return kKinds;
+}
+
+namespace {
+
+Result<std::unique_ptr<probes::Probe>> make_probe(const std::any& plan,
+                                                  const std::shared_ptr<const std::vector<Pod>>& pods,
+                                                  const TargetId& id, probes::ProbeContext context,
+                                                  const probes::ProbeMemory& memory) {
+  context.target = id;
+  context.memory = memory;
+  const auto& make = std::any_cast<const probes::ProbeMaker&>(plan);
+  auto probe = pods ? probes::make_pod_probe(make, context, pods) : make(context);
+  if (!probe) return probe;
+  return probes::with_name_lookups(probes::with_remembered_histories(std::move(*probe), context), context);
+}
+
+}  // namespace
+
+TargetId id_of(const config::TargetConfig& target) {
+  return {.system = target.common.system, .name = target.common.name};
+}
+
+Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& target,
+                                                    const probes::ProbeContext& context,
+                                                    const probes::EarlierAbsences& earlier) {
+  const auto memory = probes::ProbeMemory::for_new_target();
+  auto probe = make_probe(target.plan, target.pods, id_of(target), context, memory);
+  if (!probe) return std::unexpected(probe.error());
+  auto made = std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
+  made->set_memory(memory);
+  made->set_tuning(target.common.tuning);
+  made->detect_own_host();
+  made->set_pool(context.pool);
+  return made;
+}
+
+Result<void> check_target(const config::TargetConfig& target, net::Net& net, const Clock& clock) {
+  const auto probe = make_probe(target.plan, target.pods, id_of(target), {.net = net, .clock = clock}, {});
+  if (!probe) return std::unexpected(probe.error());
+  return {};
+}
+
+replay::Tunings tunings_of(const config::Config& config) {
+  replay::Tunings out{.by_target = {}, .others = config.default_tuning, .explain = config.causes.explain};
+  for (const auto& target : config.targets) out.by_target.emplace(id_of(target), target.common.tuning);
+  return out;
+}
+
+replay::Tunings tunings_without_discovery(const config::Config& config) {
+  auto out = tunings_of(config);
+  if (config.templates.empty()) return out;
+  out.of_discovered = std::make_shared<const replay::Tunings::Lookup>(
+      [templates = config.templates](const TargetId& id) -> std::optional<TuningPtr> {
+        // "shop-orders" fits both `shop-$(group)` and a name without a placeholder; the former says more.
+        const config::TargetConfig* best = nullptr;
+        std::string value;
+        for (const auto& one : templates) {
+          const auto group =
+              one.common.system == id.system ? config::group_named(one, id.name) : std::nullopt;
+          if (!group || (best != nullptr && group->size() >= value.size())) continue;
+          best = &one;
+          value = *group;
+        }
+        const auto target = best != nullptr ? config::read_group(*best, value).target : std::nullopt;
+        return target ? std::optional(target->common.tuning) : std::nullopt;
+      });
+  return out;
+}
+
+probes::PortSystems port_systems(const config::Config& config) {
+  probes::PortSystems systems;
+  for (const auto& target : config.targets) {
+    for (const auto port : target.ports) systems.emplace(port, target.common.system);
+  }
+  return systems;
+}
+
+std::vector<schedule::Entry> make_entries(const config::Config& config, const probes::ProbeContext& context,
+                                          const probes::EarlierAbsences& earlier) {
+  std::vector<schedule::Entry> entries;
+  entries.reserve(config.targets.size());
+  for (const auto& target : config.targets) {
+    entries.push_back(
+        {.id = id_of(target),
+         .fingerprint = target.fingerprint,
+         .interval = target.common.interval,
+         .timeout = target.common.timeout,
+         .make = [target, context, earlier] { return make_target(target, context, earlier); },
+         // Whoever has other members or secrets is asked by another probe, and is the same.
+         .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
+         .make_probe =
+             [plan = target.plan, pods = target.pods, id = id_of(target), context](
+                 const probes::ProbeMemory& memory) { return make_probe(plan, pods, id, context, memory); },
+         .tuning = target.common.tuning});
+  }
+  return entries;
+}
+
+}  // namespace qw

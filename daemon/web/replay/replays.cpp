@@ -1,0 +1,116 @@
+#include "daemon/web/replay/replays.hpp"
+
+#include <algorithm>
+
+#include "daemon/alerting/rules/links.hpp"
+#include "daemon/core/async/spare_memory.hpp"
+#include "daemon/history/chronicle.hpp"
+#include "daemon/history/recording/files.hpp"
+#include "daemon/web/pages/page.hpp"
+#include "daemon/web/server/site.hpp"
+
+namespace qw {
+namespace {
+
+constexpr Nanoseconds kWeek = std::chrono::days(7);
+constexpr Nanoseconds kReplayTimeout = std::chrono::minutes(5);
+/// A page is cached for this multiple of the time that its replay took, which limits the CPU use to 1%.
+constexpr int kCacheFactor = 100;
+
+std::vector<std::uint64_t> fingerprints_of(const std::vector<rules::RuleGroup>& groups) {
+  std::vector<std::uint64_t> out;
+  out.reserve(groups.size());
+  for (const auto& group : groups) out.push_back(group.fingerprint);
+  return out;
+}
+
+/// The job may continue after the request has been cancelled, and owns all that it touches.
+struct WeekReplay {
+  std::string directory, alert;
+  WallTime now;
+  std::vector<rules::RuleGroup> groups;
+  rules::GroupSettings settings;
+  replay::Tunings tunings;
+  std::stop_token stop;
+};
+
+Result<ReplayedWeek> play_week(const WeekReplay& job) {
+  // The rest is for what every replay needs, and for the error of the estimate.
+  constexpr std::size_t kEstimatedBytes = (kReplayMebibytes - 8) << 20U;
+  const auto since = job.now - kWeek;
+  const auto read = [&](recording::Reader& into) {
+    return recording::read_directory(recording::recording_directory(job.directory), since, into);
+  };
+  auto played = replay::play_alert(read, since, job.alert, job.groups, job.settings, job.tunings,
+                                   kEstimatedBytes, job.stop);
+  if (!played && played.error().kind() == ErrorKind::too_large)
+    return ReplayedWeek{.made = job.now, .outcome = {}, .then = {}, .too_large = true};
+  if (!played) return std::unexpected(played.error());
+  ReplayedWeek week{.made = job.now, .outcome = std::move(*played), .then = {}};
+  if (!week.outcome.span.from) return week;
+  auto then = replay::raised_then(journal_folder(job.directory), week.outcome.span, job.alert);
+  if (!then) return std::unexpected(then.error());
+  week.then = std::move(*then);
+  return week;
+}
+
+Result<std::string> week_page(const WeekReplay& job) {
+  const auto week = play_week(job);
+  if (!week) return std::unexpected(week.error());
+  return replay_page(job.alert, rules::replay_path(job.alert), *week);
+}
+
+}  // namespace
+
+void Replays::forget_stale(const std::vector<rules::RuleGroup>& groups, const replay::Tunings& tunings) {
+  auto fingerprints = fingerprints_of(groups);
+  if (fingerprints != fingerprints_ || tunings != tunings_) pages_.clear();
+  fingerprints_ = std::move(fingerprints);
+  tunings_ = tunings;
+  const auto now = parts_.clock.steady();
+  std::erase_if(pages_, [now](const auto& entry) { return entry.second.fresh_until <= now; });
+}
+
+Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleGroup> groups,
+                                     rules::GroupSettings settings, replay::Tunings tunings) {
+  if (parts_.directory.empty())
+    co_return net::text_reply(404, "recording is disabled because --storage.path is not set\n");
+  const auto known = std::ranges::any_of(groups, [&](const rules::RuleGroup& group) {
+    return std::ranges::any_of(
+        group.rules, [&](const rules::RulePtr& rule) { return rule->alerting && rule->name == alert; });
+  });
+  if (!known) co_return net::text_reply(404, "no rule defines an alert with this name\n");
+  const auto held = co_await one_->acquire();
+  if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
+  forget_stale(groups, tunings);
+  if (!pages_.contains(alert)) {
+    co_await parts_.recorder.flush();
+    const auto began = parts_.clock.steady();
+    WeekReplay job{.directory = parts_.directory,
+                   .alert = alert,
+                   .now = parts_.clock.wall(),
+                   .groups = std::move(groups),
+                   .settings = std::move(settings),
+                   .tunings = std::move(tunings),
+                   .stop = stop_.get_token()};
+    auto replaying = async::run(&parts_.disk,
+                                [job = std::move(job)] {
+                                  auto html = week_page(job);
+                                  trim_heap();
+                                  return html;
+                                },
+                                {.lane = "replay", .timeout = kReplayTimeout});
+    auto page_html = co_await std::move(replaying);
+    if (!page_html && page_html.error().kind() == ErrorKind::timeout)
+      co_return exporting::timeout_reply(page_html.error());
+    if (!page_html) co_return net::text_reply(500, page_html.error().message() + "\n");
+    const auto now = parts_.clock.steady();
+    pages_[alert] = {.html = std::move(*page_html), .fresh_until = now + (now - began) * kCacheFactor};
+  }
+  auto reply = net::reply(200, "text/html; charset=utf-8", pages_.at(alert).html);
+  reply.headers.emplace_back("Cache-Control", "no-store");
+  reply.headers.emplace_back("Content-Security-Policy", status::kPolicy);
+  co_return reply;
+}
+
+}  // namespace qw

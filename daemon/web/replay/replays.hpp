@@ -1,0 +1,48 @@
+#pragma once
+#include <map>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "daemon/core/async/slots.hpp"
+#include "daemon/core/async/worker.hpp"
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/history/recording/recorder.hpp"
+#include "daemon/web/replay/replay_page.hpp"
+
+namespace qw {
+
+/// Replays the daemon's own recording on request.
+class Replays {
+ public:
+  struct Parts {
+    const Clock& clock;
+    async::WorkerPool& disk;
+    recording::Recorder& recorder;
+    std::string directory;  ///< the storage directory; empty: nothing is recorded
+  };
+  explicit Replays(Parts parts) : parts_(std::move(parts)) {}
+
+  /// Aborts a running replay.
+  void stop() { stop_.request_stop(); }
+  /// /replay/NAME. A replay takes seconds, so the page is cached.
+  Task<net::ServerReply> page(std::string alert, std::vector<rules::RuleGroup> groups,
+                              rules::GroupSettings settings, replay::Tunings tunings);
+
+ private:
+  struct Page {
+    std::string html;
+    SteadyTime fresh_until;
+  };
+  void forget_stale(const std::vector<rules::RuleGroup>& groups, const replay::Tunings& tunings);
+
+  Parts parts_;
+  std::stop_source stop_;
+  std::shared_ptr<async::Slots> one_ = std::make_shared<async::Slots>(1);  ///< one replay at a time
+  std::map<std::string, Page> pages_;                                      ///< by alert
+  std::vector<std::uint64_t> fingerprints_;  ///< of the rules that the cached pages used
+  replay::Tunings tunings_;                  ///< that the cached pages used
+};
+
+}  // namespace qw
