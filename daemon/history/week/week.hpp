@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 
 namespace qw::status {
 

@@ -14,7 +14,7 @@
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -58,7 +58,7 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const IncidentPro
   const auto open =
       static_cast<std::size_t>(std::ranges::count(problems, nullptr, &journal::Incident::ended));
   auto severity = record.headline.severity;
-  for (const auto& one : problems) severity = std::max(severity, one.worst->severity);
+  for (const auto& problem : problems) severity = std::max(severity, problem.worst->severity);
   const bool is_over = record.ended() && open == 0;
   const auto section = html.in("section", {{"id", "wrong"},
                                            {"class", is_over ? "ended" : journal::name(severity)},
@@ -108,19 +108,19 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
                                               const IncidentProblems& problems) {
   std::vector<IncidentStep> out;
   std::set<std::string_view> seen;
-  for (const auto& one : problems) {
-    const auto alert = evidence_named(*one.worst, "alertname");
+  for (const auto& problem : problems) {
+    const auto alert = evidence_named(*problem.worst, "alertname");
     // The step for a resolved alert may now do harm. After the incident, only its runbook is listed.
-    const bool is_outdated = one.ended != nullptr && !record.ended();
+    const bool is_outdated = problem.ended != nullptr && !record.ended();
     if (alert.empty() || is_outdated || !seen.insert(alert).second) continue;
     // The reader may reach the daemon at another address than the one in the alert.
     const auto path = fmt::format("/runbooks/{}", alert);
-    const auto url = evidence_named(*one.worst, "runbook_url");
+    const auto url = evidence_named(*problem.worst, "runbook_url");
     const auto query = url.substr(std::min(url.find('?'), url.size()));
     const bool is_own =
         alert.starts_with("Quorumwatch") && url.substr(0, url.size() - query.size()).ends_with(path);
     out.push_back({.alert = alert,
-                   .text = one.ended != nullptr ? "" : evidence_named(*one.worst, "first_step"),
+                   .text = problem.ended != nullptr ? "" : evidence_named(*problem.worst, "first_step"),
                    .runbook = is_own ? path + std::string(query) : std::string(url)});
   }
   const auto alert = record.has_cause() ? runbook_of_cause(record.headline.what) : "";
@@ -188,8 +188,8 @@ void write_problem_row(Html& html, const journal::Event& event, std::string_view
 }
 
 void write_problem_table(Html& html, const IncidentProblems& problems, bool alerts, WallTime now) {
-  const auto is_wanted = [alerts](const journal::Incident& one) {
-    return (one.began->kind == journal::Kind::alert) == alerts;
+  const auto is_wanted = [alerts](const journal::Incident& problem) {
+    return (problem.began->kind == journal::Kind::alert) == alerts;
   };
   const auto total = static_cast<std::size_t>(std::ranges::count_if(problems, is_wanted));
   const auto section =
@@ -201,15 +201,16 @@ void write_problem_table(Html& html, const IncidentProblems& problems, bool aler
   {
     const auto table = html.in("table");
     const auto body = html.in("tbody");
-    for (const auto& one : problems | std::views::filter(is_wanted)) {
+    for (const auto& problem : problems | std::views::filter(is_wanted)) {
       rows.add([&](Html& row) {
-        write_problem_row(row, *one.worst, "", [&] {
-          write_incident_period(row, one.began->at,
-                                one.ended != nullptr ? std::optional(one.ended->at) : std::nullopt, now);
-          if (one.times > 1) row.text(fmt::format(", {} times", one.times));
+        write_problem_row(row, *problem.worst, "", [&] {
+          write_incident_period(row, problem.began->at,
+                                problem.ended != nullptr ? std::optional(problem.ended->at) : std::nullopt,
+                                now);
+          if (problem.times > 1) row.text(fmt::format(", {} times", problem.times));
           // The journal has only some of the values of a growing figure.
-          if (one.ended == nullptr || alerts)
-            row.leaf("p", {{"class", "soft"}}, "described as of " + format_time_of_day(one.worst->at));
+          if (problem.ended == nullptr || alerts)
+            row.leaf("p", {{"class", "soft"}}, "described as of " + format_time_of_day(problem.worst->at));
         });
       });
     }
@@ -234,8 +235,8 @@ void write_incident_plots(Html& html, const View& view, const IncidentRecord& re
       std::min<Nanoseconds>(view.now - view.history->began, History::kSlot * History::kSlots);
   if (record.ended().value_or(view.wall) < view.wall - covered) return;
   auto history = std::make_shared<History>(*view.history);
-  std::erase_if(history->targets, [&record](const auto& one) {
-    return !std::ranges::binary_search(record.targets, one.first);
+  std::erase_if(history->targets, [&record](const auto& entry) {
+    return !std::ranges::binary_search(record.targets, entry.first);
   });
   View plotted;
   plotted.wall = view.wall;
@@ -271,16 +272,17 @@ IncidentProblems problems_of_incident(const IncidentDetails& details) {
   auto out = journal::find_problems(journal::find_incidents(details.events, WallTime::min(), WallTime::max()),
                                     events);
   const auto& record = details.record;
-  std::erase_if(out, [&record](const journal::Incident& one) {
-    if (one.began->kind == journal::Kind::cause)
-      return evidence_named(*one.worst, "incident") == record.id || one.worst->text == record.headline.text;
+  std::erase_if(out, [&record](const journal::Incident& problem) {
+    if (problem.began->kind == journal::Kind::cause)
+      return evidence_named(*problem.worst, "incident") == record.id ||
+             problem.worst->text == record.headline.text;
     const bool is_hint =
-        one.worst->severity == journal::Severity::info && one.began->kind != journal::Kind::alert;
-    return is_hint || (one.ended != nullptr && one.ended->at < record.since);
+        problem.worst->severity == journal::Severity::info && problem.began->kind != journal::Kind::alert;
+    return is_hint || (problem.ended != nullptr && problem.ended->at < record.since);
   });
-  sort_stably(out, [](const journal::Incident& one) {
-    return std::tuple(one.ended != nullptr, -static_cast<int>(one.worst->severity),
-                      one.began->kind != journal::Kind::split_brain);
+  sort_stably(out, [](const journal::Incident& problem) {
+    return std::tuple(problem.ended != nullptr, -static_cast<int>(problem.worst->severity),
+                      problem.began->kind != journal::Kind::split_brain);
   });
   return out;
 }

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/html.hpp"
 
 /// Plots of the history as inline SVG. They stretch to the width of their container and share one time axis.

@@ -1,4 +1,4 @@
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 
 #include <fmt/format.h>
 

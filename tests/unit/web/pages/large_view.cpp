@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "daemon/core/model/facts.hpp"
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "tests/unit/web/metrics/exposition.hpp"
@@ -108,7 +108,7 @@ View large_view() {
 
 std::string whole_page(const View& view) {
   auto page = page_head("quorumwatch", "/", "/events?since=1", view.wall);
-  for (const auto& one : sections(view)) page += one.html;
+  for (const auto& section : sections(view)) page += section.html;
   page += page_tail();
   return page;
 }

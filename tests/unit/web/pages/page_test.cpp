@@ -8,7 +8,7 @@
 #include <chrono>
 
 #include "daemon/core/model/tuning.hpp"
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/lists.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "tests/support/cpp/sanitized.hpp"

@@ -1,4 +1,4 @@
-#include "daemon/web/pages/history.hpp"
+#include "daemon/history/week/history.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -36,7 +36,7 @@ void shift(History::Slots<Value>& slots, std::size_t by, Value empty) {
 
 template <class Value>
 bool is_all(const History::Slots<Value>& slots, Value value) {
-  return std::ranges::all_of(slots, [value](Value one) { return one == value; });
+  return std::ranges::all_of(slots, [value](Value slot) { return slot == value; });
 }
 
 /// Moves on by so many slots, and forgets what has no data left.
@@ -51,8 +51,9 @@ void advance(History& history, std::size_t by) {
     shift(target.leader, by, History::Leader());
     shift(target.lag_seconds, by, History::kUnknown);
   }
-  std::erase_if(history.hosts, [](const auto& one) { return is_all(one.second.reach, Reach::unknown); });
-  std::erase_if(history.targets, [](const auto& one) { return is_all(one.second.service, Reach::unknown); });
+  std::erase_if(history.hosts, [](const auto& entry) { return is_all(entry.second.reach, Reach::unknown); });
+  std::erase_if(history.targets,
+                [](const auto& entry) { return is_all(entry.second.service, Reach::unknown); });
 }
 
 void keep_largest(std::optional<double>& kept, double value) {
