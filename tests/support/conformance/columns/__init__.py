@@ -14,15 +14,16 @@ ABSENT = {
 }
 
 
-def _find():
-    for entry in pkgutil.iter_modules(__path__):
-        module = importlib.import_module(f"{__name__}.{entry.name}")
+def find(package):
+    """Yields the name and class of each column in a package."""
+    for entry in pkgutil.iter_modules(sys.modules[package].__path__):
+        module = importlib.import_module(f"{package}.{entry.name}")
         for name, value in vars(module).items():
             if isinstance(value, type) and value.__module__ == module.__name__ and not name.startswith("_"):
                 yield re.sub(r"(?<=.)(?=[A-Z])", "_", name).lower(), value
 
 
-COLUMNS = dict(sorted(_find()))
+COLUMNS = dict(sorted(find(__name__)))
 
 
 def select(patterns):
@@ -33,11 +34,15 @@ def select(patterns):
         for scenario in sorted(SCENARIOS, key=column.is_rebuilt_after)
         if not column.skip_reason(scenario)
     ]
+    return matching(cells, patterns)
+
+
+def matching(cells, patterns):
+    """The scenarios of each column, for the (column, scenario) pairs that match a pattern."""
     spellings = {cell: {cell[0], f".{cell[1]}", ".".join(cell)} for cell in cells}
     if unknown := set(patterns).difference(*spellings.values()):
-        sys.exit(
-            f"no such cell: {', '.join(sorted(unknown))}\ncolumns: {', '.join(COLUMNS)}\nscenarios: {', '.join(SCENARIOS)}"
-        )
+        names, scenarios = (", ".join(dict.fromkeys(part)) for part in zip(*cells, strict=True))
+        sys.exit(f"no such cell: {', '.join(sorted(unknown))}\ncolumns: {names}\nscenarios: {scenarios}")
     selected = {}
     for name, scenario in cells:
         if not patterns or spellings[name, scenario] & set(patterns):

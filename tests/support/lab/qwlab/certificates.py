@@ -6,12 +6,12 @@ from .command import run
 _NAMES = ("ca", "server", "server-expired", "server-wrong-name", "client", "client-expired", "other-ca", "client-other-ca")
 
 
-def make(folder, addresses=()):
+def make(folder, addresses=(), authority="ca"):
     """Makes whatever is missing; returns {"ca": path, "server": {"cert": path, "key": path}, ...}."""
     os.makedirs(folder, exist_ok=True)
     own = ",".join(["DNS:localhost", "IP:127.0.0.1", "IP:::1", *(f"IP:{address}" for address in addresses)])
-    _authority(folder, "ca")
-    _authority(folder, "other-ca")
+    _authority(folder, "ca", authority)
+    _authority(folder, "other-ca", "other-ca")
     _issue(folder, "ca", "server", own, "serverAuth,clientAuth")
     _issue(folder, "ca", "server-expired", own, "serverAuth,clientAuth", expired=True)
     _issue(folder, "ca", "server-wrong-name", "DNS:somebody-else.example", "serverAuth,clientAuth")
@@ -38,8 +38,8 @@ def combined(pair, path):
     return path
 
 
-def _authority(folder, name):
-    run(["openssl", "req", "-x509", *_new_key(folder, name), "-subj", f"/CN=quorumwatch lab {name}", "-days", "2",
+def _authority(folder, name, subject):
+    run(["openssl", "req", "-x509", *_new_key(folder, name), "-subj", f"/CN=quorumwatch lab {subject}", "-days", "2",
          "-addext", "basicConstraints=critical,CA:TRUE", "-addext", "keyUsage=critical,keyCertSign,cRLSign",
          "-out", os.path.join(folder, name + ".crt")])
 
