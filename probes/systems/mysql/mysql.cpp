@@ -94,6 +94,7 @@ class MysqlPoll {
       co_return std::unexpected(
           broken_.value_or(last_.rows ? Error(ErrorKind::protocol, "the server does not report a server_id")
                                       : last_.rows.error()));
+
     // In MariaDB, the status waits for the same lock as SHOW REPLICA STATUS. Only Galera depends on it.
     if (state().is_galera() || !skips(kMysqlStatus, GapPart::replication))
       co_await query_values(kMysqlStatus);
@@ -112,6 +113,7 @@ class MysqlPoll {
     }
     co_await query_gtids();
     co_await query_log_position();
+
     if (broken_) co_return std::unexpected(*broken_);
     answer_.times.received = last_.times.received;
     if (is_proxy())
@@ -190,6 +192,7 @@ class MysqlPoll {
     const auto row = response && !response->empty() ? response->front() : wire::SqlRow();
     last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
                      state().other_facts);
+
     if (!response || state().is_aurora()) co_return;
     if (!mariadb && state().values["gtid_mode"] != "ON") {
       state().committing = parse_uint64(state().values["ongoing_anonymous_transaction_count"]);
@@ -258,8 +261,8 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
     if (!answer) co_return answer;
     by_position_.erase(member.name());
     if (answer->state.follows_by_position()) by_position_.insert(member.name());
-    if (const auto one = balancers_.observe(member, answer->state.identity()); !one)
-      co_return std::unexpected(one.error());
+    if (const auto checked = balancers_.observe(member, answer->state.identity()); !checked)
+      co_return std::unexpected(checked.error());
     co_return answer;
   }
 
@@ -281,7 +284,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   Task<void> check_service(std::span<const MysqlAnswer> answers, Facts& into, SteadyTime deadline) override {
     auto members = service_.add_facts(answers, into);
     const bool is_group =
-        std::ranges::any_of(answers, [](const auto& one) { return one.state.has_no_leader(); });
+        std::ranges::any_of(answers, [](const auto& answer) { return answer.state.has_no_leader(); });
     if (options_.write_check)
       failover_time_ =
           options_.failover_time > Nanoseconds{} ? options_.failover_time : mysql_failover_time(answers);
@@ -350,6 +353,7 @@ ProbeMaker read_mysql(config::Fields& fields) {
                options.sslmode != "verify-ca" || (!tls.ca_file.value.empty() && !tls.insecure_skip_verify),
                "verify-ca requires tls.ca_file and cannot be combined with tls.insecure_skip_verify");
   check_mysql_aws_iam(fields, options);
+
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "the probe's own statements");
   options.write_check = write_check_field(
@@ -359,6 +363,7 @@ ProbeMaker read_mysql(config::Fields& fields) {
                        "alerts wait only for "
                        "failovers that the servers perform themselves.");
       });
+
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto tokens = make_aws_tokens(
         context, options.aws_iam,
@@ -407,6 +412,7 @@ void add_mysql_variables(RunbookVariables& variables) {
   variables.add("MYSQL_NEW", RunbookVariables::join_unbracketed(variables.side_to_keep()));
   variables.add_user("MYSQL_USER", "username");
   variables.add_secret("MYSQL_PWD", "password_file");
+
   // The two clients have different options for verification, and neither can check another name than the
   // host.
   std::string_view mariadb, mysql;

@@ -266,11 +266,13 @@ Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadl
         co_await open_at(std::string(net::ConnectionLimit::kUnixSocket), std::move(statement), deadline);
     co_return opened;
   }
+
   if (tokens_) {
     auto token = co_await tokens_->get(to_, deadline);
     if (!token) co_return fail_at(ErrorStep::login, token.error());
     login_.password.value = std::move(*token);
   }
+
   const auto addresses = co_await net_.resolver().resolve(to_.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
   Result<void> opened =
@@ -302,6 +304,7 @@ void MysqlConnection::set_options(Handle& handle) const {
   // verify-ca is not enough: the library then continues without TLS if the server does not offer it.
   if (is_server_verified()) plugins += ",mysql_clear_password";
   set(MARIADB_OPT_RESTRICTED_AUTH, plugins.c_str());
+
   if (!tls_.enabled) return;
   [[maybe_unused]] static const int kRegistered = ma_pvio_register_callback(1, &prepare_handshake);
   mysql_optionsv(handle.mysql, MARIADB_OPT_IO_WAIT, &wait_in_handshake);
@@ -326,6 +329,7 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   h.text = h.is_local ? to_.host : peer_;
   h.username = login_.username;
   h.password = Secret(std::string(login_.password.value.reveal()) + '\0');
+
   Result<void> done;
   if (tls_.enabled) {
     const MysqlHandshake handshake{
@@ -346,6 +350,7 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   }
   if (!done) co_return fail_at(ErrorStep::login, done.error());
   if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
+
   for (auto* backoff : {&handshakes_, &logins_, &slow_logins_}) backoff->succeeded();
   if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
     co_return fail_at(ErrorStep::tls, net::with_fix({ErrorKind::rejected, "the server does not support TLS"},
@@ -375,6 +380,7 @@ Error MysqlConnection::login_failed(Handle& handle) {
     if (tokens_) tokens_->rejected();
   }
   if ((!is_of_the_client(code) && code != kBadHandshake) || error.kind() == ErrorKind::refused) return error;
+
   // The handshake was aborted, over a certificate or an authentication plugin that we do not allow.
   auto message = error.message();
   if (std::string_view(mysql_error(handle.mysql)).contains("Validation of SSL server certificate failed")) {
@@ -436,6 +442,7 @@ Task<Result<SqlAnswer>> MysqlConnection::execute(std::string statement, SteadyTi
   h.awaited = mysql_real_query_start(&h.failed, h.mysql, h.text.data(), h.text.size());
   auto done = co_await finish_statement(h, deadline);
   if (!done) co_return std::unexpected(done.error());
+
   if (h.failed == 0) h.result = mysql_use_result(h.mysql);
   h.go_on = [&h](int ready) { return mysql_fetch_row_cont(&h.row, h.result, ready); };
   std::uint64_t kept = 0;
@@ -454,6 +461,7 @@ Task<Result<SqlAnswer>> MysqlConnection::execute(std::string statement, SteadyTi
       h.local_bytes = h.is_local ? std::max(h.local_bytes, kept) : 0;
     }
   }
+
   answer.end(clock_);
   if (is_of_the_client(mysql_errno(h.mysql)))
     co_return std::unexpected(mysql_failure(h.mysql, login_.password.value));

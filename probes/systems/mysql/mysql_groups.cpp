@@ -38,6 +38,7 @@ void add_galera(const MysqlState& server, unsigned expected, ClusterView& view, 
   out.add(kGaleraPaused, parse_uint64(values["wsrep_flow_control_paused_ns"]).transform([](std::uint64_t ns) {
     return static_cast<double>(ns) / 1e9;
   }));
+
   const auto size = static_cast<unsigned>(parse_uint64(values["wsrep_cluster_size"]).value_or(0));
   view.source = "galera";
   view.alive = size;
@@ -104,13 +105,14 @@ MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self
 }
 
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into) {
-  const auto is_galera = [](const MysqlAnswer& one) { return one.state.is_galera(); };
-  const auto is_other = [](const MysqlAnswer& one) {
-    return !one.state.is_galera() && !one.state.is_grouped();
+  const auto is_galera = [](const MysqlAnswer& answer) { return answer.state.is_galera(); };
+  const auto is_other = [](const MysqlAnswer& answer) {
+    return !answer.state.is_galera() && !answer.state.is_grouped();
   };
   const bool galera = std::ranges::any_of(answers, is_galera);
   const auto expected =
       static_cast<unsigned>(members) - static_cast<unsigned>(std::ranges::count_if(answers, is_other));
+
   for (const auto& [member, times, server] : answers) {
     ClusterView view{.member = member, .asked = times};
     const auto out = Readings(into).of("member", member);
@@ -125,9 +127,10 @@ void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members,
     }
     into.views.push_back(std::move(view));
   }
+
   // A single-primary group expels failed members too, and its claims then count fewer voters.
-  const auto has_one_primary = [](const MysqlAnswer& one) {
-    return one.state.is_grouped() && !one.state.has_no_leader();
+  const auto has_one_primary = [](const MysqlAnswer& answer) {
+    return answer.state.is_grouped() && !answer.state.has_no_leader();
   };
   if (std::ranges::any_of(answers, has_one_primary)) Readings(into).add(kQuorumExpectedMembers, expected);
 }

@@ -93,7 +93,7 @@ void MysqlReplication::add_elected_claim(const MysqlAnswer& answer, Facts& into)
   claim.hears_leader = !leads && !view.primary.empty();
   if (!claim.hears_leader) return;
   const auto primary =
-      std::ranges::find_if(origins_, [&](const auto& one) { return one.second->value == view.primary; });
+      std::ranges::find_if(origins_, [&](const auto& entry) { return entry.second->value == view.primary; });
   claim.follows = primary != origins_.end() ? primary->first : view.primary_address;
 }
 

@@ -94,6 +94,7 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
                               .asked = answer.times,
                               .uptime = wire::bounded_time<std::chrono::seconds>(*uptime)});
   }
+
   const auto add_waiting = [&](bool essential, std::string what, std::uint64_t waiting,
                                std::string_view progress, bool on_disk) {
     if (waiting == 0) return;
@@ -105,6 +106,7 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
                                  .progress = sanitize(progress),
                                  .on_disk = on_disk});
   };
+
   // InnoDB flushes its redo log at least once a second by default.
   const bool mariadb = answer.state.is_mariadb();
   const std::string_view flushed = mariadb ? "innodb_lsn_flushed" : "innodb_redo_log_flushed_to_disk_lsn";
@@ -127,7 +129,7 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
 
 std::vector<std::string> MysqlService::add_facts(std::span<const MysqlAnswer> answers, Facts& into) {
   const bool is_group =
-      std::ranges::any_of(answers, [](const auto& one) { return one.state.has_no_leader(); });
+      std::ranges::any_of(answers, [](const auto& answer) { return answer.state.has_no_leader(); });
   const auto primary = is_group ? std::nullopt : find_primary(answers, into);
   auto writers = is_group ? mysql_group_writers(answers, into) : std::vector<std::string>();
   if (primary) writers.push_back(*primary);

@@ -34,8 +34,8 @@ struct MysqlState {
   }
   bool is_writable() const { return !is_on("read_only") && !is_on("innodb_read_only"); }
   bool follows_by_position() const {
-    return channels &&
-           std::ranges::any_of(*channels, [](const auto& one) { return one.log_position.has_value(); });
+    return channels && std::ranges::any_of(
+                           *channels, [](const auto& channel) { return channel.log_position.has_value(); });
   }
   /// The server's ID in the GTIDs of its transactions.
   std::string origin() const;

@@ -40,6 +40,7 @@ void add_postgres_write_evidence(const PostgresSaid& primary, Facts& into) {
   } else if (activity.multixacts_exhausted) {
     refuse("multixact IDs are exhausted, so shared row locks fail until the oldest database is vacuumed");
   }
+
   if (!activity.flushed) return;
   const auto add_waiting = [&](std::string what, std::uint64_t waiting, std::string progress) {
     if (waiting == 0) return;

@@ -48,9 +48,9 @@ Result<Gtids> parse_mysql_gtids(std::string_view executed) {
 Result<Gtids> parse_mariadb_gtids(std::string_view logged, std::string_view applied) {
   Gtids out;
   for (const bool as_replica : {false, true}) {
-    for (const auto one : split(as_replica ? applied : logged, ',')) {
-      if (trim(one).empty()) continue;
-      const auto parts = split(trim(one), '-');
+    for (const auto gtid : split(as_replica ? applied : logged, ',')) {
+      if (trim(gtid).empty()) continue;
+      const auto parts = split(trim(gtid), '-');
       const auto number = parts.size() == 3 ? parse_uint64(parts[2]) : std::nullopt;
       if (!number || !parse_uint64(parts[0]) || !parse_uint64(parts[1]))
         return fail(ErrorKind::protocol, "invalid GTID: expected DOMAIN-SERVER-NUMBER");
