@@ -76,16 +76,16 @@ void api_fields(Fields& fields, PodSource& source) {
 }  // namespace
 
 bool PodSource::same_query(const PodSource& other) const {
-  const auto query = [](const PodSource& one) {
-    return std::tie(one.api_server, one.namespace_name, one.selector, one.group_by);
+  const auto query = [](const PodSource& source) {
+    return std::tie(source.api_server, source.namespace_name, source.selector, source.group_by);
   };
   return query(*this) == query(other);
 }
 
 bool PodSource::same_watch(const PodSource& other) const {
-  const auto login = [](const PodSource& one) {
-    return std::tie(one.token_file, one.tls.ca_file, one.tls.cert_file, one.tls.key_file, one.tls.server_name,
-                    one.tls.insecure_skip_verify);
+  const auto login = [](const PodSource& source) {
+    return std::tie(source.token_file, source.tls.ca_file, source.tls.cert_file, source.tls.key_file,
+                    source.tls.server_name, source.tls.insecure_skip_verify);
   };
   return same_query(other) && login(*this) == login(other) && (token_file.empty() || file == other.file);
 }

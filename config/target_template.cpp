@@ -65,11 +65,11 @@ class Substitution {
 
   const Node* renamed(const Node* entry, const std::string& name) {
     Node& copy = nodes->emplace_back(*entry);
-    for (auto& one : copy.entries) {
-      if (one.key != "name") continue;
-      Node& scalar = nodes->emplace_back(*one.value);
+    for (auto& child : copy.entries) {
+      if (child.key != "name") continue;
+      Node& scalar = nodes->emplace_back(*child.value);
       scalar.text = name;
-      one.value = &scalar;
+      child.value = &scalar;
     }
     return &copy;
   }
@@ -93,8 +93,8 @@ void check_all_grouped(Reading& reading, const TargetConfig& target, const Targe
 }  // namespace
 
 bool is_template(const Node& entry) {
-  return std::ranges::any_of(entry.entries, [](const Entry& one) {
-    const Node* label = child(child(one.value, "kubernetes"), "group_by");
+  return std::ranges::any_of(entry.entries, [](const Entry& field) {
+    const Node* label = child(child(field.value, "kubernetes"), "group_by");
     return label != nullptr && !label->text.empty();
   });
 }

@@ -31,8 +31,8 @@ bool has_groups(const Facts& facts) {
 }
 
 bool has_unlisted_queues(const Facts& facts) {
-  return std::ranges::any_of(facts.warnings, [](const Warning& one) {
-    return one.reason != GapReason::none && one.part == name(GapPart::queues);
+  return std::ranges::any_of(facts.warnings, [](const Warning& warning) {
+    return warning.reason != GapReason::none && warning.part == name(GapPart::queues);
   });
 }
 
@@ -155,8 +155,8 @@ void Scopes::observe_groups(const Facts& facts) {
   for (auto& [name, group] : groups_) {
     group.take_share(facts, part);
     part.unanswered.clear();
-    for (const auto& one : facts.unanswered) {
-      if (one.scope == name || group.members.contains(one.member)) part.unanswered.push_back(one);
+    for (const auto& failed : facts.unanswered) {
+      if (failed.scope == name || group.members.contains(failed.member)) part.unanswered.push_back(failed);
     }
     // The members that respond could not list this queue. The unreachable ones alone would suggest a lost
     // quorum.
@@ -208,16 +208,16 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
     // No series may be there twice.
     if (!groups_.contains(name)) lock.report(now, all.emplace_back(name));
   }
-  std::erase_if(all, [](const ScopeSamples& one) { return one.empty(); });
+  std::erase_if(all, [](const ScopeSamples& scope) { return scope.empty(); });
   const auto seen = all.size() + unevaluated_ + omitted_;
   if (seen == 0) return;
   if (all.size() > kMaxExported) {
-    sort_stably(all, [](const ScopeSamples& one) { return -std::to_underlying(one.urgency()); });
+    sort_stably(all, [](const ScopeSamples& scope) { return -std::to_underlying(scope.urgency()); });
     failing_left_out_ = static_cast<std::size_t>(
         std::ranges::count(std::span(all).subspan(kMaxExported), Urgency::failing, &ScopeSamples::urgency));
     all.resize(kMaxExported);
   }
-  for (const auto& one : all) one.write(out);
+  for (const auto& scope : all) scope.write(out);
   out.add(kScopes, static_cast<double>(seen));
   out.add(kScopesLeftOut, static_cast<double>(seen - all.size()));
 }

@@ -39,8 +39,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
        {qw::wire::parse_mysql_gtids(text), qw::wire::parse_mariadb_gtids(text, "0-1-5")}) {
     if (!gtids) continue;
     std::vector<qw::TransactionRange> ranges;
-    for (const auto& one : *gtids)
-      ranges.push_back({one.origin, one.stream, one.first, one.last, one.applied});
+    for (const auto& gtid : *gtids)
+      ranges.push_back({gtid.origin, gtid.stream, gtid.first, gtid.last, gtid.applied});
     const qw::signals::Transactions set(ranges);
     if (set.count_beyond(set, "1") != 0 || set.count_holes(set) != 0 || set.count_of(set, "1") != set.count())
       std::abort();

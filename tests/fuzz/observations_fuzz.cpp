@@ -14,12 +14,13 @@ namespace {
 
 constexpr qw::SteadyTime kFetchedAt{std::chrono::hours(1)};
 
-bool is_acceptable_observation(const qw::Observation& one) {
+bool is_acceptable_observation(const qw::Observation& observation) {
   const auto is_plain = [](const std::string* text) { return qw::sanitize(*text, 260) == *text; };
-  const auto texts = {&one.origin, &one.observer, &one.reporter, &one.system,
-                      &one.target, &one.member,   &one.host,     &one.detail};
-  return std::ranges::all_of(texts, is_plain) && !one.origin.empty() && std::isfinite(one.value) &&
-         one.since <= kFetchedAt && one.at <= kFetchedAt && kFetchedAt - one.at <= qw::kOldestShared;
+  const auto texts = {&observation.origin, &observation.observer, &observation.reporter, &observation.system,
+                      &observation.target, &observation.member,   &observation.host,     &observation.detail};
+  return std::ranges::all_of(texts, is_plain) && !observation.origin.empty() &&
+         std::isfinite(observation.value) && observation.since <= kFetchedAt &&
+         observation.at <= kFetchedAt && kFetchedAt - observation.at <= qw::kOldestShared;
 }
 
 }  // namespace

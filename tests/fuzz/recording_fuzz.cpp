@@ -15,10 +15,11 @@ namespace {
 std::string again(std::string_view text) {
   std::string out;
   qw::recording::Reader reader(
-      {.find_family = qw::replay::find_family, .take = [&](qw::recording::Recorded one) {
-         auto run = *one.run;
+      {.find_family = qw::replay::find_family, .take = [&](qw::recording::Recorded recorded) {
+         auto run = *recorded.run;
          run.line = {};
-         qw::recording::write(out, run, std::vector{std::make_shared<const qw::Round>(std::move(one.round))});
+         qw::recording::write(out, run,
+                              std::vector{std::make_shared<const qw::Round>(std::move(recorded.round))});
        }});
   reader.add(text);
   reader.end();

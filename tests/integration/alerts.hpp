@@ -26,8 +26,8 @@ inline constexpr Allowed kAlwaysAllowed[] = {{"QuorumwatchElectionMarginLow", "b
                                              {"QuorumwatchRoundTripSlow", "busy machine"}};
 
 inline test::OnCall::Names without(test::OnCall::Names alerts, const std::vector<Allowed>& allowed) {
-  for (const auto& one : allowed) alerts.erase(std::string(one.alert));
-  for (const auto& one : kAlwaysAllowed) alerts.erase(std::string(one.alert));
+  for (const auto& exception : allowed) alerts.erase(std::string(exception.alert));
+  for (const auto& exception : kAlwaysAllowed) alerts.erase(std::string(exception.alert));
   return alerts;
 }
 

@@ -176,33 +176,34 @@ void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const 
 }
 
 void CauseSeries::add_ended_causes(const Input& input) {
-  const auto is_current = [&input](const auto& one) { return one.second.until == input.now + kLinger; };
-  std::erase_if(damage_, [&](const auto& one) {
-    const auto target = input.targets->find(one.first.first);
+  const auto is_current = [&input](const auto& entry) { return entry.second.until == input.now + kLinger; };
+  std::erase_if(damage_, [&](const auto& entry) {
+    const auto target = input.targets->find(entry.first.first);
     if (target == input.targets->end()) return true;
     // A diagnosis of the same host has replaced it.
-    const bool is_replaced = !is_current(one) && std::ranges::any_of(damage_, [&](const auto& other) {
-      return is_current(other) && other.first.first == one.first.first &&
-             other.first.second.get("host") == one.first.second.get("host");
+    const bool is_replaced = !is_current(entry) && std::ranges::any_of(damage_, [&](const auto& other) {
+      return is_current(other) && other.first.first == entry.first.first &&
+             other.first.second.get("host") == entry.first.second.get("host");
     });
-    return is_replaced || (one.second.until < input.now && !target->second.is_split);
+    return is_replaced || (entry.second.until < input.now && !target->second.is_split);
   });
-  for (const auto& one : damage_) {
-    const auto reason = (one.second.last_found == input.now ? "" : "This followed a fault that has ended: ") +
-                        one.second.summary;
-    add(kDamageFamily, with_label(one.first.second, "reason", reason), input.now);
+  for (const auto& entry : damage_) {
+    const auto reason =
+        (entry.second.last_found == input.now ? "" : "This followed a fault that has ended: ") +
+        entry.second.summary;
+    add(kDamageFamily, with_label(entry.first.second, "reason", reason), input.now);
   }
 }
 
 RoundPtr CauseSeries::update(const Input& input) {
   const auto now = input.now;
   const bool had_series = !entries_.empty();
-  std::erase_if(entries_, [&](const auto& one) {
-    const auto* const family = one.second.series->family;
+  std::erase_if(entries_, [&](const auto& entry) {
+    const auto* const family = entry.second.series->family;
     return !input.explain || (family != &kExplainedFamily && family != &kSymptomFamily) ||
-           one.second.until < now;
+           entry.second.until < now;
   });
-  std::erase_if(explained_, [&](const auto& one) { return !input.explain || one.second.until < now; });
+  std::erase_if(explained_, [&](const auto& entry) { return !input.explain || entry.second.until < now; });
   if (input.explain) add(kExplainFamily, {}, now);
   for (const auto& cause : *input.causes) {
     for (const auto& affected : cause.affected) add_cause(cause, affected, input);

@@ -140,7 +140,7 @@ class CoverSearch {
   Pick pick_of(std::uint32_t resource) const {
     Pick pick{.alternatives = {}, .failures = explains_[resource]};
     const auto keep_common = [](Numbers& numbers, const Numbers& other) {
-      std::erase_if(numbers, [&other](auto one) { return !std::ranges::binary_search(other, one); });
+      std::erase_if(numbers, [&other](auto number) { return !std::ranges::binary_search(other, number); });
     };
     for (const auto failure : explains_[resource]) {
       if (covered_[failure] > 1) continue;

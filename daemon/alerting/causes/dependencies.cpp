@@ -14,27 +14,28 @@ using Mode = Resource::Mode;
 constexpr double kSevereLoss = 0.2;
 constexpr double kSevereRttSeconds = 0.4;
 
-bool is_remote(const Observation& one) {
-  return !one.host.empty() && one.observer != one.host;
+bool is_remote(const Observation& observation) {
+  return !observation.host.empty() && observation.observer != observation.host;
 }
 
-bool is_disk_evidence(const Observation& one) {
-  return one.outcome == Outcome::disk_full || one.outcome == Outcome::disk_stalled ||
-         one.outcome == Outcome::disk_failed;
+bool is_disk_evidence(const Observation& observation) {
+  return observation.outcome == Outcome::disk_full || observation.outcome == Outcome::disk_stalled ||
+         observation.outcome == Outcome::disk_failed;
 }
 
-bool is_degraded(const Observation& one) {
-  return one.outcome == Outcome::lossy || one.outcome == Outcome::slow;
+bool is_degraded(const Observation& observation) {
+  return observation.outcome == Outcome::lossy || observation.outcome == Outcome::slow;
 }
 
 /// Whether the member's host replied to the daemon.
-bool has_reply(const Observation& one) {
-  if (one.step == Step::resolve || one.step == Step::clock || one.step == Step::write) return false;
-  return !one.failed() || is_degraded(one) || one.step == Step::large_echo;
+bool has_reply(const Observation& observation) {
+  if (observation.step == Step::resolve || observation.step == Step::clock || observation.step == Step::write)
+    return false;
+  return !observation.failed() || is_degraded(observation) || observation.step == Step::large_echo;
 }
 
-Resource large_path_of(const Observation& one) {
-  const auto [first, second] = std::minmax<std::string_view>({one.observer, one.host});
+Resource large_path_of(const Observation& observation) {
+  const auto [first, second] = std::minmax<std::string_view>({observation.observer, observation.host});
   return {.type = Type::path, .first = first, .second = second, .mode = Mode::large};
 }
 
@@ -44,13 +45,14 @@ Resource presumed_disk(std::string_view host) {
 }
 
 /// The member, and for an observer on another host also a firewall in front of the member.
-void add_process(const Observation& one, std::vector<Resource>& out) {
-  out.push_back({.type = Type::process, .first = one.member});
-  if (is_remote(one)) out.push_back({.type = Type::process, .first = one.member, .mode = Mode::remote});
+void add_process(const Observation& observation, std::vector<Resource>& out) {
+  out.push_back({.type = Type::process, .first = observation.member});
+  if (is_remote(observation))
+    out.push_back({.type = Type::process, .first = observation.member, .mode = Mode::remote});
 }
 
-bool hangs(const Observation& one) {
-  return one.step == Step::request && one.outcome == Outcome::timed_out;
+bool hangs(const Observation& observation) {
+  return observation.step == Step::request && observation.outcome == Outcome::timed_out;
 }
 
 }  // namespace
@@ -71,24 +73,25 @@ std::string describe(const Resource& resource) {
 Dependencies::Dependencies(std::span<const Observation* const> observations, const Site& site)
     : site_(&site) {
   std::vector<Resource> found;
-  for (const auto* one : observations) {
-    const bool is_exchange = one->step == Step::replicate || one->step == Step::heartbeat;
-    if (is_exchange && !one->failed() && !one->member.empty()) {
-      for (const auto* member : {&one->reporter, &one->member})
-        last_replicated_[*member] = std::max(last_replicated_[*member], one->at);
+  for (const auto* observation : observations) {
+    const bool is_exchange = observation->step == Step::replicate || observation->step == Step::heartbeat;
+    if (is_exchange && !observation->failed() && !observation->member.empty()) {
+      for (const auto* member : {&observation->reporter, &observation->member})
+        last_replicated_[*member] = std::max(last_replicated_[*member], observation->at);
     }
-    for (const auto& resource : proven_by(*one)) {
+    for (const auto& resource : proven_by(*observation)) {
       if (resource.type != Type::host) continue;
-      auto& last = last_alive_.try_emplace(resource.first, one->at).first->second;
-      last = std::max(last, one->at);
+      auto& last = last_alive_.try_emplace(resource.first, observation->at).first->second;
+      last = std::max(last, observation->at);
     }
-    if (is_disk_evidence(*one)) evident_.insert({.type = Type::disk, .first = one->host});
-    const bool drops_large = one->step == Step::large_echo && one->failed();
-    if (!drops_large && !is_degraded(*one)) continue;
+    if (is_disk_evidence(*observation)) evident_.insert({.type = Type::disk, .first = observation->host});
+    const bool drops_large = observation->step == Step::large_echo && observation->failed();
+    if (!drops_large && !is_degraded(*observation)) continue;
     found.clear();
-    add_network(*one, drops_large ? Mode::large : Mode::some, found);
+    add_network(*observation, drops_large ? Mode::large : Mode::some, found);
     measured_.insert(found.begin(), found.end());
-    if (drops_large || one->value >= (one->outcome == Outcome::lossy ? kSevereLoss : kSevereRttSeconds))
+    if (drops_large ||
+        observation->value >= (observation->outcome == Outcome::lossy ? kSevereLoss : kSevereRttSeconds))
       evident_.insert(found.begin(), found.end());
   }
   find_shared_stalls(observations);
@@ -101,22 +104,25 @@ bool Dependencies::still_replicates(const Observation& failure) const {
 
 void Dependencies::find_shared_stalls(std::span<const Observation* const> observations) {
   std::map<std::string_view, SteadyTime> last_applied;  // by host
-  for (const auto* one : observations) {
-    if (one->step == Step::replicate && !one->failed())
-      last_applied[one->observer] = std::max(last_applied[one->observer], one->at);
+  for (const auto* observation : observations) {
+    if (observation->step == Step::replicate && !observation->failed())
+      last_applied[observation->observer] = std::max(last_applied[observation->observer], observation->at);
     // The handshake has only small packets, so a server that hangs only for one host may lose the large ones.
-    if (hangs(*one) && is_remote(*one) && still_replicates(*one)) stalling_.insert(large_path_of(*one));
+    if (hangs(*observation) && is_remote(*observation) && still_replicates(*observation))
+      stalling_.insert(large_path_of(*observation));
   }
   std::map<std::string_view, std::pair<std::string_view, std::string_view>> first_target;  // by host
-  for (const auto* one : observations) {
-    const bool stalls = one->step == Step::replicate && one->outcome == Outcome::stalled;
-    if (!stalls && (!hangs(*one) || still_replicates(*one) || stalling_.contains(large_path_of(*one))))
+  for (const auto* observation : observations) {
+    const bool stalls = observation->step == Step::replicate && observation->outcome == Outcome::stalled;
+    if (!stalls && (!hangs(*observation) || still_replicates(*observation) ||
+                    stalling_.contains(large_path_of(*observation))))
       continue;
-    const std::pair<std::string_view, std::string_view> target(one->system, one->target);
-    const auto known = first_target.try_emplace(stalls ? one->observer : one->host, target).first;
+    const std::pair<std::string_view, std::string_view> target(observation->system, observation->target);
+    const auto known =
+        first_target.try_emplace(stalls ? observation->observer : observation->host, target).first;
     // A replica on the same host that still applies data speaks against its disk.
     const auto applied = last_applied.find(known->first);
-    if (known->second != target && (applied == last_applied.end() || applied->second <= one->since))
+    if (known->second != target && (applied == last_applied.end() || applied->second <= observation->since))
       stalling_.insert(presumed_disk(known->first));
   }
 }
@@ -126,9 +132,9 @@ bool Dependencies::is_running(std::string_view host, SteadyTime since) const {
   return host == site_->own || (last != last_alive_.end() && (site_->single_round || last->second >= since));
 }
 
-void Dependencies::add_network(const Observation& one, Mode mode, std::vector<Resource>& out) const {
-  if (!is_remote(one)) return;
-  const auto [first, second] = std::minmax<std::string_view>({one.observer, one.host});
+void Dependencies::add_network(const Observation& observation, Mode mode, std::vector<Resource>& out) const {
+  if (!is_remote(observation)) return;
+  const auto [first, second] = std::minmax<std::string_view>({observation.observer, observation.host});
   out.push_back({.type = Type::path, .first = first, .second = second, .mode = mode});
   const bool is_measured = mode == Mode::large || mode == Mode::some;
   if (!is_measured && (!site_->cluster_hosts.contains(first) || !site_->cluster_hosts.contains(second)))
@@ -149,12 +155,12 @@ void Dependencies::add_cut_suspects(const Observation& failure, std::vector<Reso
   }
   // Otherwise the survivor of several dead hosts would be the smallest explanation.
   if (!is_running(failure.host, failure.since))
-    std::erase_if(network, [](const Resource& one) { return one.type == Type::link; });
+    std::erase_if(network, [](const Resource& resource) { return resource.type == Type::link; });
   out.insert(out.end(), network.begin(), network.end());
 }
 
 void Dependencies::add_if_evident(std::vector<Resource> resources, std::vector<Resource>& out) const {
-  std::erase_if(resources, [this](const Resource& one) { return !evident_.contains(one); });
+  std::erase_if(resources, [this](const Resource& resource) { return !evident_.contains(resource); });
   out.insert(out.end(), resources.begin(), resources.end());
 }
 
@@ -251,34 +257,34 @@ std::vector<Resource> Dependencies::suspects_of(const Observation& failure) cons
   return out;
 }
 
-void Dependencies::add_proven_by_probe(const Observation& one, std::vector<Resource>& out) const {
-  if (has_reply(one) || one.outcome == Outcome::one_way)
-    out.push_back({.type = Type::host, .first = one.host});
-  if (!has_reply(one)) return;
-  add_network(one, Mode::all, out);
-  if (is_remote(one) && one.observer == site_->own) out.push_back({.type = Type::monitor});
-  if (one.failed() || one.step == Step::connect) return;
-  add_process(one, out);
-  if (one.step == Step::echo) add_network(one, Mode::some, out);
-  if (one.step == Step::large_echo) add_network(one, Mode::large, out);
+void Dependencies::add_proven_by_probe(const Observation& observation, std::vector<Resource>& out) const {
+  if (has_reply(observation) || observation.outcome == Outcome::one_way)
+    out.push_back({.type = Type::host, .first = observation.host});
+  if (!has_reply(observation)) return;
+  add_network(observation, Mode::all, out);
+  if (is_remote(observation) && observation.observer == site_->own) out.push_back({.type = Type::monitor});
+  if (observation.failed() || observation.step == Step::connect) return;
+  add_process(observation, out);
+  if (observation.step == Step::echo) add_network(observation, Mode::some, out);
+  if (observation.step == Step::large_echo) add_network(observation, Mode::large, out);
 }
 
-void Dependencies::add_proven_by_report(const Observation& one, std::vector<Resource>& out) const {
-  if (one.failed()) return;
-  out.push_back({.type = Type::host, .first = one.observer});
-  out.push_back({.type = Type::peering, .first = one.reporter});
+void Dependencies::add_proven_by_report(const Observation& observation, std::vector<Resource>& out) const {
+  if (observation.failed()) return;
+  out.push_back({.type = Type::host, .first = observation.observer});
+  out.push_back({.type = Type::peering, .first = observation.reporter});
   // A member on the daemon's host says nothing about `monitor`: it may use another network, or be exempt from
   // a firewall.
-  if (one.member.empty()) {
-    out.push_back({.type = Type::link, .first = one.observer, .mode = Mode::all});
-    out.push_back({.type = Type::link, .first = one.observer, .mode = Mode::cluster});
+  if (observation.member.empty()) {
+    out.push_back({.type = Type::link, .first = observation.observer, .mode = Mode::all});
+    out.push_back({.type = Type::link, .first = observation.observer, .mode = Mode::cluster});
     return;
   }
-  out.push_back({.type = Type::host, .first = one.host});
-  out.push_back({.type = Type::peering, .first = one.member});
-  add_network(one, Mode::all, out);
-  add_network(one, Mode::cluster, out);
-  if (one.step == Step::replicate) add_network(one, Mode::data, out);
+  out.push_back({.type = Type::host, .first = observation.host});
+  out.push_back({.type = Type::peering, .first = observation.member});
+  add_network(observation, Mode::all, out);
+  add_network(observation, Mode::cluster, out);
+  if (observation.step == Step::replicate) add_network(observation, Mode::data, out);
 }
 
 std::vector<Resource> Dependencies::proven_by(const Observation& observation) const {

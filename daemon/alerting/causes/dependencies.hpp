@@ -33,15 +33,15 @@ class Dependencies {
   std::vector<Resource> proven_by(const Observation& observation) const;
 
  private:
-  void add_network(const Observation& one, Resource::Mode mode, std::vector<Resource>& out) const;
+  void add_network(const Observation& observation, Resource::Mode mode, std::vector<Resource>& out) const;
   void add_cut_suspects(const Observation& failure, std::vector<Resource>& out) const;
   /// Adds the resources that have direct evidence of a fault.
   void add_if_evident(std::vector<Resource> resources, std::vector<Resource>& out) const;
   std::vector<Resource> degraded_network(const Observation& failure) const;
   std::vector<Resource> suspects_of_probe(const Observation& failure) const;
   std::vector<Resource> suspects_of_report(const Observation& failure) const;
-  void add_proven_by_probe(const Observation& one, std::vector<Resource>& out) const;
-  void add_proven_by_report(const Observation& one, std::vector<Resource>& out) const;
+  void add_proven_by_probe(const Observation& observation, std::vector<Resource>& out) const;
+  void add_proven_by_report(const Observation& observation, std::vector<Resource>& out) const;
   bool is_running(std::string_view host, SteadyTime since) const;
   /// Whether the member of a failed probe has exchanged data with a peer since.
   bool still_replicates(const Observation& failure) const;

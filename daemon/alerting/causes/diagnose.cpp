@@ -23,11 +23,12 @@ constexpr std::size_t kLongestSummary = 400;
 
 /// Returns false if the next observations may still decide between the suspects.
 bool settle_doubts(Diagnosis& diagnosis, const Causes& before) {
-  if (std::ranges::all_of(diagnosis.suspects, [](const Suspect& one) { return one.doubt == Doubt::none; }))
+  if (std::ranges::all_of(diagnosis.suspects,
+                          [](const Suspect& suspect) { return suspect.doubt == Doubt::none; }))
     return true;
-  std::erase_if(diagnosis.suspects, [&before](const Suspect& one) {
-    const auto text = describe(one.resource);
-    return one.doubt == Doubt::recovering || std::ranges::none_of(before, [&text](const Cause& cause) {
+  std::erase_if(diagnosis.suspects, [&before](const Suspect& suspect) {
+    const auto text = describe(suspect.resource);
+    return suspect.doubt == Doubt::recovering || std::ranges::none_of(before, [&text](const Cause& cause) {
              return !cause.intermittent && std::ranges::count(cause.suspects, text) > 0;
            });
   });
@@ -37,9 +38,10 @@ bool settle_doubts(Diagnosis& diagnosis, const Causes& before) {
 /// A bad link also delays the observations of peers. Their absence does not narrow the fault to one path.
 void keep_known_link(Diagnosis& diagnosis, const Causes& before) {
   if (diagnosis.find(Resource::Type::path) == nullptr) return;
-  const auto known = std::ranges::find_if(diagnosis.suspects, [&before](const Suspect& one) {
-    if (one.resource.type != Resource::Type::link || one.resource.mode != Resource::Mode::some) return false;
-    return std::ranges::any_of(before, [only = std::vector{describe(one.resource)}](const Cause& cause) {
+  const auto known = std::ranges::find_if(diagnosis.suspects, [&before](const Suspect& suspect) {
+    if (suspect.resource.type != Resource::Type::link || suspect.resource.mode != Resource::Mode::some)
+      return false;
+    return std::ranges::any_of(before, [only = std::vector{describe(suspect.resource)}](const Cause& cause) {
       return cause.kind == Kind::bad_path && cause.suspects == only;
     });
   });
@@ -59,8 +61,8 @@ void absorb(Finding& into, const Finding& other) {
 /// Names all paths of a finding that has absorbed others.
 void name_paths(Finding& finding) {
   std::set<std::pair<std::string_view, std::string_view>> paths;
-  for (const auto* one : finding.failures)
-    paths.insert(std::minmax<std::string_view>({one->observer, one->host}));
+  for (const auto* failure : finding.failures)
+    paths.insert(std::minmax<std::string_view>({failure->observer, failure->host}));
   if (paths.size() == 1) return;
   std::vector<std::string> names;
   names.reserve(paths.size());
@@ -71,19 +73,19 @@ void name_paths(Finding& finding) {
 
 /// A partition into two groups cuts many paths, and a firewall may block many ports of one path.
 void join_paths(std::vector<Finding>& findings) {
-  for (auto one = findings.begin(); one != findings.end(); ++one) {
-    if (!is_path_fault(*one)) continue;
-    std::set<std::string> hosts{one->cause.host, one->cause.peer};
+  for (auto current = findings.begin(); current != findings.end(); ++current) {
+    if (!is_path_fault(*current)) continue;
+    std::set<std::string> hosts{current->cause.host, current->cause.peer};
     const auto touches = [&hosts](const Finding& other) {
       return is_path_fault(other) && (hosts.contains(other.cause.host) || hosts.contains(other.cause.peer));
     };
-    for (auto other = std::find_if(std::next(one), findings.end(), touches); other != findings.end();
-         other = std::find_if(std::next(one), findings.end(), touches)) {
+    for (auto other = std::find_if(std::next(current), findings.end(), touches); other != findings.end();
+         other = std::find_if(std::next(current), findings.end(), touches)) {
       hosts.insert({other->cause.host, other->cause.peer});
-      absorb(*one, *other);
+      absorb(*current, *other);
       findings.erase(other);
     }
-    name_paths(*one);
+    name_paths(*current);
   }
 }
 
@@ -93,13 +95,13 @@ auto identity_of(const Finding& finding) {
 
 void join_equal(std::vector<Finding>& findings) {
   std::ranges::sort(findings, {},
-                    [](const Finding& one) { return std::pair(identity_of(one), one.suspects); });
+                    [](const Finding& finding) { return std::pair(identity_of(finding), finding.suspects); });
   std::vector<Finding> joined;
-  for (auto& one : findings) {
-    if (!joined.empty() && identity_of(joined.back()) == identity_of(one)) {
-      absorb(joined.back(), one);
+  for (auto& finding : findings) {
+    if (!joined.empty() && identity_of(joined.back()) == identity_of(finding)) {
+      absorb(joined.back(), finding);
     } else if (joined.size() < kMaxCauses) {
-      joined.push_back(std::move(one));
+      joined.push_back(std::move(finding));
     }
   }
   findings = std::move(joined);
@@ -108,18 +110,18 @@ void join_equal(std::vector<Finding>& findings) {
 /// The host whose failures began last.
 std::string_view last_lost_host(std::span<const Observation* const> failures) {
   std::map<std::string_view, SteadyTime> lost_at;
-  for (const auto* one : failures) {
-    auto& first = lost_at.try_emplace(one->host, one->since).first->second;
-    first = std::min(first, one->since);
+  for (const auto* failure : failures) {
+    auto& first = lost_at.try_emplace(failure->host, failure->since).first->second;
+    first = std::min(first, failure->since);
   }
-  const auto last = std::ranges::max_element(lost_at, {}, [](const auto& one) { return one.second; });
+  const auto last = std::ranges::max_element(lost_at, {}, [](const auto& entry) { return entry.second; });
   return last == lost_at.end() ? std::string_view() : last->first;
 }
 
 /// A host that was found unreachable while others still responded stays so when the daemon loses them too.
 void keep_unreachable_hosts(std::vector<Finding>& findings, const Causes& before) {
-  const auto isolated =
-      std::ranges::find(findings, Kind::monitor_isolated, [](const auto& one) { return one.cause.kind; });
+  const auto isolated = std::ranges::find(findings, Kind::monitor_isolated,
+                                          [](const auto& finding) { return finding.cause.kind; });
   if (isolated == findings.end()) return;
   const auto failures = isolated->failures;
   // The last host to be lost is blamed until its shared observations expire, although no other responded.
@@ -131,7 +133,7 @@ void keep_unreachable_hosts(std::vector<Finding>& findings, const Causes& before
                  .failures = {},
                  .suspects = {}};
     std::ranges::copy_if(failures, std::back_inserter(kept.failures),
-                         [&cause](const Observation* one) { return one->host == cause.host; });
+                         [&cause](const Observation* failure) { return failure->host == cause.host; });
     if (kept.failures.empty()) continue;
     kept.suspects = {{.type = Resource::Type::host, .first = kept.failures.front()->host}};
     findings.push_back(std::move(kept));

@@ -21,18 +21,18 @@ class Reach {
  public:
   Reach(const Finding& finding, const Viewpoint& from)
       : finding_(&finding), cause_(&finding.cause), own_(from.own) {
-    for (const auto* one : finding.failures) {
-      since_ = std::min(since_, one->since);
-      failing_targets_.emplace(one->system, one->target);
-      if (one->origin.empty() && one->reporter.empty() && one->step != Step::write &&
-          one->step != Step::clock)
-        obstructed_.emplace(one->system, one->target, one->member);
-      const bool is_degraded =
-          one->outcome == Outcome::lossy || one->outcome == Outcome::slow || one->step == Step::large_echo;
-      if (one->origin.empty() && is_degraded) degraded_hosts_.insert(one->host);
-      if (!cause_->peer.empty() && one->observer != one->host) {
-        paths_.emplace(one->observer, one->host);
-        paths_.emplace(one->host, one->observer);
+    for (const auto* failure : finding.failures) {
+      since_ = std::min(since_, failure->since);
+      failing_targets_.emplace(failure->system, failure->target);
+      if (failure->origin.empty() && failure->reporter.empty() && failure->step != Step::write &&
+          failure->step != Step::clock)
+        obstructed_.emplace(failure->system, failure->target, failure->member);
+      const bool is_degraded = failure->outcome == Outcome::lossy || failure->outcome == Outcome::slow ||
+                               failure->step == Step::large_echo;
+      if (failure->origin.empty() && is_degraded) degraded_hosts_.insert(failure->host);
+      if (!cause_->peer.empty() && failure->observer != failure->host) {
+        paths_.emplace(failure->observer, failure->host);
+        paths_.emplace(failure->host, failure->observer);
       }
     }
   }
@@ -64,15 +64,15 @@ class Reach {
 
   /// Whether the daemon's own packets show that each member that times out is behind a bad path.
   bool hides(const TargetState& target) const {
-    return std::ranges::all_of(target.members, [this](const MemberState& one) {
-      return !one.failure || (one.unreachable && degraded_hosts_.contains(one.host));
+    return std::ranges::all_of(target.members, [this](const MemberState& member) {
+      return !member.failure || (member.unreachable && degraded_hosts_.contains(member.host));
     });
   }
 
  private:
   bool is_about_ports() const {
     return std::ranges::all_of(finding_->suspects,
-                               [](const auto& one) { return one.type == Resource::Type::port; });
+                               [](const auto& resource) { return resource.type == Resource::Type::port; });
   }
 
   /// The loss on a path is confirmed before the path counts as bad, and a cut begins as loss.
@@ -112,11 +112,11 @@ class Reach {
   }
 
   void add_dependents(const TargetState& target, Affected& out) const {
-    const auto is_listed = [&out](const MemberState& one) {
-      return std::ranges::binary_search(out.members, one.name);
+    const auto is_listed = [&out](const MemberState& member) {
+      return std::ranges::binary_search(out.members, member.name);
     };
-    const bool lacks_leader = std::ranges::none_of(target.members, [&](const MemberState& one) {
-      return !is_listed(one) && (one.standing.leads || (one.failure && one.led));
+    const bool lacks_leader = std::ranges::none_of(target.members, [&](const MemberState& member) {
+      return !is_listed(member) && (member.standing.leads || (member.failure && member.led));
     });
     for (const auto& member : target.members) {
       if (member.failure || is_listed(member) || member.standing.leads) continue;
@@ -129,7 +129,9 @@ class Reach {
   }
 
   bool can_damage(const TargetState& target, const Affected& affected) const {
-    const auto has_led = [this](const MemberState& one) { return one.last_led >= since_ - kLedBeforeFault; };
+    const auto has_led = [this](const MemberState& member) {
+      return member.last_led >= since_ - kLedBeforeFault;
+    };
     if (blinds() || (target.lacks_members && !target.is_split)) return true;
     // If no leader was seen, it may be any member that does not respond, and some systems have none.
     const bool knows_leader = std::ranges::any_of(target.members, has_led);
@@ -150,9 +152,9 @@ class Reach {
 };
 
 bool explains_skew(const TargetState& target, const Affected& affected) {
-  return std::ranges::all_of(target.members, [&affected](const MemberState& one) {
-    const bool shows_skew = one.clock.skewed || one.clock.outlier || one.clock.rejects_certificate;
-    return !shows_skew || std::ranges::binary_search(affected.members, one.name);
+  return std::ranges::all_of(target.members, [&affected](const MemberState& member) {
+    const bool shows_skew = member.clock.skewed || member.clock.outlier || member.clock.rejects_certificate;
+    return !shows_skew || std::ranges::binary_search(affected.members, member.name);
   });
 }
 
@@ -168,8 +170,8 @@ bool is_blind(const Cause& cause, const TargetState& target, const Affected& aff
 }
 
 bool leads_on_host(const TargetState& target, const Affected& affected) {
-  return std::ranges::any_of(target.members, [&affected](const MemberState& one) {
-    return one.standing.leads && std::ranges::binary_search(affected.members, one.name);
+  return std::ranges::any_of(target.members, [&affected](const MemberState& member) {
+    return member.standing.leads && std::ranges::binary_search(affected.members, member.name);
   });
 }
 
@@ -202,8 +204,8 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
     }
     // A symptom of a whole target is explained only if the problems of all its members are.
     const bool whole =
-        hits.empty() || std::ranges::all_of(target->members, [&explained](const MemberState& one) {
-          return !one.has_problem() || explained.contains(one.name);
+        hits.empty() || std::ranges::all_of(target->members, [&explained](const MemberState& member) {
+          return !member.has_problem() || explained.contains(member.name);
         });
     for (auto* affected : hits) affected->whole = whole;
   }

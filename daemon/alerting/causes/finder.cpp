@@ -42,7 +42,7 @@ struct Survey {
     shared = peers.current(site.own, now);
     own = observe(targets, shared, from);
     for (const auto* list : {&own, &shared}) {
-      for (const auto& one : *list) all.push_back(&one);
+      for (const auto& observation : *list) all.push_back(&observation);
     }
   }
   Survey(const Survey&) = delete;
@@ -65,8 +65,8 @@ struct Survey {
     add_effects(findings, targets, from);
     Causes found;
     for (auto& [cause, failures, suspects] : findings) {
-      const auto is_forwarded = [&](const TargetState* one) {
-        return one->forwarded && cause.find(one->id) != nullptr;
+      const auto is_forwarded = [&](const TargetState* target) {
+        return target->forwarded && cause.find(target->id) != nullptr;
       };
       if (!cause.member.empty() && std::ranges::any_of(targets, is_forwarded)) continue;
       cause.since = wall - (site.now - std::ranges::min(failures, {}, &Observation::since)->since);
@@ -83,8 +83,9 @@ struct Survey {
 };
 
 void sort_causes(Causes& causes) {
-  std::ranges::sort(causes, {},
-                    [](const Cause& one) { return std::tie(one.kind, one.host, one.peer, one.member); });
+  std::ranges::sort(causes, {}, [](const Cause& cause) {
+    return std::tie(cause.kind, cause.host, cause.peer, cause.member);
+  });
 }
 
 }  // namespace

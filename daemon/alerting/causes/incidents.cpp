@@ -118,8 +118,8 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
     }
     add_episode(incident, cause, now);
   }
-  std::erase_if(incidents_, [&](const auto& one) {
-    return !present.contains(one.first) && now - one.second.last_seen > kIncidentEnds;
+  std::erase_if(incidents_, [&](const auto& entry) {
+    return !present.contains(entry.first) && now - entry.second.last_seen > kIncidentEnds;
   });
   has_intermittent_ = false;
   for (auto& [subject, incident] : incidents_) {
@@ -127,8 +127,8 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
     if (!incident.last || !is_intermittent(incident, now)) continue;
     has_intermittent_ = true;
     auto standing = as_intermittent(*incident.last);
-    std::erase_if(causes, [&standing](const Cause& one) {
-      return one.incident == standing.incident && alert_of(one.kind) == alert_of(standing.kind);
+    std::erase_if(causes, [&standing](const Cause& cause) {
+      return cause.incident == standing.incident && alert_of(cause.kind) == alert_of(standing.kind);
     });
     causes.push_back(std::move(standing));
   }

@@ -40,14 +40,15 @@ std::optional<Doubt> weigh(const Resource& resource, const Proof& proof, const O
 std::map<Resource, Proof> find_proofs(std::span<const Observation* const> observations,
                                       const Dependencies& dependencies, const Site& site) {
   std::map<Resource, Proof> proofs;
-  for (const auto* one : observations) {
-    const bool is_own_probe = one->origin.empty() && one->reporter.empty();
-    const bool is_recent = site.now - one->at <= (is_own_probe ? kOwnReplyIsRecent : kReportIsRecent) ||
-                           (site.single_round && is_own_probe);
-    for (const auto& resource : dependencies.proven_by(*one)) {
+  for (const auto* observation : observations) {
+    const bool is_own_probe = observation->origin.empty() && observation->reporter.empty();
+    const bool is_recent =
+        site.now - observation->at <= (is_own_probe ? kOwnReplyIsRecent : kReportIsRecent) ||
+        (site.single_round && is_own_probe);
+    for (const auto& resource : dependencies.proven_by(*observation)) {
       auto& proof = proofs[resource];
-      proof.since = std::min(proof.since, one->since);
-      proof.at = std::max(proof.at, one->at);
+      proof.since = std::min(proof.since, observation->since);
+      proof.at = std::max(proof.at, observation->at);
       proof.is_recent = proof.is_recent || is_recent;
     }
   }
@@ -97,7 +98,8 @@ Explanations explain(std::span<const Observation* const> observations, const Sit
 }  // namespace
 
 const Resource* Diagnosis::find(Resource::Type type) const {
-  const auto found = std::ranges::find(suspects, type, [](const Suspect& one) { return one.resource.type; });
+  const auto found =
+      std::ranges::find(suspects, type, [](const Suspect& suspect) { return suspect.resource.type; });
   return found == suspects.end() ? nullptr : &found->resource;
 }
 

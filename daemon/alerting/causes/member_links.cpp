@@ -48,8 +48,9 @@ void read_view(const ClusterView& view, const TargetState& target, Standing& sta
 /// Returns the position of the leader.
 std::optional<std::uint64_t> read_positions(TargetState& target, const Facts& facts) {
   const auto* const leader = target.leader();
-  const auto head = std::ranges::find_if(facts.positions, [leader](const ReplicaPosition& one) {
-    return leader != nullptr && one.role == Role::leader && one.member == leader->name && one.scope.empty();
+  const auto head = std::ranges::find_if(facts.positions, [leader](const ReplicaPosition& position) {
+    return leader != nullptr && position.role == Role::leader && position.member == leader->name &&
+           position.scope.empty();
   });
   const bool has_head = head != facts.positions.end() && !head->lineage.empty();
   for (const auto& position : facts.positions) {
@@ -137,7 +138,7 @@ void update_member_links(TargetState& target, const Round& round) {
               [&](const auto& view, MemberState& member) { read_view(view, target, member.standing); });
 
   const auto leaders =
-      std::ranges::count_if(target.members, [](const auto& one) { return one.standing.leads; });
+      std::ranges::count_if(target.members, [](const auto& member) { return member.standing.leads; });
   for (auto& member : target.members) {
     const auto& standing = member.standing;
     member.was_clustered = member.was_clustered || standing.clustered;
@@ -157,7 +158,7 @@ const MemberState* find_upstream(const TargetState& target, const MemberState& m
   if (const auto* leader = target.leader()) return leader == &member ? nullptr : leader;
   if (const auto* last = target.find(member.upstream.leader))
     return last->failure || last->standing.leads ? last : nullptr;
-  const auto is_missing = [](const MemberState& one) { return one.failure.has_value(); };
+  const auto is_missing = [](const MemberState& peer) { return peer.failure.has_value(); };
   if (member.failure || std::ranges::count_if(target.members, is_missing) != 1) return nullptr;
   return &*std::ranges::find_if(target.members, is_missing);
 }

@@ -145,7 +145,7 @@ class TargetObserver {
     // When the daemon's own host rejoins, it is the other hosts that seem to return.
     const bool involves_own = reporter.host == from_->own || subject.host == from_->own;
     if (involves_own && !subject.failure &&
-        std::ranges::any_of(target_->members, [this](const auto& one) { return has_returned(one); }))
+        std::ranges::any_of(target_->members, [this](const auto& member) { return has_returned(member); }))
       return;
     add_report(reporter, subject, Step::replicate, outcome, streak);
   }
@@ -192,8 +192,8 @@ class TargetObserver {
       add(own, Step::write, file_system.outcome, file_system.streak).detail = file_system.detail;
     if (!confirms(target_->own_clock_wrong)) return;
     // Seen from a host whose clock is wrong, every other clock is off by the same amount.
-    const auto other = std::ranges::find_if(target_->members, [](const MemberState& one) {
-      return one.clock.skewed && !one.clock.outlier && one.clock.offset_seconds;
+    const auto other = std::ranges::find_if(target_->members, [](const MemberState& member) {
+      return member.clock.skewed && !member.clock.outlier && member.clock.offset_seconds;
     });
     if (other != target_->members.end())
       add(own, Step::clock, Outcome::skewed, target_->own_clock_wrong).value =
@@ -255,10 +255,10 @@ class TargetObserver {
 };
 
 void add_implicated_hosts(const Observations& observations, std::string_view own, HostSet& hosts) {
-  for (const auto& one : observations) {
-    if (!one.failed()) continue;
-    hosts.insert(one.host);
-    if (one.observer != own || !one.reporter.empty()) hosts.insert(one.observer);
+  for (const auto& observation : observations) {
+    if (!observation.failed()) continue;
+    hosts.insert(observation.host);
+    if (observation.observer != own || !observation.reporter.empty()) hosts.insert(observation.observer);
   }
 }
 
@@ -272,8 +272,11 @@ Observations observe(std::span<const TargetState* const> targets, const Observat
       TargetObserver(*target, from, out).add_failures();
   }
   // Offsets are measured against the daemon's clock, so they blame no other host while that clock is wrong.
-  if (std::ranges::any_of(targets, [](const TargetState* one) { return one->own_clock_wrong.rounds > 0; }))
-    std::erase_if(out, [](const Observation& one) { return one.step == Step::clock && !one.member.empty(); });
+  if (std::ranges::any_of(targets,
+                          [](const TargetState* target) { return target->own_clock_wrong.rounds > 0; }))
+    std::erase_if(out, [](const Observation& observation) {
+      return observation.step == Step::clock && !observation.member.empty();
+    });
   HostSet hosts;
   add_implicated_hosts(out, from.own, hosts);
   add_implicated_hosts(shared, from.own, hosts);

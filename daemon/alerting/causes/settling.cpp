@@ -31,8 +31,8 @@ bool Settling::is_settled(const Finding& finding, SteadyTime now) const {
     if (!is_small || known->second.ended > now - kOnset) return true;
   }
   if (is_small && now - first_found_.at(identity) < kOnset) return false;
-  return std::ranges::none_of(reported_, [&](const auto& one) {
-    const auto& earlier = one.second;
+  return std::ranges::none_of(reported_, [&](const auto& entry) {
+    const auto& earlier = entry.second;
     return earlier.ended != SteadyTime::max() && finding.failures.size() < earlier.most_failures &&
            (earlier.hosts.contains(cause.host) || earlier.hosts.contains(cause.peer));
   });
@@ -61,8 +61,8 @@ void Settling::withhold_unsettled(std::vector<Finding>& findings, SteadyTime now
   for (auto& [identity, reported] : reported_) {
     if (!first_found_.contains(identity)) reported.ended = std::min(reported.ended, now);
   }
-  std::erase_if(reported_, [now](const auto& one) { return one.second.ended <= now - kAftermath; });
-  std::erase_if(findings, [&](const Finding& one) { return !is_settled(one, now); });
+  std::erase_if(reported_, [now](const auto& entry) { return entry.second.ended <= now - kAftermath; });
+  std::erase_if(findings, [&](const Finding& finding) { return !is_settled(finding, now); });
   for (const auto& finding : findings) {
     if (finding.cause.kind != Kind::clock_skewed) note_reported(finding);
   }

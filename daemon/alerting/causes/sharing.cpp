@@ -30,31 +30,36 @@ bool is_probe_step(Step step) {
 }
 
 /// Observations with the same key replace each other.
-std::string key_of(const Observation& one) {
+std::string key_of(const Observation& observation) {
   // A daemon reports these beside another result of the same probe, such as a refusal or packet loss.
-  const bool is_additional = one.outcome == Outcome::slow || (one.step == Step::connect && !one.failed());
+  const bool is_additional =
+      observation.outcome == Outcome::slow || (observation.step == Step::connect && !observation.failed());
   std::string key;
-  for (const auto* field : {&one.origin, &one.reporter, &one.system, &one.target, &one.member})
+  for (const auto* field : {&observation.origin, &observation.reporter, &observation.system,
+                            &observation.target, &observation.member})
     key.append(*field).push_back('\t');
-  key.push_back(static_cast<char>(is_probe_step(one.step) && !is_additional ? Step::probe : one.step));
-  if (one.step == Step::lead) key += one.detail;
+  key.push_back(
+      static_cast<char>(is_probe_step(observation.step) && !is_additional ? Step::probe : observation.step));
+  if (observation.step == Step::lead) key += observation.detail;
   return key;
 }
 
 /// These concern only the daemon that made them. Each daemon finds a wrong clock by itself.
-bool is_private(const Observation& one) {
-  return one.step == Step::resolve || one.step == Step::login || one.step == Step::clock;
+bool is_private(const Observation& observation) {
+  return observation.step == Step::resolve || observation.step == Step::login ||
+         observation.step == Step::clock;
 }
 
-bool needs_attention(const Observation& one) {
-  return one.failed() || one.step == Step::lead;
+bool needs_attention(const Observation& observation) {
+  return observation.failed() || observation.step == Step::lead;
 }
 
 std::uint64_t fingerprint_of_failures(const Observations& observations) {
   std::uint64_t sum = 0;
-  for (const auto& one : observations) {
-    if (needs_attention(one))
-      sum += stable_hash(one.origin + one.reporter + one.member) + std::to_underlying(one.outcome);
+  for (const auto& observation : observations) {
+    if (needs_attention(observation))
+      sum += stable_hash(observation.origin + observation.reporter + observation.member) +
+             std::to_underlying(observation.outcome);
   }
   return sum;
 }
@@ -62,8 +67,9 @@ std::uint64_t fingerprint_of_failures(const Observations& observations) {
 /// Lets only a few observations of each group pass.
 class Quota {
  public:
-  bool admits(int group, std::string_view name, const Observation& one) {
-    return ++counts_[{group, name, one.step, one.outcome, one.reporter.empty()}] <= kMaxWitnesses;
+  bool admits(int group, std::string_view name, const Observation& observation) {
+    return ++counts_[{group, name, observation.step, observation.outcome, observation.reporter.empty()}] <=
+           kMaxWitnesses;
   }
 
  private:
@@ -74,57 +80,61 @@ class Quota {
 std::vector<const Observation*> in_order_of_preference(std::span<const Observation* const> observations) {
   struct Ranked {
     std::uint64_t rank;
-    const Observation* one;
+    const Observation* observation;
   };
   std::vector<Ranked> ranked;
-  for (const auto* one : observations) {
-    if (is_private(*one)) continue;
-    const auto witness = stable_hash(one->reporter.empty() ? one->observer : one->reporter) >> 1U;
-    ranked.push_back({.rank = needs_attention(*one) ? witness : witness | 1ULL << 63U, .one = one});
+  for (const auto* observation : observations) {
+    if (is_private(*observation)) continue;
+    const auto witness =
+        stable_hash(observation->reporter.empty() ? observation->observer : observation->reporter) >> 1U;
+    ranked.push_back({.rank = needs_attention(*observation) ? witness : witness | 1ULL << 63U,
+                      .observation = observation});
   }
   std::ranges::sort(ranked, [](const Ranked& a, const Ranked& b) {
     if (a.rank != b.rank) return a.rank < b.rank;
-    if (const int order = a.one->member.compare(b.one->member); order != 0) return order < 0;
-    if (a.one->step != b.one->step) return a.one->step < b.one->step;
-    return a.one->outcome != b.one->outcome ? a.one->outcome < b.one->outcome : a.one->at > b.one->at;
+    if (const int order = a.observation->member.compare(b.observation->member); order != 0) return order < 0;
+    if (a.observation->step != b.observation->step) return a.observation->step < b.observation->step;
+    return a.observation->outcome != b.observation->outcome ? a.observation->outcome < b.observation->outcome
+                                                            : a.observation->at > b.observation->at;
   });
   std::vector<const Observation*> ordered;
   ordered.reserve(ranked.size());
-  for (const auto& [rank, one] : ranked) ordered.push_back(one);
+  for (const auto& [rank, observation] : ranked) ordered.push_back(observation);
   return ordered;
 }
 
 /// Several daemons may have the same report of a member.
-bool is_repeat(const Observation& one, const Observation& other) {
-  return one.step == other.step && one.outcome == other.outcome && one.member == other.member &&
-         one.observer == other.observer && one.reporter == other.reporter && one.detail == other.detail;
+bool is_repeat(const Observation& observation, const Observation& other) {
+  return observation.step == other.step && observation.outcome == other.outcome &&
+         observation.member == other.member && observation.observer == other.observer &&
+         observation.reporter == other.reporter && observation.detail == other.detail;
 }
 
 /// Decides what is worth passing on. It must see the failures first.
 class Relevance {
  public:
-  bool admits(const Observation& one) {
-    if (!needs_attention(one)) return admits_success(one);
-    if (!quota_.admits(0, one.member, one)) return false;
-    if (one.failed()) {
-      hosts_.insert({one.observer, one.host});
-      members_.insert(one.member);
-      paths_.insert(std::minmax<std::string_view>({one.observer, one.host}));
+  bool admits(const Observation& observation) {
+    if (!needs_attention(observation)) return admits_success(observation);
+    if (!quota_.admits(0, observation.member, observation)) return false;
+    if (observation.failed()) {
+      hosts_.insert({observation.observer, observation.host});
+      members_.insert(observation.member);
+      paths_.insert(std::minmax<std::string_view>({observation.observer, observation.host}));
     }
     return true;
   }
 
  private:
-  bool admits_success(const Observation& one) {
-    if (one.origin.empty() && one.step == Step::echo) return true;
-    const bool is_remote = one.observer != one.host;
-    const bool from_suspect = is_remote && hosts_.contains(one.observer);
-    const bool to_suspect = is_remote && hosts_.contains(one.host);
+  bool admits_success(const Observation& observation) {
+    if (observation.origin.empty() && observation.step == Step::echo) return true;
+    const bool is_remote = observation.observer != observation.host;
+    const bool from_suspect = is_remote && hosts_.contains(observation.observer);
+    const bool to_suspect = is_remote && hosts_.contains(observation.host);
     return (from_suspect && to_suspect &&
-            paths_.contains(std::minmax<std::string_view>({one.observer, one.host}))) ||
-           (members_.contains(one.member) && quota_.admits(1, one.member, one)) ||
-           (to_suspect && quota_.admits(2, one.host, one)) ||
-           (from_suspect && quota_.admits(3, one.observer, one));
+            paths_.contains(std::minmax<std::string_view>({observation.observer, observation.host}))) ||
+           (members_.contains(observation.member) && quota_.admits(1, observation.member, observation)) ||
+           (to_suspect && quota_.admits(2, observation.host, observation)) ||
+           (from_suspect && quota_.admits(3, observation.observer, observation));
   }
 
   Quota quota_;
@@ -138,18 +148,18 @@ Observations newest_observations(Observations observations) {
   std::unordered_map<std::string, SteadyTime> newest;   // by origin
   std::unordered_map<std::string, std::size_t> places;  // by key
   Observations out;
-  for (auto& one : observations) {
-    auto& at = newest.try_emplace(one.origin, one.at).first->second;
-    at = std::max(at, one.at);
-    const auto [place, is_new] = places.try_emplace(key_of(one), out.size());
+  for (auto& observation : observations) {
+    auto& at = newest.try_emplace(observation.origin, observation.at).first->second;
+    at = std::max(at, observation.at);
+    const auto [place, is_new] = places.try_emplace(key_of(observation), out.size());
     if (is_new) {
-      out.push_back(std::move(one));
-    } else if (one.at > out[place->second].at) {
-      out[place->second] = std::move(one);
+      out.push_back(std::move(observation));
+    } else if (observation.at > out[place->second].at) {
+      out[place->second] = std::move(observation);
     }
   }
-  std::erase_if(out, [&newest](const Observation& one) {
-    return needs_attention(one) && newest.at(one.origin) - one.at > kSupersededAfter;
+  std::erase_if(out, [&newest](const Observation& observation) {
+    return needs_attention(observation) && newest.at(observation.origin) - observation.at > kSupersededAfter;
   });
   return out;
 }
@@ -159,9 +169,9 @@ bool PeerObservations::update(const Round& round) {
   if (known == by_target_.end() && round.facts->observations.empty()) return false;
   Observations all;
   all.reserve(round.facts->observations.size() + (known == by_target_.end() ? 0 : known->second.size()));
-  for (const auto& one : round.facts->observations) {
-    if (one.origin.empty() || is_private(one)) continue;
-    auto& added = all.emplace_back(one);
+  for (const auto& observation : round.facts->observations) {
+    if (observation.origin.empty() || is_private(observation)) continue;
+    auto& added = all.emplace_back(observation);
     // A daemon that does not know its own host is named by its address in the mesh.
     for (auto* const host : {&added.origin, &added.observer})
       *host = std::string(machine_of(round.tuning.get(), *host));
@@ -170,8 +180,8 @@ bool PeerObservations::update(const Round& round) {
   std::uint64_t before = 0;
   if (known != by_target_.end()) {
     before = fingerprint_of_failures(known->second);
-    for (auto& one : known->second) {
-      if (round.finished - one.at <= kKeptWithoutFetch) all.push_back(std::move(one));
+    for (auto& observation : known->second) {
+      if (round.finished - observation.at <= kKeptWithoutFetch) all.push_back(std::move(observation));
     }
     by_target_.erase(known);
   }
@@ -188,8 +198,8 @@ bool PeerObservations::update(const Round& round) {
 Observations PeerObservations::current(std::string_view own, SteadyTime now) const {
   Observations out;
   for (const auto& [target, observations] : by_target_) {
-    std::ranges::copy_if(observations, std::back_inserter(out), [&](const Observation& one) {
-      return one.origin != own && now - one.at <= kOldestShared;
+    std::ranges::copy_if(observations, std::back_inserter(out), [&](const Observation& observation) {
+      return observation.origin != own && now - observation.at <= kOldestShared;
     });
   }
   return out;
@@ -197,7 +207,7 @@ Observations PeerObservations::current(std::string_view own, SteadyTime now) con
 
 bool PeerObservations::has_failures() const {
   return std::ranges::any_of(
-      by_target_, [](const auto& one) { return std::ranges::any_of(one.second, needs_attention); });
+      by_target_, [](const auto& entry) { return std::ranges::any_of(entry.second, needs_attention); });
 }
 
 Observations select_shared(std::span<const Observation* const> observations) {
@@ -206,10 +216,11 @@ Observations select_shared(std::span<const Observation* const> observations) {
   Relevance relevance;
   const Observation* previous = nullptr;
   std::size_t count = 0;
-  for (const auto* one : in_order_of_preference(observations)) {
-    const auto* const before = std::exchange(previous, one);
-    if ((before != nullptr && is_repeat(*before, *one)) || !relevance.admits(*one)) continue;
-    classes.at((one->origin.empty() ? 0U : 2U) + (needs_attention(*one) ? 0U : 1U)).push_back(one);
+  for (const auto* observation : in_order_of_preference(observations)) {
+    const auto* const before = std::exchange(previous, observation);
+    if ((before != nullptr && is_repeat(*before, *observation)) || !relevance.admits(*observation)) continue;
+    classes.at((observation->origin.empty() ? 0U : 2U) + (needs_attention(*observation) ? 0U : 1U))
+        .push_back(observation);
     ++count;
   }
   // The classes take turns, so that a flood in one of them does not displace the others.

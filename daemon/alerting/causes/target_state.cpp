@@ -169,15 +169,15 @@ struct RoundFlags {
 
 RoundFlags read_reports(TargetState& target, const Round& round) {
   RoundFlags flags;
-  for (const auto& one : round.facts->observations) {
-    auto* const member = one.origin.empty() ? target.find(one.member) : nullptr;
+  for (const auto& observation : round.facts->observations) {
+    auto* const member = observation.origin.empty() ? target.find(observation.member) : nullptr;
     if (member == nullptr) continue;
-    if (one.step == Step::resolve) flags.unresolved.push_back(member->name);
+    if (observation.step == Step::resolve) flags.unresolved.push_back(member->name);
     // On a lossy path, all large packets may be lost by chance.
-    const bool is_chance = one.failed() && member->path.received < member->path.sent;
-    if (one.step != Step::large_echo || is_chance) continue;
-    member->large_packets.note(one.outcome, round);
-    member->large_packets.value = one.value;
+    const bool is_chance = observation.failed() && member->path.received < member->path.sent;
+    if (observation.step != Step::large_echo || is_chance) continue;
+    member->large_packets.note(observation.outcome, round);
+    member->large_packets.value = observation.value;
   }
   for_each_sample(round, metric::kServiceUp, [&](const PackedLabels& labels, double up) {
     if (up == 0 && labels.has("operation", "write")) flags.failing_writes.push_back(labels.get("member"));
@@ -263,7 +263,8 @@ void read_reigns(TargetState& target, const Round& round) {
 bool is_forwarded(const TargetState& target) {
   const auto& members = target.members;
   return std::ranges::count_if(members, &MemberState::may_lead) > 1 &&
-         std::ranges::all_of(members, [&](const MemberState& one) { return one.host == members[0].host; });
+         std::ranges::all_of(members,
+                             [&](const MemberState& member) { return member.host == members[0].host; });
 }
 
 /// The streaks of a member that are failures.
@@ -338,7 +339,7 @@ bool TargetState::update(const Round& round) {
 bool TargetState::has_problem() const {
   return own_clock_wrong || !reigns.empty() || std::ranges::any_of(members, [](const MemberState& member) {
            return std::ranges::any_of(failure_streaks(member),
-                                      [](const Streak* one) { return one->rounds > 0; });
+                                      [](const Streak* streak) { return streak->rounds > 0; });
          });
 }
 

@@ -27,8 +27,8 @@ std::string offset_in_words(double seconds) {
                      seconds > 0 ? "ahead" : "behind");
 }
 
-bool is_by_daemon(const Observation& one) {
-  return one.reporter.empty();
+bool is_by_daemon(const Observation& observation) {
+  return observation.reporter.empty();
 }
 
 class Wording {
@@ -64,36 +64,40 @@ class Wording {
 
   const Observation* first(const Test& test) const {
     const auto& failures = diagnosis_->failures;
-    const auto found = std::ranges::find_if(failures, [&test](const Observation* one) { return test(*one); });
+    const auto found =
+        std::ranges::find_if(failures, [&test](const Observation* failure) { return test(*failure); });
     return found == failures.end() ? nullptr : *found;
   }
   bool any(const Test& test) const { return first(test) != nullptr; }
   bool any(Outcome outcome) const {
-    return any([outcome](const Observation& one) { return one.outcome == outcome; });
+    return any([outcome](const Observation& failure) { return failure.outcome == outcome; });
   }
   bool any(Step step) const {
-    return any([step](const Observation& one) { return one.step == step; });
+    return any([step](const Observation& failure) { return failure.step == step; });
   }
   bool only_replication_stalls() const {
-    return !any([](const Observation& one) { return is_by_daemon(one) || one.outcome != Outcome::stalled; });
+    return !any([](const Observation& failure) {
+      return is_by_daemon(failure) || failure.outcome != Outcome::stalled;
+    });
   }
   /// The failed probe that the network is least likely to have affected.
   const Observation& most_direct_probe() const {
-    return **std::ranges::min_element(diagnosis_->failures, {}, [](const Observation* one) {
-      return std::tuple(!is_by_daemon(*one), one->observer != one->host, one->outcome != Outcome::refused);
+    return **std::ranges::min_element(diagnosis_->failures, {}, [](const Observation* failure) {
+      return std::tuple(!is_by_daemon(*failure), failure->observer != failure->host,
+                        failure->outcome != Outcome::refused);
     });
   }
   std::set<std::string_view> distinct(std::string Observation::* field, const Test& test = {}) const {
     std::set<std::string_view> values;
-    for (const auto* one : diagnosis_->failures) {
-      if (!test || test(*one)) values.insert(one->*field);
+    for (const auto* failure : diagnosis_->failures) {
+      if (!test || test(*failure)) values.insert(failure->*field);
     }
     return values;
   }
   std::size_t count_targets(const Test& test = {}) const {
     std::set<std::pair<std::string_view, std::string_view>> targets;
-    for (const auto* one : diagnosis_->failures) {
-      if (!test || test(*one)) targets.emplace(one->system, one->target);
+    for (const auto* failure : diagnosis_->failures) {
+      if (!test || test(*failure)) targets.emplace(failure->system, failure->target);
     }
     return targets.size();
   }
@@ -131,7 +135,9 @@ class Wording {
   }
 
   std::optional<Cause> isolated_monitor() const {
-    const auto is_own_probe = [](const Observation& one) { return is_by_daemon(one) && one.origin.empty(); };
+    const auto is_own_probe = [](const Observation& failure) {
+      return is_by_daemon(failure) && failure.origin.empty();
+    };
     auto hosts = distinct(&Observation::host, is_own_probe);
     hosts.erase(site_->own);
     // The servers of a single cluster may all be behind one firewall.
@@ -156,7 +162,9 @@ class Wording {
     if (site_->own.empty() && diagnosis_->find(Type::monitor) != nullptr) return std::nullopt;
     Cause cause{.kind = Kind::host_unreachable, .host = std::string(host.first)};
     const auto* const process = diagnosis_->find(Type::process);
-    if (!any([](const Observation& one) { return is_by_daemon(one) && one.step != Step::resolve; })) {
+    if (!any([](const Observation& failure) {
+          return is_by_daemon(failure) && failure.step != Step::resolve;
+        })) {
       cause.summary = fmt::format("The name of host {} has no address.", host.first);
     } else if (process != nullptr && !any(Step::echo)) {
       cause.summary =
@@ -210,8 +218,8 @@ class Wording {
     if (suspects.size() != 1) return std::nullopt;
     const auto member = suspects.front().first;
     std::set<std::string_view> peers;
-    for (const auto* one : diagnosis_->failures)
-      peers.insert(one->reporter == member ? one->host : one->observer);
+    for (const auto* failure : diagnosis_->failures)
+      peers.insert(failure->reporter == member ? failure->host : failure->observer);
     // A single lost link is only the symptom again, unless the network as a whole is ruled out.
     if (peers.size() < 2 && !all(Type::path, {Mode::all}).empty()) return std::nullopt;
     const bool reports = report.reporter == member;
@@ -257,9 +265,9 @@ class Wording {
   }
 
   /// A path's cause has the other end as its host, as seen from this daemon.
-  Cause between(Kind kind, std::string_view one, std::string_view other) const {
-    if (one == site_->own) std::swap(one, other);
-    return {.kind = kind, .host = std::string(one), .peer = std::string(other)};
+  Cause between(Kind kind, std::string_view first_host, std::string_view other) const {
+    if (first_host == site_->own) std::swap(first_host, other);
+    return {.kind = kind, .host = std::string(first_host), .peer = std::string(other)};
   }
 
   std::optional<Cause> blocked_port() const {
@@ -297,8 +305,9 @@ class Wording {
             ? fmt::format("The network path between {} {}.", ends_of(*path), state)
             : fmt::format("The network link of {} {}.",
                           link->first.empty() ? "quorumwatch" : fmt::format("host {}", link->first), state);
-    cause.critical =
-        any([](const Observation& one) { return one.outcome == Outcome::lossy && one.value > kPagingLoss; });
+    cause.critical = any([](const Observation& failure) {
+      return failure.outcome == Outcome::lossy && failure.value > kPagingLoss;
+    });
     return cause;
   }
 
@@ -307,8 +316,8 @@ class Wording {
   }
 
   std::optional<Cause> cut_link(const Resource& link) const {
-    const auto fits_cut = [](const Observation& one) {
-      return one.outcome != Outcome::stalled || one.at - one.since < kCutIsNoticed;
+    const auto fits_cut = [](const Observation& failure) {
+      return failure.outcome != Outcome::stalled || failure.at - failure.since < kCutIsNoticed;
     };
     const bool is_cut = any(is_by_daemon) || count_targets(fits_cut) > 1;
     if (!is_cut && !all(Type::link, {Mode::cluster}).empty()) return std::nullopt;
@@ -335,7 +344,8 @@ class Wording {
   Cause cut_path(const Resource& path) const {
     auto cause = between(Kind::link_fault, path.first, path.second);
     const auto links = all(Type::link, {Mode::cluster});
-    if (const auto* one_way = first([](const Observation& one) { return one.outcome == Outcome::one_way; })) {
+    if (const auto* one_way =
+            first([](const Observation& failure) { return failure.outcome == Outcome::one_way; })) {
       cause.summary =
           fmt::format("The network path between {} drops all packets to {}, but not those from it.",
                       ends_of(path), one_way->host);

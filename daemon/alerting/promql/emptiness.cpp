@@ -77,8 +77,8 @@ class ResultSpread {
   Spread operator()(const Call& call) const {
     using enum FunctionId;
     const auto id = call.function->id;
-    const auto series = std::ranges::find_if(call.arguments, [](const ExprPtr& one) {
-      return one->type == ValueType::vector || one->type == ValueType::matrix;
+    const auto series = std::ranges::find_if(call.arguments, [](const ExprPtr& argument) {
+      return argument->type == ValueType::vector || argument->type == ValueType::matrix;
     });
     if (series == call.arguments.end() || id == absent || id == absent_over_time ||
         call.function->result != ValueType::vector)

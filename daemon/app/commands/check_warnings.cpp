@@ -82,8 +82,9 @@ class WarningFinder {
     const auto& alertmanagers = inputs_->config.alerting.alertmanagers;
     if (alertmanagers.empty() && !alert_names(inputs_->rules)->empty())
       warn({}, "no Alertmanager is configured, so alerts appear only on the status page; set alertmanagers");
-    const bool is_remote = std::ranges::any_of(
-        alertmanagers, [](const auto& one) { return !is_loopback(std::string(host_of(one.url))); });
+    const bool is_remote = std::ranges::any_of(alertmanagers, [](const auto& alertmanager) {
+      return !is_loopback(std::string(host_of(alertmanager.url)));
+    });
     if (listed == nullptr || !is_remote || !inputs_->config.rules.external_url.empty()) return;
     warn(listed->place,
          "alerts leave this machine, but their links point to the listen address, which is 127.0.0.1 by "

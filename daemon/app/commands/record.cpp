@@ -98,12 +98,12 @@ Result<void> take_recorded(const Flags& flags, const std::string& directory, Sin
     asio::io_context io(1);
     asio::steady_timer(io, *flags.record_for + kWritten).wait();
   }
-  recording::Reader reader({.find_family = replay::find_family, .take = [&](recording::Recorded one) {
-                              if (one.round.at < from || one.round.at > until) return;
+  recording::Reader reader({.find_family = replay::find_family, .take = [&](recording::Recorded recorded) {
+                              if (recorded.round.at < from || recorded.round.at > until) return;
                               // The reader has already added `line` to the times.
-                              auto run = *one.run;
+                              auto run = *recorded.run;
                               run.line = {};
-                              into.take(run, std::move(one.round));
+                              into.take(run, std::move(recorded.round));
                             }});
   return recording::read_directory(directory, from, reader);
 }

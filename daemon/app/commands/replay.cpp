@@ -99,15 +99,16 @@ void print_problems(std::vector<journal::Event> events, std::ostream& out) {
   all.reserve(events.size());
   for (const auto& event : events) all.push_back(&event);
   TextTable table({"SEVERITY", "TARGET", "FROM", "TO", "PROBLEM"});
-  for (const auto& one :
+  for (const auto& problem :
        journal::find_problems(journal::find_incidents(events, WallTime::min(), WallTime::max()), all)) {
-    const auto& worst = *one.worst;
+    const auto& worst = *problem.worst;
     if (worst.severity == journal::Severity::info) continue;
     auto text = sanitize(worst.subject.empty() ? worst.text : worst.subject + ": " + worst.text);
-    if (one.times > 1) text += fmt::format(" ({} times)", one.times);
+    if (problem.times > 1) text += fmt::format(" ({} times)", problem.times);
     table.add({std::string(name(worst.severity)),
-               fmt::format("{} {}", worst.target.system, sanitize(worst.target.name)), time_of(one.began->at),
-               one.ended != nullptr ? time_of(one.ended->at) : std::string("ongoing"), text});
+               fmt::format("{} {}", worst.target.system, sanitize(worst.target.name)),
+               time_of(problem.began->at),
+               problem.ended != nullptr ? time_of(problem.ended->at) : std::string("ongoing"), text});
   }
   if (table.size() > 0) out << '\n' << table.print(false);
 }

@@ -50,8 +50,8 @@ std::string subject_in(const X509* certificate) {
   return names.empty() ? "(unnamed)" : names.front();
 }
 
-Certificate certificate_of(const X509* one) {
-  return {subject_in(one), wall_time_of(X509_get0_notBefore(one)), wall_time_of(X509_get0_notAfter(one))};
+Certificate certificate_of(const X509* x509) {
+  return {subject_in(x509), wall_time_of(X509_get0_notBefore(x509)), wall_time_of(X509_get0_notAfter(x509))};
 }
 
 CertificateDefect defect_of(int error, const STACK_OF(X509) * chain, const TlsContext::Impl& context,
@@ -104,9 +104,9 @@ Result<std::vector<Certificate>> parse_certificates(std::string_view file) {
   pem_password_cb* const no_password = [](char*, int, int, void*) { return 0; };
   std::vector<Certificate> out;
   while (text) {
-    const OwnedCertificate one(PEM_read_bio_X509_AUX(text.get(), nullptr, no_password, nullptr), &X509_free);
-    if (!one) break;
-    out.push_back(certificate_of(one.get()));
+    const OwnedCertificate x509(PEM_read_bio_X509_AUX(text.get(), nullptr, no_password, nullptr), &X509_free);
+    if (!x509) break;
+    out.push_back(certificate_of(x509.get()));
   }
   const bool read_all = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   if (out.empty()) {
@@ -141,13 +141,13 @@ Served served_by(const SSL* ssl, const TlsContext::Impl& context, const std::str
   if (out.chain.empty() || !context.verify) return out;
   for (const int error : errors) out.defects.push_back(defect_of(error, chain, context, host));
   // Without a configured CA or name, it is unknown whether clients verify a private certificate at all.
-  const auto is_private = [](const CertificateDefect& one) {
-    return one.reason == CertificateDefect::Reason::untrusted && one.is_guess;
+  const auto is_private = [](const CertificateDefect& defect) {
+    return defect.reason == CertificateDefect::Reason::untrusted && defect.is_guess;
   };
   if (context.server_name.empty() && std::ranges::any_of(out.defects, is_private)) {
-    for (auto& one : out.defects)
-      one.is_guess = one.is_guess || one.reason == CertificateDefect::Reason::wrong_name ||
-                     one.reason == CertificateDefect::Reason::untrusted;
+    for (auto& defect : out.defects)
+      defect.is_guess = defect.is_guess || defect.reason == CertificateDefect::Reason::wrong_name ||
+                        defect.reason == CertificateDefect::Reason::untrusted;
   }
   return out;
 }

@@ -73,8 +73,9 @@ void ConnectionLimit::abandon(int socket, std::string request, Error timeout) {
 }
 
 void ConnectionLimit::forget_closed() {
-  abandoned_.remove_if([](const Abandoned& one) {
-    return !(one.address == kUnixSocket ? is_held_by_local_peer(one.socket) : is_held_by_peer(one.socket));
+  abandoned_.remove_if([](const Abandoned& connection) {
+    return !(connection.address == kUnixSocket ? is_held_by_local_peer(connection.socket)
+                                               : is_held_by_peer(connection.socket));
   });
 }
 
@@ -88,11 +89,11 @@ Result<void> ConnectionLimit::check(std::string_view address, std::string_view r
   std::size_t held = 0;
   bool repeats = false;
   const Abandoned* newest = nullptr;
-  for (const auto& one : abandoned_) {
-    if (one.address != address) continue;
+  for (const auto& connection : abandoned_) {
+    if (connection.address != address) continue;
     ++held;
-    repeats = repeats || one.request == request;
-    newest = &one;
+    repeats = repeats || connection.request == request;
+    newest = &connection;
   }
   if (newest == nullptr || held < (repeats ? kMaxConnections - 1 : kMaxConnections)) return {};
   if (mode_ == Mode::may_be_balanced && clock_.steady() - newest->since >= kRetryBehindBalancer) {

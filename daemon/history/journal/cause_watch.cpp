@@ -69,8 +69,8 @@ Event event_of_cause(const causes::Cause& cause, WallTime at) {
   return event;
 }
 
-bool differs_in(const Event& one, const Event& other, std::string_view evidence) {
-  return evidence_named(one, evidence) != evidence_named(other, evidence);
+bool differs_in(const Event& event, const Event& other, std::string_view evidence) {
+  return evidence_named(event, evidence) != evidence_named(other, evidence);
 }
 
 }  // namespace
@@ -109,9 +109,9 @@ std::vector<Event> CauseWatch::on_causes(const causes::Causes& all, WallTime at)
       events.push_back(std::move(*update));
     }
   }
-  std::erase_if(open_, [&](const auto& one) {
-    const Open& open = one.second;
-    if (!open.found || current.contains(one.first)) return false;
+  std::erase_if(open_, [&](const auto& entry) {
+    const Open& open = entry.second;
+    if (!open.found || current.contains(entry.first)) return false;
     if (open.withheld) {
       events.push_back(as_update(*open.withheld, "final"));
       events.back().at = at;
@@ -127,8 +127,8 @@ void CauseWatch::note_folding(std::vector<Event>& events) const {
     const bool has_ended = event.kind == Kind::alert && event.change == Change::ended &&
                            (event.text == kPendingEnded || event.text.starts_with("resolved"));
     if (!has_ended) continue;
-    const auto cause = std::ranges::find_if(open_, [&event](const auto& one) {
-      return one.second.found && std::ranges::count(one.second.targets, event.target) > 0;
+    const auto cause = std::ranges::find_if(open_, [&event](const auto& entry) {
+      return entry.second.found && std::ranges::count(entry.second.targets, event.target) > 0;
     });
     if (cause == open_.end()) continue;
     event.text = "the problem may continue, because the alert can be folded under this cause: " +
@@ -142,10 +142,10 @@ void CauseWatch::restore(const Event& began) {
 
 std::vector<Event> CauseWatch::settle(WallTime at) {
   std::vector<Event> events;
-  std::erase_if(open_, [&](const auto& one) {
-    if (!one.second.found)
-      events.push_back(end_of(one.second.journaled, at, "ended while the daemon was down"));
-    return !one.second.found;
+  std::erase_if(open_, [&](const auto& entry) {
+    if (!entry.second.found)
+      events.push_back(end_of(entry.second.journaled, at, "ended while the daemon was down"));
+    return !entry.second.found;
   });
   return events;
 }

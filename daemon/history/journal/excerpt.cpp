@@ -18,7 +18,7 @@ void Excerpt::add(Event event) {
     // The report takes its first steps from the annotations of firing alerts.
     const bool fires = event.kind == Kind::alert && event.change != Change::ended && event.what == "firing";
     if (!fires)
-      std::erase_if(event.evidence, [](const auto& one) { return is_redundant_evidence(one.first); });
+      std::erase_if(event.evidence, [](const auto& entry) { return is_redundant_evidence(entry.first); });
     event.evidence.shrink_to_fit();
     events_.push_back(std::move(event));
     return;

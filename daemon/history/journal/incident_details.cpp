@@ -30,14 +30,15 @@ Result<void> read_all_events(const std::string& folder, std::span<const Event> r
   if (!folder.empty()) {
     const auto read = read_journal(folder, [&](const Event& event) {
       const auto [first, last] = unwritten.equal_range(event.at);
-      const auto same = std::find_if(first, last, [&event](const auto& one) { return *one.second == event; });
+      const auto same =
+          std::find_if(first, last, [&event](const auto& entry) { return *entry.second == event; });
       if (same != last) unwritten.erase(same);
       from = event.at - kToldLate;
       take(event);
     });
     if (!read) return std::unexpected(read.error());
   }
-  for (auto one = unwritten.lower_bound(from); one != unwritten.end(); ++one) take(*one->second);
+  for (auto entry = unwritten.lower_bound(from); entry != unwritten.end(); ++entry) take(*entry->second);
   return {};
 }
 

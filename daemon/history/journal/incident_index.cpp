@@ -71,8 +71,8 @@ bool reports_cause(const Event& alert, const Event& cause) {
   const auto host = label_of_alert(alert, "host");
   if (kind.empty()) return false;
   if (host.empty()) return kind == cause.what;
-  const auto is_end = [&cause](std::string_view one) {
-    return one == evidence_named(cause, "host") || one == evidence_named(cause, "peer");
+  const auto is_end = [&cause](std::string_view end) {
+    return end == evidence_named(cause, "host") || end == evidence_named(cause, "peer");
   };
   return is_end(host) && is_end(label_of_alert(alert, "peer"));
 }
@@ -115,12 +115,13 @@ void IncidentIndex::take(const Event& event) {
 
 std::size_t IncidentIndex::add(Entries& entries, IncidentRecord record) {
   if (entries.size() >= kMaxEntries) {
-    const auto ended = std::ranges::find_if(entries, [](const auto& one) { return one.second.open == 0; });
+    const auto ended =
+        std::ranges::find_if(entries, [](const auto& entry) { return entry.second.open == 0; });
     entries.erase(ended == entries.end() ? entries.begin() : ended);
   }
   if (latest_.size() >= 4 * kMaxEntries)
-    std::erase_if(latest_, [this](const auto& one) {
-      return !causes_.contains(one.second) && !series_.contains(one.second);
+    std::erase_if(latest_, [this](const auto& entry) {
+      return !causes_.contains(entry.second) && !series_.contains(entry.second);
     });
   entries.emplace(++added_, Entry{.record = std::move(record)});
   return added_;

@@ -20,8 +20,8 @@ using Problems = std::vector<const Incident*>;
 /// A condition that is found this soon after the daemon starts is probably older than the daemon.
 constexpr Nanoseconds kFirstRounds = std::chrono::seconds(10);
 
-WallTime until_of(const Incident& one) {
-  return one.ended != nullptr ? one.ended->at : WallTime::max();
+WallTime until_of(const Incident& problem) {
+  return problem.ended != nullptr ? problem.ended->at : WallTime::max();
 }
 
 bool endangers_data(const Event& event) {
@@ -46,41 +46,41 @@ Problems find_recent(const std::vector<Incident>& problems, const std::vector<Ev
   }
   Problems recent;
   Problems standing;
-  for (const auto& one : problems) {
-    if (one.worst->severity == Severity::info && one.began->kind != Kind::cause) continue;
-    const auto started = std::ranges::lower_bound(starts, one.began->at - kFirstRounds);
-    const bool old = one.began->at < from || (started != starts.end() && *started <= one.began->at);
-    const bool minor = one.worst->severity != Severity::critical && one.began->kind != Kind::cause;
-    (old && minor ? standing : recent).push_back(&one);
+  for (const auto& problem : problems) {
+    if (problem.worst->severity == Severity::info && problem.began->kind != Kind::cause) continue;
+    const auto started = std::ranges::lower_bound(starts, problem.began->at - kFirstRounds);
+    const bool old = problem.began->at < from || (started != starts.end() && *started <= problem.began->at);
+    const bool minor = problem.worst->severity != Severity::critical && problem.began->kind != Kind::cause;
+    (old && minor ? standing : recent).push_back(&problem);
   }
   return recent.empty() ? standing : recent;
 }
 
 /// The latest run of the most severe problems that are no more than kBefore apart.
 Problems find_core(const Problems& recent, bool& others) {
-  const auto severity = [](const Incident* one) { return one->worst->severity; };
+  const auto severity = [](const Incident* problem) { return problem->worst->severity; };
   const auto worst = severity(*std::ranges::max_element(recent, {}, severity));
   Problems core;
   auto until = WallTime::min();
-  for (const auto* one : recent) {
-    if (severity(one) != worst) continue;
-    if (!core.empty() && one->began->at - kBefore > until) {
+  for (const auto* problem : recent) {
+    if (severity(problem) != worst) continue;
+    if (!core.empty() && problem->began->at - kBefore > until) {
       core.clear();
       others = true;
     }
-    core.push_back(one);
-    until = std::max(until, until_of(*one));
+    core.push_back(problem);
+    until = std::max(until, until_of(*problem));
   }
   return core;
 }
 
 /// Some alerts keep firing long after their problem by design, so they count only if there is nothing else.
 WallTime find_end(const Problems& core) {
-  const auto is_alert = [](const Incident* one) { return one->began->kind == Kind::alert; };
+  const auto is_alert = [](const Incident* problem) { return problem->began->kind == Kind::alert; };
   const bool only_alerts = std::ranges::all_of(core, is_alert);
   auto end = WallTime::min();
-  for (const auto* one : core) {
-    if (only_alerts || !is_alert(one)) end = std::max(end, until_of(*one));
+  for (const auto* problem : core) {
+    if (only_alerts || !is_alert(problem)) end = std::max(end, until_of(*problem));
   }
   return end;
 }
@@ -88,8 +88,9 @@ WallTime find_end(const Problems& core) {
 std::vector<const Event*> find_damage(const std::vector<Incident>& problems) {
   std::vector<const Event*> out;
   std::set<About> seen;
-  for (const auto& one : problems | std::views::reverse) {
-    if (endangers_data(*one.worst) && seen.insert(about(*one.worst)).second) out.push_back(one.worst);
+  for (const auto& problem : problems | std::views::reverse) {
+    if (endangers_data(*problem.worst) && seen.insert(about(*problem.worst)).second)
+      out.push_back(problem.worst);
   }
   sort_stably(out, [](const Event* event) {
     return std::pair(-static_cast<int>(event->severity), event->what != "unfenced");
@@ -124,37 +125,40 @@ std::optional<Overview> find_overview(const std::vector<Incident>& problems, con
   Overview out;
   const auto core = find_core(recent, out.others);
   const auto core_start = core.front()->began->at;
-  const auto core_end =
-      until_of(**std::ranges::max_element(core, {}, [](const Incident* one) { return until_of(*one); }));
-  const auto overlaps = [&](const Incident& one) {
-    return one.began->at <= core_end && until_of(one) >= core_start - kBefore;
+  const auto core_end = until_of(
+      **std::ranges::max_element(core, {}, [](const Incident* problem) { return until_of(*problem); }));
+  const auto overlaps = [&](const Incident& problem) {
+    return problem.began->at <= core_end && until_of(problem) >= core_start - kBefore;
   };
   out.start = core_start;
   auto end = find_end(core);
 
   std::set<TargetId> with_problems;
-  for (const auto* one : recent) {
-    if (!overlaps(*one) || one->began->at < core_start - kBefore || one->began->kind == Kind::cause) continue;
-    out.start = std::min(out.start, one->began->at);
-    with_problems.insert(one->began->target);
-    out.incomplete = out.incomplete || one->began->what == "silent" || one->began->what == "member_silent";
+  for (const auto* problem : recent) {
+    if (!overlaps(*problem) || problem->began->at < core_start - kBefore ||
+        problem->began->kind == Kind::cause)
+      continue;
+    out.start = std::min(out.start, problem->began->at);
+    with_problems.insert(problem->began->target);
+    out.incomplete =
+        out.incomplete || problem->began->what == "silent" || problem->began->what == "member_silent";
   }
   std::set<TargetId> explained;
   std::set<About> named;
-  for (const auto* one : recent) {
-    if (one->began->kind != Kind::cause || !overlaps(*one)) continue;
-    const auto targets = targets_of_cause(*one->worst);
+  for (const auto* problem : recent) {
+    if (problem->began->kind != Kind::cause || !overlaps(*problem)) continue;
+    const auto targets = targets_of_cause(*problem->worst);
     // Being at the same time does not make it the cause.
     const bool related =
-        std::ranges::count(core, one) > 0 || std::ranges::any_of(targets, [&](const TargetId& target) {
+        std::ranges::count(core, problem) > 0 || std::ranges::any_of(targets, [&](const TargetId& target) {
           return is_cluster(target) && with_problems.contains(target);
         });
     if (!related) continue;
-    if (named.insert(about(*one->worst)).second) out.causes.push_back(one->worst);
+    if (named.insert(about(*problem->worst)).second) out.causes.push_back(problem->worst);
     explained.insert(targets.begin(), targets.end());
-    if (start_of(*one->began) < core_start - kBefore) continue;
-    out.start = std::min(out.start, start_of(*one->began));
-    end = std::max(end, until_of(*one));
+    if (start_of(*problem->began) < core_start - kBefore) continue;
+    out.start = std::min(out.start, start_of(*problem->began));
+    end = std::max(end, until_of(*problem));
   }
   with_problems.insert(explained.begin(), explained.end());
   std::ranges::copy_if(with_problems, std::back_inserter(out.affected), is_cluster);

@@ -101,14 +101,16 @@ void Focus::add(const rules::Rule& rule) {
 }
 
 bool Focus::reads_metric(std::string_view name) const {
-  return queries_.contains(name) ||
-         std::ranges::any_of(selectors_, [name](const auto& one) { return one.can_match_name(name); });
+  return queries_.contains(name) || std::ranges::any_of(selectors_, [name](const auto& selector) {
+           return selector.can_match_name(name);
+         });
 }
 
 bool Focus::reads_result_of(const rules::Rule& rule) const {
   if (!rule.alerting) return reads_metric(rule.name);
-  return queries_.contains("ALERTS") ||
-         std::ranges::any_of(selectors_, [&](const auto& one) { return selects_alert(one, rule.name); });
+  return queries_.contains("ALERTS") || std::ranges::any_of(selectors_, [&](const auto& selector) {
+           return selects_alert(selector, rule.name);
+         });
 }
 
 bool Focus::reads(const MetricFamily& family) const {

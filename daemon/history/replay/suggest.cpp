@@ -179,15 +179,17 @@ Tunings with_suggestions(const Tunings& tunings, std::span<const Suggestion> sug
 
 std::vector<Fired> lag_alerts(const LagSubject& subject, std::span<const Fired> fired) {
   const auto [warning, critical] = subject.thresholds();
-  const auto has = [](const Fired& one, std::string_view label, std::string_view value) {
-    if (value.empty()) return !one.subject.contains(fmt::format(" {}=", label));
-    return (one.subject + ' ').contains(fmt::format(" {}={} ", label, value));
+  const auto has = [](const Fired& episode, std::string_view label, std::string_view value) {
+    if (value.empty()) return !episode.subject.contains(fmt::format(" {}=", label));
+    return (episode.subject + ' ').contains(fmt::format(" {}={} ", label, value));
   };
   std::vector<Fired> out;
-  for (const auto& one : fired) {
-    if (one.target != subject.target || (one.alert != alert_of(warning) && one.alert != alert_of(critical)))
+  for (const auto& episode : fired) {
+    if (episode.target != subject.target ||
+        (episode.alert != alert_of(warning) && episode.alert != alert_of(critical)))
       continue;
-    if (has(one, "consumer_group", subject.group) && has(one, "topic", subject.topic)) out.push_back(one);
+    if (has(episode, "consumer_group", subject.group) && has(episode, "topic", subject.topic))
+      out.push_back(episode);
   }
   return out;
 }

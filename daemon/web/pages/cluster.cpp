@@ -42,10 +42,10 @@ void read_roles(const Facts& facts, const RoleWords& words, MembersByName& membe
     member.role = words.follower;
     member.follows = position.reported_by;
   }
-  for (const auto& one : facts.unanswered) {
-    auto& member = member_in(members, one.member);
-    member.error = one.error.message();
-    member.failure = failure_of(one.error);
+  for (const auto& failed : facts.unanswered) {
+    auto& member = member_in(members, failed.member);
+    member.error = failed.error.message();
+    member.failure = failure_of(failed.error);
   }
 }
 

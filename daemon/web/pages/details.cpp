@@ -14,7 +14,7 @@ void write_details(const View& view, Html& html) {
     auto details = journal::details_of(*round);
     all += details.size();
     details.resize(std::min(details.size(), kOfOneTarget));
-    for (auto& one : details) shown.emplace_back(&round->target, std::move(one));
+    for (auto& detail : details) shown.emplace_back(&round->target, std::move(detail));
   }
   if (shown.empty()) return;
   const auto section = begin_section(html, "details", "Other details");

@@ -85,15 +85,16 @@ void write_leaders(Html& html, const History& history, const TimeAxis& axis) {
   std::vector<Plot<History::Leader>> plots;
   for (const auto& [id, target] : history.targets) {
     const auto& slots = target.leader;
-    if (recency(slots, [](History::Leader one) { return one.count != Leaders::unknown; }) == 0) continue;
+    if (recency(slots, [](History::Leader leader) { return leader.count != Leaders::unknown; }) == 0)
+      continue;
     const auto interest =
-        std::max(recency(slots, [](History::Leader one) { return one.count > Leaders::one; }),
+        std::max(recency(slots, [](History::Leader leader) { return leader.count > Leaders::one; }),
                  recency(leader_changes(slots), std::identity()));
     plots.push_back({.name = name_of(id), .slots = slots, .target = &target, .interest = interest});
   }
   if (plots.empty()) return;
-  condense(plots, kMaxStrips, "cluster", [](History::Leader one, History::Leader other) {
-    return History::Leader{.count = std::max(one.count, other.count)};
+  condense(plots, kMaxStrips, "cluster", [](History::Leader leader, History::Leader other) {
+    return History::Leader{.count = std::max(leader.count, other.count)};
   });
   html.leaf("h3", "Leader");
   for (const auto& plot : plots) write_leader_plot(html, plot, axis);

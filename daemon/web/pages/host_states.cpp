@@ -24,7 +24,7 @@ void worsen(HealthState& state, HealthState to) {
 
 CellsByMember add_members(const Round& round, HostMap& hosts) {
   std::map<std::string_view, ProbeFailure> failures;
-  for (const auto& one : round.facts->unanswered) failures[one.member] = failure_of(one.error);
+  for (const auto& failed : round.facts->unanswered) failures[failed.member] = failure_of(failed.error);
   CellsByMember out;
   for (const auto& [series, value] : round.samples) {
     if (series->family->name != metric::kMemberUp) continue;
@@ -119,10 +119,11 @@ void add_cause(const causes::Cause& cause, std::string_view name, HostMap& hosts
 /// An isolated daemon cannot know whether a host that it does not reach is down.
 void conclude(HostState& host, bool isolated) {
   constexpr HealthState kUnknown{.health = Health::unknown, .word = "unknown"};
-  const bool all_down =
-      std::ranges::all_of(host.cells, [](const auto& one) { return one.second.down == one.second.members; });
-  const bool unreachable =
-      all_down && std::ranges::none_of(host.cells, [](const auto& one) { return one.second.host_responded; });
+  const bool all_down = std::ranges::all_of(
+      host.cells, [](const auto& entry) { return entry.second.down == entry.second.members; });
+  const bool unreachable = all_down && std::ranges::none_of(host.cells, [](const auto& entry) {
+                             return entry.second.host_responded;
+                           });
   if (all_down && !unreachable)
     worsen(host.state, {.health = Health::degraded, .word = "responds, but probes fail"});
   if (unreachable)

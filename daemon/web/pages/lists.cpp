@@ -78,13 +78,13 @@ class ListWriter {
         found.emplace_back(severities.contains(id) ? severities.at(id) : Severity::info, round);
     }
     if (found.empty()) return false;
-    std::ranges::sort(found, {}, [](const auto& one) {
-      return std::tuple<int, const TargetId&>(-static_cast<int>(one.first), one.second->target);
+    std::ranges::sort(found, {}, [](const auto& entry) {
+      return std::tuple<int, const TargetId&>(-static_cast<int>(entry.first), entry.second->target);
     });
     const auto section = begin_section(*html_, "clusters", "Clusters");
     write_rows(found, {"target", "state", "leader", "members up", "largest replication lag", "team"},
                kListRows,
-               [](Html& row, const auto& one) { write_cluster_cells(row, *one.second, one.first); });
+               [](Html& row, const auto& entry) { write_cluster_cells(row, *entry.second, entry.first); });
     return true;
   }
 
@@ -117,8 +117,8 @@ class ListWriter {
       });
       alerts.firing = static_cast<std::size_t>(std::ranges::count_if(alerts.shown, &AlertView::firing));
       alerts.pending = alerts.shown.size() - alerts.firing;
-      alerts.unknown = static_cast<std::size_t>(
-          std::ranges::count_if(alerts.shown, [](const auto& one) { return one.unknown_since.has_value(); }));
+      alerts.unknown = static_cast<std::size_t>(std::ranges::count_if(
+          alerts.shown, [](const auto& alert) { return alert.unknown_since.has_value(); }));
     }
     if (is_filtered && is_cut)
       html_->leaf("p", {{"class", "more"}},
@@ -138,8 +138,8 @@ class ListWriter {
     if (found.empty()) return false;
     const auto section = begin_section(*html_, "consumers", "Queues and consumer groups");
     write_rows(found, {"group and topic", "target", "status", "messages", "lag"}, kFoundConsumers,
-               [](Html& row, const auto& one) {
-                 const auto& [round, consumer] = one;
+               [](Html& row, const auto& entry) {
+                 const auto& [round, consumer] = entry;
                  row.leaf("th", {{"scope", "row"}, {"class", "member"}},
                           name_consumer(consumer.group, consumer.topic));
                  {
@@ -200,8 +200,9 @@ class ListWriter {
     }
     html.leaf("td", {{"data-n", "leader"}}, cluster.whole ? name_leaders(*cluster.whole) : "");
     const auto probed =
-        std::ranges::count_if(cluster.members, [](const auto& one) { return one.is_up.has_value(); });
-    const auto up = std::ranges::count_if(cluster.members, [](const auto& one) { return one.is_up == true; });
+        std::ranges::count_if(cluster.members, [](const auto& member) { return member.is_up.has_value(); });
+    const auto up =
+        std::ranges::count_if(cluster.members, [](const auto& member) { return member.is_up == true; });
     html.leaf("td", {{"data-n", "members up"}}, probed == 0 ? "" : fmt::format("{} of {}", up, probed));
     const auto replicas = replicas_of(round.samples);
     html.leaf("td", {{"data-n", "lag"}}, replicas.empty() ? "" : describe_replica_lag(replicas.front()));

@@ -28,15 +28,21 @@ std::string describe_clock(const ClusterMember& member) {
 constexpr MemberColumn kMemberColumns[] = {
     {.name = "host",
      .text =
-         [](const ClusterMember& one) { return std::string(one.host == host_of(one.name) ? "" : one.host); }},
-    {.name = "role", .text = [](const ClusterMember& one) { return std::string(one.role); }},
-    {.name = "follows", .text = [](const ClusterMember& one) { return std::string(one.follows); }},
+         [](const ClusterMember& member) {
+           return std::string(member.host == host_of(member.name) ? "" : member.host);
+         }},
+    {.name = "role", .text = [](const ClusterMember& member) { return std::string(member.role); }},
+    {.name = "follows", .text = [](const ClusterMember& member) { return std::string(member.follows); }},
     {.name = "lag",
-     .text = [](const ClusterMember& one) { return one.replica ? describe_replica_lag(*one.replica) : ""; }},
+     .text =
+         [](const ClusterMember& member) {
+           return member.replica ? describe_replica_lag(*member.replica) : "";
+         }},
     {.name = "epoch",
-     .text = [](const ClusterMember& one) { return one.epoch ? std::to_string(*one.epoch) : ""; }},
+     .text = [](const ClusterMember& member) { return member.epoch ? std::to_string(*member.epoch) : ""; }},
     {.name = "round trip",
-     .text = [](const ClusterMember& one) { return one.rtt_seconds ? duration(one.rtt_seconds) : ""; }},
+     .text =
+         [](const ClusterMember& member) { return member.rtt_seconds ? duration(member.rtt_seconds) : ""; }},
     {.name = "clock offset", .text = describe_clock},
 };
 
@@ -56,7 +62,7 @@ void write_member_table(Html& html, const Cluster& cluster) {
   std::vector<const MemberColumn*> columns;
   for (const auto& column : kMemberColumns) {
     if (std::ranges::any_of(cluster.members,
-                            [&column](const auto& one) { return !column.text(one).empty(); }))
+                            [&column](const auto& member) { return !column.text(member).empty(); }))
       columns.push_back(&column);
   }
   const auto section = begin_section(html, "members", "Members");

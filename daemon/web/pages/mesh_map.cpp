@@ -117,15 +117,15 @@ void write_heat_map(Html& html, const MeshCells& cells, std::string_view noun) {
 /// A map of zones does not name the nodes, and its median hides a single slow path.
 void write_worst_paths(Html& html, const MeshPaths& paths) {
   std::vector<const MeshPaths::value_type*> ranked;
-  for (const auto& one : paths) ranked.push_back(&one);
+  for (const auto& entry : paths) ranked.push_back(&entry);
   std::ranges::sort(ranked, [](const auto* a, const auto* b) {
     const auto of_a = a->second.badness(), of_b = b->second.badness();
     return of_a != of_b ? of_a > of_b : a->first < b->first;
   });
   html.leaf("h3", fmt::format("The worst of {}", count(paths.size(), "path")));
   const auto list = html.in("ol", {{"class", "plain paths"}});
-  for (const auto* one : ranked | std::views::take(kMaxListedPaths)) {
-    const auto& [ends, path] = *one;
+  for (const auto* entry : ranked | std::views::take(kMaxListedPaths)) {
+    const auto& [ends, path] = *entry;
     const auto item = html.in("li");
     html.text(fmt::format("{} to {}: ", ends.first, ends.second));
     if (path.is_cut || path.is_lossy()) {

@@ -15,24 +15,25 @@ void add_own_paths(const Round& round, const std::string& own, MeshPaths& paths)
     if (wire.seconds) path.rtt_seconds = std::min(path.rtt_seconds.value_or(*wire.seconds), *wire.seconds);
     path.loss_ratio = std::max(path.loss_ratio, wire.loss_ratio);
   }
-  for (const auto& one : round.facts->unanswered)
-    paths[{own, std::string(machine_of(round.tuning.get(), one.member))}].is_cut = true;
+  for (const auto& failed : round.facts->unanswered)
+    paths[{own, std::string(machine_of(round.tuning.get(), failed.member))}].is_cut = true;
 }
 
 void add_shared_paths(const Round& round, const std::string& own, MeshPaths& paths) {
-  for (const auto& one : round.facts->observations) {
-    const std::string from(machine_of(round.tuning.get(), one.observer));
-    if (one.step != Step::echo || one.origin.empty() || one.target != round.target.name || from == own)
+  for (const auto& observation : round.facts->observations) {
+    const std::string from(machine_of(round.tuning.get(), observation.observer));
+    if (observation.step != Step::echo || observation.origin.empty() ||
+        observation.target != round.target.name || from == own)
       continue;
-    auto& path = paths[{from, one.host}];
+    auto& path = paths[{from, observation.host}];
     // Several peers pass on the same path, and a slow path can be lossy too.
-    if (one.at > path.at + std::chrono::seconds(2))
-      path = {.rtt_seconds = {}, .loss_ratio = {}, .at = one.at};
-    if (one.at < path.at - std::chrono::seconds(2)) continue;
-    if (one.outcome == Outcome::lossy) {
-      path.loss_ratio = one.value;
-    } else if (one.outcome == Outcome::succeeded || one.outcome == Outcome::slow) {
-      if (one.value > 0) path.rtt_seconds = one.value;
+    if (observation.at > path.at + std::chrono::seconds(2))
+      path = {.rtt_seconds = {}, .loss_ratio = {}, .at = observation.at};
+    if (observation.at < path.at - std::chrono::seconds(2)) continue;
+    if (observation.outcome == Outcome::lossy) {
+      path.loss_ratio = observation.value;
+    } else if (observation.outcome == Outcome::succeeded || observation.outcome == Outcome::slow) {
+      if (observation.value > 0) path.rtt_seconds = observation.value;
     } else {
       path.is_cut = true;
     }
@@ -43,8 +44,8 @@ std::string own_mesh_node(const Round& round) {
   const auto& facts = *round.facts;
   std::string_view own = facts.traits.own_host;
   // With `self`, this node may have no local address. It is then the one with a clock that got no packets.
-  if (own.empty() && !facts.clocks.empty() && std::ranges::none_of(facts.trains, [&facts](const auto& one) {
-        return one.member == facts.clocks.back().member;
+  if (own.empty() && !facts.clocks.empty() && std::ranges::none_of(facts.trains, [&facts](const auto& train) {
+        return train.member == facts.clocks.back().member;
       }))
     own = facts.clocks.back().member;
   own = machine_of(round.tuning.get(), own);

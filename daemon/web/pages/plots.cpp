@@ -116,8 +116,9 @@ void write_strip(Html& html, const TimeAxis& axis, const History::Slots<Shade>& 
         shade.text);
   });
   History::Slots<std::string> texts;
-  std::ranges::transform(shades, texts.begin(),
-                         [](const Shade& one) { return std::string(one.tip.empty() ? one.text : one.tip); });
+  std::ranges::transform(shades, texts.begin(), [](const Shade& shade) {
+    return std::string(shade.tip.empty() ? shade.text : shade.tip);
+  });
   const auto svg = begin_plot(html, "strip", axis, texts, description);
   {
     const auto shapes = begin_shapes(html, axis);

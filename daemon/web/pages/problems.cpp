@@ -91,8 +91,9 @@ class Grouping {
       std::ranges::sort(problem.conditions, {}, most_important_first);
       // The link and the lag of a replica are two conditions with the same text.
       std::set<std::pair<std::string_view, std::string_view>> seen;
-      std::erase_if(problem.conditions,
-                    [&seen](const Condition* one) { return !seen.emplace(one->subject, one->text).second; });
+      std::erase_if(problem.conditions, [&seen](const Condition* condition) {
+        return !seen.emplace(condition->subject, condition->text).second;
+      });
       out.push_back(std::move(problem));
     }
     std::ranges::sort(out, {}, [](const Problem& problem) {

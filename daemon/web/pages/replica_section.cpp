@@ -119,8 +119,8 @@ std::string replicas_behind(const View& view) {
 std::vector<SeriesPtr> wanted_replica_trends(const store::Snapshot& snapshot) {
   const auto behind = find_replicas(snapshot).behind;
   std::vector<SeriesPtr> out;
-  for (const auto& one : behind | std::views::take(kReplicas.rows)) {
-    if (auto series = series_of(one)) out.push_back(std::move(series));
+  for (const auto& replica : behind | std::views::take(kReplicas.rows)) {
+    if (auto series = series_of(replica)) out.push_back(std::move(series));
   }
   return out;
 }

@@ -23,7 +23,7 @@ void write_availability(Html& html, const History::Target& target, const TimeAxi
                                {.style = "down", .text = "failing"}};
   History::Slots<Shade> shades;
   std::ranges::transform(target.service, shades.begin(),
-                         [&kShades](Reach one) { return kShades[std::to_underlying(one)]; });
+                         [&kShades](Reach reach) { return kShades[std::to_underlying(reach)]; });
   const auto failing = std::ranges::count(target.service, Reach::none);
   const auto degraded = std::ranges::count(target.service, Reach::some);
   const auto summary = failing > 0    ? "failing for " + lasted(failing, axis)
@@ -46,17 +46,17 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
   const auto section = begin_section(html, "week", "History");
   {
     const auto nav = html.in("nav", {{"class", "choices"}, {"aria-label", "time range"}});
-    for (const auto& one : kHistoryRanges) {
+    for (const auto& choice : kHistoryRanges) {
       html.leaf("a",
-                {{"href", fmt::format("{}?range={}#week", path_of(id), one.name)},
-                 {"aria-current", &one == range ? "true" : "false"}},
-                one.title);
+                {{"href", fmt::format("{}?range={}#week", path_of(id), choice.name)},
+                 {"aria-current", &choice == range ? "true" : "false"}},
+                choice.title);
     }
   }
-  if (recency(target.service, [](Reach one) { return one != Reach::unknown; }) == 0)
+  if (recency(target.service, [](Reach reach) { return reach != Reach::unknown; }) == 0)
     return html.leaf("p", {{"class", "soft"}}, "There is no data for this period yet.");
   write_availability(html, target, axis);
-  if (recency(target.leader, [](History::Leader one) { return one.count != Leaders::unknown; }) > 0)
+  if (recency(target.leader, [](History::Leader leader) { return leader.count != Leaders::unknown; }) > 0)
     write_leader_plot(html,
                       {.name = sentence(std::string(role_words(id.system).leader)),
                        .slots = target.leader,

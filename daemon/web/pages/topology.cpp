@@ -39,11 +39,12 @@ class Forest {
     for (const auto& member : cluster_->members) {
       if (!drawn_.contains(&member)) others.push_back(&member);
     }
-    std::ranges::sort(others, {}, [](const auto* one) { return std::pair(!has_failed(*one), one->name); });
+    std::ranges::sort(others, {},
+                      [](const auto* member) { return std::pair(!has_failed(*member), member->name); });
     // The active controller of Kafka reports all controllers, so the members without a role are brokers.
-    const bool are_brokers = cluster_->system == "kafka" &&
-                             std::ranges::any_of(drawn_, &ClusterMember::leads) &&
-                             std::ranges::all_of(others, [](const auto* one) { return one->role.empty(); });
+    const bool are_brokers =
+        cluster_->system == "kafka" && std::ranges::any_of(drawn_, &ClusterMember::leads) &&
+        std::ranges::all_of(others, [](const auto* member) { return member->role.empty(); });
     if (!others.empty() && !drawn_.empty()) html_->leaf("h3", are_brokers ? "Brokers" : "Other members");
     write_boxes(others);
     if (drawn_.size() < cluster_->members.size())
@@ -61,8 +62,8 @@ class Forest {
       if (heads_side(member) || member.leads || (is_followed && upstream_of(member) == nullptr))
         out.push_back(&member);
     }
-    std::ranges::sort(out, {}, [](const auto* one) {
-      return std::tuple(!one->leads && one->side == Side::unknown, one->side, one->name);
+    std::ranges::sort(out, {}, [](const auto* member) {
+      return std::tuple(!member->leads && member->side == Side::unknown, member->side, member->name);
     });
     return out;
   }
@@ -182,8 +183,8 @@ void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes) {
   std::vector<std::pair<std::string, const LeadershipRow*>> shards;
   shards.reserve(scopes.size());
   for (const auto& row : scopes) shards.emplace_back(describe(row), &row);
-  std::ranges::sort(shards, {}, [](const auto& one) {
-    return std::tuple<bool, const std::string&>(one.first.empty(), one.second->scope);
+  std::ranges::sort(shards, {}, [](const auto& shard) {
+    return std::tuple<bool, const std::string&>(shard.first.empty(), shard.second->scope);
   });
   html.leaf("h3", std::ranges::all_of(scopes, [](const auto& row) { return row.held.has_value(); })
                       ? "Locks and their holders"
@@ -218,7 +219,7 @@ std::string describe_quorum(const LeadershipRow& row) {
 
 void write_topology(Html& html, const Cluster& cluster) {
   const bool has_roles =
-      std::ranges::any_of(cluster.members, [](const auto& one) { return !one.role.empty(); });
+      std::ranges::any_of(cluster.members, [](const auto& member) { return !member.role.empty(); });
   if (!has_roles && cluster.scopes.empty() && cluster.members.size() < 2) return;
   const auto section = begin_section(html, "topology", "Topology");
   if (const auto quorum = cluster.whole ? describe_quorum(*cluster.whole) : ""; !quorum.empty())

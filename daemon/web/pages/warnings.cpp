@@ -22,12 +22,14 @@ std::vector<Advice> find_advice(const View& view, const TargetId* target) {
     for (const auto& warning : round->facts->warnings)
       out.push_back({&round->target, warning.member, warning.text});
   }
-  for (const auto& one : view.conditions) {
-    const bool is_risk =
-        one.kind == journal::Kind::target && one.severity == journal::Severity::info && one.what != "warned";
-    if (is_risk || is_own_load(one)) out.push_back({&one.target, one.subject, one.text});
+  for (const auto& condition : view.conditions) {
+    const bool is_risk = condition.kind == journal::Kind::target &&
+                         condition.severity == journal::Severity::info && condition.what != "warned";
+    if (is_risk || is_own_load(condition))
+      out.push_back({&condition.target, condition.subject, condition.text});
   }
-  if (target != nullptr) std::erase_if(out, [target](const Advice& one) { return *one.target != *target; });
+  if (target != nullptr)
+    std::erase_if(out, [target](const Advice& advice) { return *advice.target != *target; });
   return out;
 }
 
@@ -40,11 +42,11 @@ void write_warnings(const View& view, const TargetId* target, Html& html) {
   RowList lines(html, {.rows = 12, .bytes = 6'000});
   {
     const auto list = html.in("ul", {{"class", "just"}});
-    for (const auto& one : all) {
+    for (const auto& advice : all) {
       const auto write = [&](Html& row) {
         const auto item = row.in("li");
-        if (target == nullptr) write_target(row, *one.target);
-        row.text(fmt::format(" {}{}{}", one.subject, one.subject.empty() ? "" : ": ", one.text));
+        if (target == nullptr) write_target(row, *advice.target);
+        row.text(fmt::format(" {}{}{}", advice.subject, advice.subject.empty() ? "" : ": ", advice.text));
       };
       if (!lines.add(write)) break;
     }

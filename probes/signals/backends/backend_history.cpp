@@ -51,8 +51,8 @@ void BackendHistory::evaluate(const ProxyBackend& backend, std::vector<Reading>&
   std::ranges::copy_if(backend.servers, std::back_inserter(usable), &BackendServer::is_usable);
   weigh_load(backend, now);
   weigh_failures(usable, now);
-  const auto is_out_by_plan = [](const BackendServer& one) {
-    return one.backup || one.health == ServerHealth::disabled;
+  const auto is_out_by_plan = [](const BackendServer& server) {
+    return server.backup || server.health == ServerHealth::disabled;
   };
   // During maintenance, a backup server may answer every request with an error page.
   if (std::ranges::all_of(backend.servers, is_out_by_plan)) {
@@ -74,11 +74,12 @@ void BackendHistory::evaluate(const ProxyBackend& backend, std::vector<Reading>&
 void BackendHistory::count_servers(const ProxyBackend& backend, std::vector<Reading>& out) {
   const auto count = [&backend](const auto& holds) { return std::ranges::count_if(backend.servers, holds); };
   const auto regular = [&count](ServerHealth health) {
-    return count([health](const BackendServer& one) { return !one.backup && one.health == health; });
+    return count([health](const BackendServer& server) { return !server.backup && server.health == health; });
   };
   const auto usable = count(&BackendServer::is_usable);
   const auto enabled = count(&BackendServer::is_enabled);
-  const auto usable_regular = count([](const BackendServer& one) { return !one.backup && one.is_usable(); });
+  const auto usable_regular =
+      count([](const BackendServer& server) { return !server.backup && server.is_usable(); });
   if (usable_regular > 0) disabled_while_serving_ = regular(ServerHealth::disabled);
   // Slots without an address are normal beside filled ones, even if an operator disables all of those.
   const bool lost_addresses = usable_regular == 0 && regular(ServerHealth::unresolved) > 0 &&
@@ -106,8 +107,8 @@ void BackendHistory::count_servers(const ProxyBackend& backend, std::vector<Read
 
 void BackendHistory::weigh_load(const ProxyBackend& backend, SteadyTime now) {
   Servers servers;
-  std::ranges::copy_if(backend.servers, std::back_inserter(servers), [](const auto& one) {
-    return one.is_usable() && !one.backup && !one.warming && one.weight > 0;
+  std::ranges::copy_if(backend.servers, std::back_inserter(servers), [](const auto& server) {
+    return server.is_usable() && !server.backup && !server.warming && server.weight > 0;
   });
   const bool by_sessions = backend.balancing == Balancing::sessions;
   if (!counts_on(load_.before, servers)) load_ = {servers, now, {}, {}};

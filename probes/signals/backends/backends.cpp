@@ -12,7 +12,7 @@ void Backends::begin() {
 void Backends::observe(const Facts& facts) {
   if (!std::exchange(first_poll_, false)) return;
   auto before = std::exchange(histories_, {});
-  for (const auto& one : facts.unanswered) histories_.insert(before.extract(one.member));
+  for (const auto& failed : facts.unanswered) histories_.insert(before.extract(failed.member));
   for (const auto& backend : facts.backends) {
     if (backend.expect == BackendExpectation::ignore) continue;
     auto& of_member = histories_[backend.member];

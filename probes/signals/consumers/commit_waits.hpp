@@ -15,7 +15,7 @@ class CommitWaits {
   void add(Nanoseconds wait) {
     const auto whole = std::chrono::ceil<std::chrono::seconds>(wait).count();
     seconds_[count_ % seconds_.size()] =
-        static_cast<std::uint32_t>(std::clamp<std::int64_t>(whole, 0, kMost));
+        static_cast<std::uint32_t>(std::clamp<std::int64_t>(whole, 0, kMaxSeconds));
     // Once the buffer is full, only the write position matters.
     count_ = count_ + 1U < 2 * seconds_.size() ? static_cast<std::uint8_t>(count_ + 1U)
                                                : static_cast<std::uint8_t>(seconds_.size());
@@ -36,7 +36,7 @@ class CommitWaits {
     return std::chrono::seconds(known[end - known.begin() > 2 ? 1 : 0]);
   }
 
-  static constexpr std::int64_t kMost = 30 * 86'400;
+  static constexpr std::int64_t kMaxSeconds = 30 * 86'400;
   std::array<std::uint32_t, 8> seconds_{};
   std::uint8_t count_ = 0;
 };

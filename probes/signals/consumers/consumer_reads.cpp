@@ -49,13 +49,15 @@ void ConsumerReads::plan(SteadyTime now) {
   questions_.clear();
   queried_.clear();
   if (now < paused_until_) return;
-  for (const auto& one : standing_) {
+  for (const auto& standing : standing_) {
     if (queries_in_round_ >= kQueriesPerRound || questions_.size() >= kQueriesPerPoll) return;
-    const bool in_vain = one.log->read_in_vain != SteadyTime{} && now - one.log->read_in_vain < kNotAgain;
-    if (in_vain || std::ranges::find(queried_, one.log) != queried_.end()) continue;
-    questions_.push_back(
-        {.topic = *one.topic, .partition = one.log->partition, .from = one.place->position(*one.log)});
-    queried_.push_back(one.log);
+    const bool in_vain =
+        standing.log->read_in_vain != SteadyTime{} && now - standing.log->read_in_vain < kNotAgain;
+    if (in_vain || std::ranges::find(queried_, standing.log) != queried_.end()) continue;
+    questions_.push_back({.topic = *standing.topic,
+                          .partition = standing.log->partition,
+                          .from = standing.place->position(*standing.log)});
+    queried_.push_back(standing.log);
     ++queries_in_round_;
   }
 }
@@ -75,14 +77,14 @@ bool ConsumerReads::take(const std::vector<FirstReadable>& answers, PartitionLog
   }
   if (answered.empty() && !queried_.empty()) paused_until_ = now + kPause;
   bool changed = false;
-  std::erase_if(standing_, [&](const Standing& one) {
-    const auto before = one.place->lag;
-    one.place->measure(one.log, round);
-    if (one.place->lag != before) {
-      one.place->dated = false;
+  std::erase_if(standing_, [&](const Standing& standing) {
+    const auto before = standing.place->lag;
+    standing.place->measure(standing.log, round);
+    if (standing.place->lag != before) {
+      standing.place->dated = false;
       changed = true;
     }
-    return !is_doubtful(*one.place, *one.log);
+    return !is_doubtful(*standing.place, *standing.log);
   });
   plan(now);
   return changed;

@@ -32,9 +32,9 @@ void ClusterViews::observe(const Facts& facts) {
   // Only the first poll of a round covers all members, and views must be compared with each other.
   if (!std::exchange(first_poll_, false)) return;
   views_ = facts.views;
-  for (const auto& one : facts.unanswered) unreachable_.insert(one.member);
+  for (const auto& failed : facts.unanswered) unreachable_.insert(failed.member);
   without_view_ = unreachable_;
-  for (const auto& one : facts.responded) without_view_.insert(one.member);
+  for (const auto& response : facts.responded) without_view_.insert(response.member);
   for (const auto& view : views_) without_view_.erase(view.member);
   auto before = std::exchange(histories_, {});
   for (const auto& member : unreachable_) histories_.insert(before.extract(member));

@@ -85,7 +85,8 @@ std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, con
         note(a, b, before);
     }
   }
-  if (std::ranges::any_of(separations_, [](const auto& one) { return one.second.confirmed; })) return true;
+  if (std::ranges::any_of(separations_, [](const auto& entry) { return entry.second.confirmed; }))
+    return true;
   return std::ranges::any_of(views, can_split) ? std::optional(false) : std::nullopt;
 }
 

@@ -28,7 +28,7 @@ std::set<std::string> addresses_in(const RecordSets& sets) {
 }
 
 bool have_any_in_common(const std::set<std::string>& a, const std::set<std::string>& b) {
-  return std::ranges::any_of(a, [&b](const std::string& one) { return b.contains(one); });
+  return std::ranges::any_of(a, [&b](const std::string& address) { return b.contains(address); });
 }
 
 bool contradict(const RecordSets& a, const RecordSets& b) {
@@ -76,8 +76,8 @@ void NameHistory::observe(const WatchedName& name, const std::vector<NameAnswer>
   polls_.push_front(summarise(latest));
   if (polls_.size() > kRememberedPolls) polls_.pop_back();
   // One lost query must not restart the time for which a server has been stale.
-  std::erase_if(servers_, [this](const auto& one) {
-    return polls_.size() == kRememberedPolls && one.second.last_answer < polls_.back().at;
+  std::erase_if(servers_, [this](const auto& entry) {
+    return polls_.size() == kRememberedPolls && entry.second.last_answer < polls_.back().at;
   });
 }
 
@@ -234,10 +234,11 @@ void NameHistory::add_missing(std::vector<Reading>& out) const {
 void NameHistory::add_conflict(std::vector<Reading>& out) const {
   if (std::ranges::count_if(answers_, &Answer::authoritative) < 2) return;
   std::string detail;
-  for (const auto& one : answers_) {
+  for (const auto& answer : answers_) {
     for (const auto& other : answers_) {
-      if (detail.empty() && one.authoritative && other.authoritative && contradict(one.sets, other.sets))
-        detail = fmt::format("{}, but {}", print_answer(one), print_answer(other));
+      if (detail.empty() && answer.authoritative && other.authoritative &&
+          contradict(answer.sets, other.sets))
+        detail = fmt::format("{}, but {}", print_answer(answer), print_answer(other));
     }
   }
   out.push_back({&kDnsConflict, {{"name", name_.name}}, detail.empty() ? 0.0 : 1.0, detail});

@@ -115,8 +115,8 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
       options_.all_active ? add_activity(answer, facts) : add_claims(answer, facts);
     }
     for (const auto& answer : answers) add_serving(answer, facts);
-    const auto lacks_value = [this](const Answer<InstanceState>& one) {
-      return claim_in(one.state, "") == Claim::unknown && one.state.parts[Part::leader].empty();
+    const auto lacks_value = [this](const Answer<InstanceState>& instance) {
+      return claim_in(instance.state, "") == Claim::unknown && instance.state.parts[Part::leader].empty();
     };
     const auto& selector = options_.selectors[Part::leader];
     if (!selector.empty() && !answers.empty() && std::ranges::all_of(answers, lacks_value))
@@ -214,7 +214,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     facts.clocks.clear();
     // A confirmation probe covers one instance, so it cannot show whether another one is the leader.
     if (is_confirmation)
-      std::erase_if(facts.readings, [](const Reading& one) { return one.family == &kMemberServing; });
+      std::erase_if(facts.readings, [](const Reading& reading) { return reading.family == &kMemberServing; });
     same_.join(facts);
     // Refused connections alone are not a response if they yield no facts, as with scopes.
     if (facts.round_trips.empty() && facts.claims.empty() && facts.readings.empty()) facts.responded.clear();

@@ -89,28 +89,28 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
   missing_name_ = MissingName::none;
   for (const auto& claim : facts.claims) {
     if (claim.claim == Claim::unknown) continue;
-    LockClaim one{.member = claim.member,
-                  .scope = lock_.scope,
-                  .asked = claim.asked,
-                  .leads = claim.claim == Claim::leader};
+    LockClaim lock_claim{.member = claim.member,
+                         .scope = lock_.scope,
+                         .asked = claim.asked,
+                         .leads = claim.claim == Claim::leader};
     if (grant) {
       // A key that has never been seen held may simply be the wrong key.
       const bool free = grant->holder.empty() && grant->seen_held != false;
       const bool matches = holders.contains(claim.member);
       const bool ambiguous = matches && holders.size() > 1;
-      if ((naming_->is_comparable || free) && !ambiguous) one.holds = matches;
-      one.lock_asked = grant->asked;
-      one.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
-      one.ttl = grant->ttl ? grant->ttl : grant->left;
+      if ((naming_->is_comparable || free) && !ambiguous) lock_claim.holds = matches;
+      lock_claim.lock_asked = grant->asked;
+      lock_claim.holder = holders.size() == 1 ? *holders.begin() : grant->holder;
+      lock_claim.ttl = grant->ttl ? grant->ttl : grant->left;
     }
     // A holder that watches its key acquires it again too fast for a poll to find it free.
-    if (one.holds.value_or(false) && previous_ && was_acquired_again(*previous_, *grant)) {
-      auto& between = facts.lock_claims.emplace_back(one);
+    if (lock_claim.holds.value_or(false) && previous_ && was_acquired_again(*previous_, *grant)) {
+      auto& between = facts.lock_claims.emplace_back(lock_claim);
       between.holds = false;
       between.holder.clear();
       between.lock_asked.sent = previous_->asked.sent;
     }
-    facts.lock_claims.push_back(std::move(one));
+    facts.lock_claims.push_back(std::move(lock_claim));
   }
   if (grant) previous_ = *grant;
 }

@@ -86,8 +86,8 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachState> {
     if (health->status != 200 && health->status < 500)
       co_return std::unexpected(member.refusal_in(*health).within("/health"));
     NodeAnswer answer{member.name(), vars->times, {vars->value, health->status == 200}};
-    if (const auto one = balancers_.observe(member, answer.state.identity()); !one)
-      co_return std::unexpected(one.error());
+    if (const auto single_node = balancers_.observe(member, answer.state.identity()); !single_node)
+      co_return std::unexpected(single_node.error());
     co_return answer;
   }
 
@@ -100,8 +100,8 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachState> {
     }
     std::set<std::string> nodes;
     for (const auto& member : options_.access.members) nodes.emplace(same_.representative(member.print()));
-    const bool all_live = std::ranges::all_of(answers, [&](const NodeAnswer& one) {
-      return one.state.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
+    const bool all_live = std::ranges::all_of(answers, [&](const NodeAnswer& answer) {
+      return answer.state.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
     });
     for (const auto& [member, times, state] : answers) {
       const auto& vars = state.vars;

@@ -90,8 +90,8 @@ class Dns final : public Probe {
 
   Task<void> find_leader(WatchedName& into, Facts& facts, SteadyTime deadline) {
     const auto rounds = context_.last_rounds ? context_.last_rounds() : std::vector<RoundPtr>();
-    const auto round =
-        std::ranges::find_if(rounds, [this](const RoundPtr& one) { return one->target == options_.follows; });
+    const auto round = std::ranges::find_if(
+        rounds, [this](const RoundPtr& candidate) { return candidate->target == options_.follows; });
     if (round == rounds.end()) {
       // In the daemon's first round, the other target may not have been probed yet.
       if (!context_.last_round || next_ != SteadyTime())
@@ -101,11 +101,11 @@ class Dns final : public Probe {
       co_return;
     }
     std::map<std::string, bool> leads;
-    for (const auto& one : (*round)->facts->unanswered) leads[one.member] = false;
+    for (const auto& failed : (*round)->facts->unanswered) leads[failed.member] = false;
     for (const auto& claim : (*round)->facts->claims) {
       if (claim.scope.empty() && claim.may_lead) leads[claim.member] = claim.claim == Claim::leader;
     }
-    if (std::ranges::count_if(leads, [](const auto& one) { return one.second; }) != 1) co_return;
+    if (std::ranges::count_if(leads, [](const auto& entry) { return entry.second; }) != 1) co_return;
     for (const auto& [member, is_leader] : leads) {
       const auto at = net::HostPort::parse(member);
       if (!at) continue;
@@ -116,8 +116,8 @@ class Dns final : public Probe {
         (is_leader ? into.leader_addresses : into.other_addresses).push_back(address_record(address));
     }
     // Members may share a host.
-    std::erase_if(into.other_addresses, [&into](const NameRecord& one) {
-      return std::ranges::count(into.leader_addresses, one.value, &NameRecord::value) > 0;
+    std::erase_if(into.other_addresses, [&into](const NameRecord& record) {
+      return std::ranges::count(into.leader_addresses, record.value, &NameRecord::value) > 0;
     });
   }
 

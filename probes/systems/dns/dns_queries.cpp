@@ -68,8 +68,8 @@ Task<Result<net::AddressReply>> query_server(const ProbeContext& context, NameSe
 }
 
 bool has_record(const NameAnswer& answer, const NameRecord& record) {
-  return std::ranges::any_of(answer.records, [&record](const NameRecord& one) {
-    return one.type == record.type && one.value == record.value;
+  return std::ranges::any_of(answer.records, [&record](const NameRecord& candidate) {
+    return candidate.type == record.type && candidate.value == record.value;
   });
 }
 
@@ -112,8 +112,8 @@ Task<Result<NameAnswer>> query_addresses(const ProbeContext& context, NameServer
 /// The query that may reveal a record that another server returned, if `own` has none in common with it.
 std::optional<net::DnsType> disputed_type(const NameAnswer& own, const NameAnswers& all) {
   for (const auto type : {NameRecordType::ipv4, NameRecordType::ipv6, NameRecordType::alias}) {
-    const auto has_type = [type](const NameAnswer& one) {
-      return std::ranges::count(one.records, type, &NameRecord::type) > 0;
+    const auto has_type = [type](const NameAnswer& answer) {
+      return std::ranges::count(answer.records, type, &NameRecord::type) > 0;
     };
     const auto is_shared = [&](const NameRecord& record) {
       return record.type == type && has_record(own, record);
@@ -132,7 +132,7 @@ bool differs_from_peer(const NameAnswer& own, const NameAnswers& all) {
     return other && other->authoritative &&
            (other->records.size() != own.records.size() ||
             !std::ranges::all_of(other->records,
-                                 [&own](const NameRecord& one) { return has_record(own, one); }));
+                                 [&own](const NameRecord& record) { return has_record(own, record); }));
   });
 }
 

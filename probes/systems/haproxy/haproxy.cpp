@@ -182,7 +182,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     using enum wire::HaproxyServer::State;
     const auto& servers = answer.state.at(name).servers;
     const bool any_up =
-        std::ranges::any_of(servers, [](const auto& one) { return one.state == up && !one.backup; });
+        std::ranges::any_of(servers, [](const auto& server) { return server.state == up && !server.backup; });
     bool chosen = any_up;
     for (const auto& server : servers) {
       auto claim = Claim::not_leader;

@@ -82,18 +82,18 @@ Balancing balancing_of(const wire::HaproxyBackend& backend) {
 std::vector<BackendServer> servers_of(const wire::HaproxyBackend& backend) {
   std::vector<BackendServer> out;
   out.reserve(backend.servers.size());
-  for (const auto& one : backend.servers)
-    out.push_back({.health = health_of(one.state),
-                   .name = one.name,
-                   .address = one.address,
-                   .backup = one.backup,
-                   .warming = one.warming,
-                   .weight = one.weight,
-                   .sessions = one.sessions,
-                   .chosen = one.chosen,
-                   .answers = one.answers,
-                   .failures = one.failures,
-                   .undecided = one.undecided});
+  for (const auto& server : backend.servers)
+    out.push_back({.health = health_of(server.state),
+                   .name = server.name,
+                   .address = server.address,
+                   .backup = server.backup,
+                   .warming = server.warming,
+                   .weight = server.weight,
+                   .sessions = server.sessions,
+                   .chosen = server.chosen,
+                   .answers = server.answers,
+                   .failures = server.failures,
+                   .undecided = server.undecided});
   return out;
 }
 

@@ -125,8 +125,8 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
       const auto address = source.address();
       if (const auto found = stored.find(address); found != stored.end() && source.known_as == address) {
         source.known_as = found->second;
-        for (auto& one : facts.unanswered) {
-          if (one.member == address) one.member = source.known_as;
+        for (auto& failed : facts.unanswered) {
+          if (failed.member == address) failed.member = source.known_as;
         }
       }
       if (source.known_as != address) names_.values()[address] = source.known_as;

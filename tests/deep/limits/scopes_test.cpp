@@ -15,9 +15,9 @@ Nanoseconds cost_of_groups(std::size_t targets) {
   for (std::size_t i = 0; i < 1000 / targets; ++i) {
     auto group = led_by(0).stands("a", Role::leader, "log", 9).stands("b", Role::replica, "log", 9).facts();
     const auto scope = targets > 1 ? "" : std::to_string(i);
-    for (auto& one : group.claims) one.scope = scope;
-    for (auto& one : group.memberships) one.scope = scope;
-    for (auto& one : group.positions) one.scope = scope;
+    for (auto& claim : group.claims) claim.scope = scope;
+    for (auto& membership : group.memberships) membership.scope = scope;
+    for (auto& position : group.positions) position.scope = scope;
     facts.append(std::move(group));
   }
   const std::vector<Facts> own(targets, facts);

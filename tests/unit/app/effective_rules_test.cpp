@@ -36,8 +36,8 @@ class EffectiveRules : public testing::Test {
   }
   static rules::RulePtr rule(const Inputs& inputs, std::string_view name) {
     for (const auto& group : inputs.rules) {
-      for (const auto& one : group.rules) {
-        if (one->name == name) return one;
+      for (const auto& rule : group.rules) {
+        if (rule->name == name) return rule;
       }
     }
     return nullptr;

@@ -75,7 +75,7 @@ class Walk {
   explicit Walk(std::string address) : address_(std::move(address)) {}
 
   /// `link` stands at `from`.
-  void follow(const std::string& from, std::string link) {
+  void expect_working_link(const std::string& from, std::string link) {
     link = without_escapes(link.substr(0, link.find('#')));
     const auto own = "http://" + address_;
     if (link.starts_with(own)) link = link.substr(own.size());
@@ -87,7 +87,7 @@ class Walk {
     const auto reply = http(address_, "GET", link);
     EXPECT_TRUE(reply.status == 200 || reply.status == 302 || reply.status == 308)
         << from << ": " << link << ": " << reply.status;
-    for (const auto& to : all_after(reply.head, "Location: ", "\r")) follow(link, to);
+    for (const auto& to : all_after(reply.head, "Location: ", "\r")) expect_working_link(link, to);
     if (!reply.head.contains("text/html")) return;
     const auto bases = all_after(reply.body, "<base href=\"", "\"");
     const auto base = bases.empty() ? link : resolved(link, bases.front());
@@ -100,13 +100,13 @@ class Walk {
     while (!waiting_.empty()) {
       const auto [from, link] = waiting_.front();
       waiting_.pop_front();
-      follow(from, link);
+      expect_working_link(from, link);
     }
   }
   /// All addresses in a text that is no page; how many there are.
   std::size_t follow_text(const std::string& what, const std::string& text) {
     const auto links = all_after(text, "http://", "\" \n<>)|\\");
-    for (const auto& link : links) follow(what, "http://" + link);
+    for (const auto& link : links) expect_working_link(what, "http://" + link);
     return links.size();
   }
   bool has_seen(const std::string& path) const { return seen_.contains(path); }
@@ -152,7 +152,7 @@ TEST(Links, AllLeadSomewhere) {
   // Those of all shipped rules.
   EXPECT_GE(walk.follow_text("a rule", wait_for(address, "/api/v1/rules", "runbook_url")), 40U);
   ASSERT_NE(wait_for(address, "/", "QuorumwatchTargetDown"), "");
-  walk.follow("the start", "/");
+  walk.expect_working_link("the start", "/");
   walk.finish();
   EXPECT_TRUE(walk.has_seen("/target/redis/no%3Abody"));
   EXPECT_TRUE(walk.has_seen("/alert/An%20alert%20%2B%201%2F2%3F"));
@@ -195,7 +195,8 @@ TEST(Links, OfShippedRulesLeadToThisDaemon) {
   ASSERT_TRUE(read.problems.empty());
   rules::link_to_daemon(read.groups, "https://here/q");
   std::vector<std::string> texts;
-  for (const auto& one : read.groups.at(0).rules.at(0)->annotations) texts.push_back(one.text.text());
+  for (const auto& annotation : read.groups.at(0).rules.at(0)->annotations)
+    texts.push_back(annotation.text.text());
   EXPECT_THAT(texts, testing::ElementsAre("https://here/q/x/{{ $labels.a }}",
                                           "http://quorumwatch:10979.example/", "https://here/q/runbooks/A"));
 }

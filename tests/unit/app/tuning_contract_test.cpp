@@ -62,7 +62,8 @@ bool drops_target_labels(const promql::Expr& expr) {
   if (const auto* unary = std::get_if<promql::Unary>(&expr.node)) return drops_target_labels(*unary->expr);
   if (const auto* sub = std::get_if<promql::Subquery>(&expr.node)) return drops_target_labels(*sub->expr);
   if (const auto* call = std::get_if<promql::Call>(&expr.node))
-    return std::ranges::any_of(call->arguments, [](const auto& one) { return drops_target_labels(*one); });
+    return std::ranges::any_of(call->arguments,
+                               [](const auto& argument) { return drops_target_labels(*argument); });
   const auto* aggregate = std::get_if<promql::Aggregate>(&expr.node);
   if (aggregate == nullptr) return false;
   return aggregate->without ? drops_target_labels(*aggregate->expr) : lists_target(aggregate->grouping);

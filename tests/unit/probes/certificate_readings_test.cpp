@@ -21,8 +21,8 @@ class CertificateReadings : public ::testing::Test {
     add_certificate_readings(all, clocks, kToday, facts);
     seen_.round(facts);
   }
-  bool is_overdue(const PlacedCertificate& one) {
-    poll({one});
+  bool is_overdue(const PlacedCertificate& placed) {
+    poll({placed});
     return seen_("certificate_expiry_seconds") < seen_("certificate_renewal_seconds");
   }
   SignalRounds seen_;

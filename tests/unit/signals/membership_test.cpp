@@ -180,8 +180,8 @@ TEST_F(ClusterViewsTest, TheLeadershipSignalDoesNotHideASplitBrain) {
   on_side("b", "bc", 2);
   rounds(5);
   EXPECT_EQ(split(), 1);
-  const auto is_split_brain = [](const Sample& one) {
-    return one.series->family->name == "quorumwatch_split_brain";
+  const auto is_split_brain = [](const Sample& sample) {
+    return sample.series->family->name == "quorumwatch_split_brain";
   };
   EXPECT_EQ(std::ranges::count_if(seen_.last().samples, is_split_brain), 3) << "one series per kind";
 }

@@ -78,7 +78,7 @@ TEST(Scopes, AQueueThatCannotBeListedHasNotLostItsQuorum) {
     judgement.observe(*facts);
     judgement.report(facts->claims.empty() ? at(5003) : at(3), samples);
     const auto of_queue = std::ranges::count_if(
-        samples.take(), [](const auto& one) { return one.series->labels.has("scope", "jobs"); });
+        samples.take(), [](const auto& sample) { return sample.series->labels.has("scope", "jobs"); });
     EXPECT_EQ(of_queue > 0, facts == &listed);
   }
 }

@@ -167,7 +167,7 @@ class TextCluster {
 /// The first thing that is wrong with these keys of a target; empty: nothing.
 inline std::string problem_with(const ProbeKind& kind, const std::string& options) {
   try {
-    const TextCluster one(kind, {{}}, options);
+    const TextCluster single(kind, {{}}, options);
   } catch (const std::runtime_error& problem) {
     return problem.what();
   }

@@ -29,16 +29,16 @@ Result<std::vector<MultipathMap>> parse_multipath_maps(std::string_view message)
   auto root = JsonReader::of(text, kMaxJsonListBytes);
   if (!root.has("maps")) root.complain("maps", "a list");
   std::vector<MultipathMap> out;
-  for (auto& one : root.list("maps")) {
+  for (auto& entry : root.list("maps")) {
     // "on", or how many checks or seconds are left; "-" leaves it to the features.
-    const auto queueing = one.text("queueing");
-    MultipathMap map{
-        .name = one.name("name"),
-        .uuid = one.name("uuid"),
-        .device = one.name("sysfs"),
-        .queues = queueing.size() > 1 ? queueing != "off" : one.text("features").contains("queue_if_no_path"),
-        .faults = one.if_count("path_faults").value_or(0)};
-    for (auto& group : one.list("path_groups")) {
+    const auto queueing = entry.text("queueing");
+    MultipathMap map{.name = entry.name("name"),
+                     .uuid = entry.name("uuid"),
+                     .device = entry.name("sysfs"),
+                     .queues = queueing.size() > 1 ? queueing != "off"
+                                                   : entry.text("features").contains("queue_if_no_path"),
+                     .faults = entry.if_count("path_faults").value_or(0)};
+    for (auto& group : entry.list("path_groups")) {
       for (auto& path : group.list("paths")) {
         // During a check, the kernel's state decides. dev_st is "running" for a dead path too.
         const auto checked = path.text("chk_st");

@@ -86,7 +86,8 @@ Result<TemporalQueue> parse_temporal_queue(std::string_view body) {
 Result<TemporalWorkflows> parse_temporal_workflows(std::string_view body) {
   auto root = JsonReader::of(body, kMaxJsonListBytes);
   TemporalWorkflows out{{}, !root.text("nextPageToken").empty()};
-  for (auto& one : root.list("executions")) out.ids.emplace_back(one.inner("execution").text("workflowId"));
+  for (auto& execution : root.list("executions"))
+    out.ids.emplace_back(execution.inner("execution").text("workflowId"));
   return root.finish(std::move(out));
 }
 
@@ -97,7 +98,8 @@ Result<std::vector<TemporalTask>> parse_temporal_tasks(std::string_view body) {
   if (root.inner("workflowExecutionInfo").has("closeTime")) return out;
   if (root.has("pendingWorkflowTask"))
     out.push_back(read_temporal_task(root.inner("pendingWorkflowTask"), false));
-  for (const auto& one : root.list("pendingActivities")) out.push_back(read_temporal_task(one, true));
+  for (const auto& activity : root.list("pendingActivities"))
+    out.push_back(read_temporal_task(activity, true));
   return root.finish(std::move(out));
 }
 

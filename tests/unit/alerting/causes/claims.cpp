@@ -35,7 +35,7 @@ std::string Claims::subject() const {
   if (cause_->kind == Kind::disk_fault) return name(Defect::disk_full);
   if (!cause_->member.empty()) return "process " + cause_->member;
   if (cause_->summary.contains("gets no response from"))
-    return *std::ranges::find_if(listed, [](const auto& one) { return one.starts_with("port "); });
+    return *std::ranges::find_if(listed, [](const auto& suspect) { return suspect.starts_with("port "); });
   // The labels have no name for the host of a single daemon.
   const bool begins_at_monitor = std::ranges::count(listed, "path quorumwatch " + cause_->host) > 0 &&
                                  std::ranges::count(listed, "host " + cause_->host) == 0;
@@ -45,19 +45,20 @@ std::string Claims::subject() const {
 
 bool Claims::suspects(const std::string& resource) const {
   const auto link = resource.starts_with("host ") ? "link" + resource.substr(4) : resource;
-  return resource == subject() || std::ranges::any_of(cause_->suspects, [&](const auto& one) {
-           return one == resource || one == link;
+  return resource == subject() || std::ranges::any_of(cause_->suspects, [&](const auto& suspect) {
+           return suspect == resource || suspect == link;
          });
 }
 
-bool Claims::is_path_impaired(Index one, Index other, const Physics& physics) const {
+bool Claims::is_path_impaired(Index first, Index other, const Physics& physics) const {
   for (Index member = 0; member < site_->members.size(); ++member) {
     const Index host = site_->members[member].host;
-    if ((host == one || host == other) &&
-        physics.has(Defect::port_blocked, host == one ? other : one, member))
+    if ((host == first || host == other) &&
+        physics.has(Defect::port_blocked, host == first ? other : first, member))
       return true;
   }
-  return !physics.connects(one, other) || physics.drops_large(one, other) || physics.is_lossy(one, other);
+  return !physics.connects(first, other) || physics.drops_large(first, other) ||
+         physics.is_lossy(first, other);
 }
 
 /// As in Resource, a process includes a firewall in front of it.
@@ -73,9 +74,9 @@ bool Claims::is_member_impaired(Index member, const Physics& physics) const {
 /// Whether the two hosts that end the summary, "between a and b.", are connected.
 bool Claims::is_on_working_path(const Physics& physics) const {
   const auto words = split(cause_->summary, ' ');
-  const Index one = find_host(words[words.size() - 3]);
+  const Index first = find_host(words[words.size() - 3]);
   const Index other = find_host(words.back().substr(0, words.back().size() - 1));
-  return std::max(one, other) < site_->hosts.size() && physics.connects(one, other);
+  return std::max(first, other) < site_->hosts.size() && physics.connects(first, other);
 }
 
 bool Claims::is_impaired(std::string_view resource, const Faults& faults) const {
@@ -106,8 +107,9 @@ bool Claims::is_impaired(std::string_view resource, const Faults& faults) const 
 }
 
 bool Claims::blames_healthy(const Faults& faults) const {
-  return !is_impaired(subject(), faults) ||
-         std::ranges::none_of(cause_->suspects, [&](const auto& one) { return is_impaired(one, faults); });
+  return !is_impaired(subject(), faults) || std::ranges::none_of(cause_->suspects, [&](const auto& suspect) {
+    return is_impaired(suspect, faults);
+  });
 }
 
 std::string_view Claims::false_phrase(const Faults& faults) const {

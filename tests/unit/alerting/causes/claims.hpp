@@ -27,7 +27,7 @@ class Claims {
   Index find_member(std::string_view name) const;
   bool is_on_working_path(const Physics& physics) const;
   bool is_impaired(std::string_view resource, const Faults& faults) const;
-  bool is_path_impaired(Index one, Index other, const Physics& physics) const;
+  bool is_path_impaired(Index first, Index other, const Physics& physics) const;
   bool is_member_impaired(Index member, const Physics& physics) const;
 
   const Installation* site_;

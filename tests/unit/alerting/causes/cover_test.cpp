@@ -27,8 +27,8 @@ ResourceBits bits_of(const Numbers& numbers) {
 
 std::vector<ResourceBits> all_smallest_covers(const std::vector<Numbers>& suspects) {
   std::vector<ResourceBits> needs, covers;
-  for (const auto& one : suspects) {
-    if (!one.empty()) needs.push_back(bits_of(one));
+  for (const auto& suspect : suspects) {
+    if (!suspect.empty()) needs.push_back(bits_of(suspect));
   }
   for (ResourceBits set = 0; set < 1U << kCoverResources; ++set) {
     if (!covers.empty() && std::popcount(set) > std::popcount(covers.front())) continue;
@@ -123,9 +123,9 @@ TEST(SmallestCover, AGroupThatIsTooHardDoesNotHideAnEasyOne) {
   constexpr std::uint32_t kTangled = 200;
   installation::Dice dice(1);
   std::vector<Numbers> suspects(1000);
-  for (auto& one : suspects) {
+  for (auto& suspect : suspects) {
     const auto first = static_cast<std::uint32_t>(dice.below(kTangled / 2));
-    one = {first, static_cast<std::uint32_t>(dice.between(first + 1, kTangled - 1))};
+    suspect = {first, static_cast<std::uint32_t>(dice.between(first + 1, kTangled - 1))};
   }
   suspects.push_back({kTangled});
   EXPECT_THAT(smallest_cover(suspects, kTangled + 1),

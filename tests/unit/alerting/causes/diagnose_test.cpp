@@ -31,9 +31,9 @@ class Naming : public testing::Test {
                                                   .at = site_.now});
   }
   void report(const std::string& reporter, const std::string& member, Step step, Outcome outcome) {
-    auto& one = probe(reporter.substr(0, 1), member, step, outcome);
-    one.origin.clear();
-    one.reporter = reporter;
+    auto& observation = probe(reporter.substr(0, 1), member, step, outcome);
+    observation.origin.clear();
+    observation.reporter = reporter;
   }
   void report_hung_disk(const std::string& host) {
     probe(host, host + ":host", Step::write, Outcome::disk_stalled).member.clear();
@@ -47,7 +47,7 @@ class Naming : public testing::Test {
   std::vector<Finding> findings() const {
     std::vector<const Observation*> pointers;
     pointers.reserve(observations_.size());
-    for (const auto& one : observations_) pointers.push_back(&one);
+    for (const auto& observation : observations_) pointers.push_back(&observation);
     return diagnose(pointers, site_, {});
   }
   std::vector<std::string> summaries() const {

@@ -36,7 +36,7 @@ const TargetState& state_of(const SimulatedDaemon& daemon, const Affected& affec
 /// The hosts that the labels and the suspects of a cause mention.
 bool mentions_host(const Cause& cause, const std::string& host) {
   return cause.host == host || cause.peer == host ||
-         std::ranges::any_of(cause.suspects, [&host](const auto& one) { return one.contains(host); });
+         std::ranges::any_of(cause.suspects, [&host](const auto& suspect) { return suspect.contains(host); });
 }
 
 void check_members(const Cause& cause, const Affected& affected, const TargetState& target,

@@ -53,9 +53,9 @@ causes::Causes diagnose_causes(const std::vector<const Observation*>& observatio
 ResourceNames common_labels(const causes::Causes& found) {
   using enum causes::Kind;
   ResourceNames labels;
-  for (const auto& one : found) {
-    if (one.kind != resolver_failing && one.kind != login_rejected && one.kind != clock_skewed)
-      labels.insert(fmt::format("{} {} {}", name(one.kind), one.ends(), one.member));
+  for (const auto& cause : found) {
+    if (cause.kind != resolver_failing && cause.kind != login_rejected && cause.kind != clock_skewed)
+      labels.insert(fmt::format("{} {} {}", name(cause.kind), cause.ends(), cause.member));
   }
   return labels;
 }
@@ -89,8 +89,9 @@ class Trial {
 
   void score_precision(Score& score) const {
     const auto faulty = faulty_resources(case_->site, case_->faults);
-    if (std::ranges::any_of(equivalent_,
-                            [&](const Faults& one) { return faulty_resources(case_->site, one) != faulty; }))
+    if (std::ranges::any_of(equivalent_, [&](const Faults& alternative) {
+          return faulty_resources(case_->site, alternative) != faulty;
+        }))
       return;
     ++score.determined;
     ResourceNames named, suspected;
@@ -122,14 +123,16 @@ class Trial {
         return for_all_equivalent ? std::ranges::all_of(equivalent_, holds) : holds(case_->faults);
       });
     };
-    const auto blames = [](const Claims& claims, const Faults& one) { return claims.blames_healthy(one); };
+    const auto blames = [](const Claims& claims, const Faults& alternative) {
+      return claims.blames_healthy(alternative);
+    };
     if (any_cause(blames, true)) {
       count(score.wrong, "wrong");
     } else if (any_cause(blames, false)) {
       count(score.misled, "misled");
     }
-    const auto errs = [](const Claims& claims, const Faults& one) {
-      return !claims.false_phrase(one).empty();
+    const auto errs = [](const Claims& claims, const Faults& alternative) {
+      return !claims.false_phrase(alternative).empty();
     };
     if (any_cause(errs, true)) {
       count(score.false_summaries, "false summary");

@@ -60,8 +60,8 @@ Fault draw_fault(const std::vector<Fault>& possible, Dice& dice) {
   for (;;) {
     const auto defect = static_cast<Defect>(dice.between(1, std::to_underlying(Defect::one_way)));
     std::vector<Fault> choices;
-    for (const auto& one : possible) {
-      if (one.defect == defect) choices.push_back(one);
+    for (const auto& candidate : possible) {
+      if (candidate.defect == defect) choices.push_back(candidate);
     }
     if (!choices.empty()) return choices[dice.below(choices.size())];
   }
@@ -84,9 +84,10 @@ class EquivalenceSearch {
   std::vector<Faults> run(const std::vector<Fault>& possible, const Faults& truth) {
     if (abnormal_ == 0) return {truth, Faults()};
     std::vector<Fault> candidates;
-    for (const auto& one : possible) {
-      if (is_involved_[one.host] && (one.defect < Defect::path_cut || is_involved_[one.other]))
-        candidates.push_back(one);
+    for (const auto& candidate : possible) {
+      if (is_involved_[candidate.host] &&
+          (candidate.defect < Defect::path_cut || is_involved_[candidate.other]))
+        candidates.push_back(candidate);
     }
     const auto pivot = results_.front().question;
     const auto normal = result_of(Physics(*site_, {}), pivot);
@@ -194,10 +195,10 @@ std::vector<Fault> possible_faults(const Installation& site) {
   const Traffic traffic(site);
   std::vector<Fault> out;
   std::set<Index> networked, servers;
-  for (const auto& [one, other] : traffic.paths) {
-    networked.insert({one, other});
-    for (const auto defect : {path_cut, mtu, lossy_path, one_way}) out.push_back({defect, one, other});
-    out.push_back({one_way, other, one});
+  for (const auto& [first, other] : traffic.paths) {
+    networked.insert({first, other});
+    for (const auto defect : {path_cut, mtu, lossy_path, one_way}) out.push_back({defect, first, other});
+    out.push_back({one_way, other, first});
   }
   for (const auto& [from, member] : traffic.ports) out.push_back({port_blocked, from, member});
   for (Index member = 0; member < site.members.size(); ++member) {
@@ -267,13 +268,13 @@ Physics::Physics(const Installation& site, const Faults& faults)
     : site_(&site), members_(site.members.data()), clusters_(site.clusters.data()), faults_(faults) {}
 
 bool Physics::has(Defect defect, Index host, Index other) const {
-  const auto& [one, two] = faults_;
-  return (one.defect == defect && one.host == host && one.other == other) ||
-         (two.defect == defect && two.host == host && two.other == other);
+  const auto& [first, second] = faults_;
+  return (first.defect == defect && first.host == host && first.other == other) ||
+         (second.defect == defect && second.host == host && second.other == other);
 }
 
-bool Physics::on_path(Defect defect, Index one, Index other) const {
-  return one < other ? has(defect, one, other) : has(defect, other, one);
+bool Physics::on_path(Defect defect, Index first, Index other) const {
+  return first < other ? has(defect, first, other) : has(defect, other, first);
 }
 
 bool Physics::passes(Index from, Index to) const {
@@ -285,9 +286,9 @@ bool Physics::passes(Index from, Index to) const {
   return !on_path(Defect::path_cut, from, to) && !has(Defect::one_way, from, to);
 }
 
-bool Physics::is_lossy(Index one, Index other) const {
-  return one != other && (has(Defect::lossy_link, one) || has(Defect::lossy_link, other) ||
-                          on_path(Defect::lossy_path, one, other));
+bool Physics::is_lossy(Index first, Index other) const {
+  return first != other && (has(Defect::lossy_link, first) || has(Defect::lossy_link, other) ||
+                            on_path(Defect::lossy_path, first, other));
 }
 
 Disk Physics::disk(Index host) const {
@@ -307,14 +308,14 @@ bool Physics::hangs(Index member) const {
          (clusters_[members_[member].cluster].system == System::redis && has(Defect::disk_hung, host));
 }
 
-bool Physics::talks(Index one, Index other) const {
-  const Index from = members_[one].host, to = members_[other].host;
-  if (!is_running(one) || !is_running(other) || hangs(one) || hangs(other) || !connects(from, to))
+bool Physics::talks(Index first, Index other) const {
+  const Index from = members_[first].host, to = members_[other].host;
+  if (!is_running(first) || !is_running(other) || hangs(first) || hangs(other) || !connects(from, to))
     return false;
-  if (has(Defect::peers_rejected, from, one) || has(Defect::peers_rejected, to, other)) return false;
+  if (has(Defect::peers_rejected, from, first) || has(Defect::peers_rejected, to, other)) return false;
   // A replica connects to its primary, whereas voters connect in both directions.
-  const bool is_mutual = clusters_[members_[one].cluster].system == System::etcd;
-  return !has(Defect::port_blocked, from, other) && !(is_mutual && has(Defect::port_blocked, to, one));
+  const bool is_mutual = clusters_[members_[first].cluster].system == System::etcd;
+  return !has(Defect::port_blocked, from, other) && !(is_mutual && has(Defect::port_blocked, to, first));
 }
 
 Reply Physics::reply(Index from, Index member) const {

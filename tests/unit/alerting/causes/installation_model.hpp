@@ -138,16 +138,16 @@ class Physics {
   bool has(Defect defect, Index host, Index other = kNobody) const;
   bool is_up(Index host) const { return !has(Defect::host_down, host); }
   bool passes(Index from, Index to) const;
-  bool connects(Index one, Index other) const { return passes(one, other) && passes(other, one); }
-  bool drops_large(Index one, Index other) const { return on_path(Defect::mtu, one, other); }
-  bool is_lossy(Index one, Index other) const;
+  bool connects(Index first, Index other) const { return passes(first, other) && passes(other, first); }
+  bool drops_large(Index first, Index other) const { return on_path(Defect::mtu, first, other); }
+  bool is_lossy(Index first, Index other) const;
   bool is_running(Index member) const;
   bool hangs(Index member) const;
   /// Whether heartbeats pass between two members.
-  bool talks(Index one, Index other) const;
+  bool talks(Index first, Index other) const;
 
  private:
-  bool on_path(Defect defect, Index one, Index other) const;
+  bool on_path(Defect defect, Index first, Index other) const;
   Reply reply(Index from, Index member) const;
   Index count_contacts(Index member) const;
   Index leader_of(const Cluster& cluster) const;

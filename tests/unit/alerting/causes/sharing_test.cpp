@@ -54,7 +54,7 @@ bool fetch_into(PeerObservations& peers, Observations fetched, int second) {
 
 Observations select_from(const Observations& observations) {
   std::vector<const Observation*> pointers;
-  for (const auto& one : observations) pointers.push_back(&one);
+  for (const auto& observation : observations) pointers.push_back(&observation);
   return select_shared(pointers);
 }
 
@@ -72,7 +72,7 @@ TEST(PeerObservations, ANewerResultReplacesAnOlderOne) {
 
 TEST(PeerObservations, KeepARefusalBesideTheReplyOfItsHost) {
   Observations fetched{echo_of("a", "b", Outcome::succeeded), echo_of("a", "b", Outcome::refused)};
-  for (auto& one : fetched) one.step = Step::connect;
+  for (auto& observation : fetched) observation.step = Step::connect;
   PeerObservations peers;
   fetch_into(peers, fetched, 0);
   EXPECT_EQ(peers.current("own", at_second(0)).size(), 2U);
@@ -143,13 +143,14 @@ TEST(SelectShared, AFloodOfRelayedFailuresDoesNotDisplaceOwnObservations) {
   auto all = invented_failures("x");
   std::ranges::move(invented_failures("y"), std::back_inserter(all));
   // Long texts reach the limit in bytes first.
-  for (auto& one : all) one.detail = one.target = one.system = std::string(1000, 'x');
+  for (auto& observation : all)
+    observation.detail = observation.target = observation.system = std::string(1000, 'x');
   all.push_back(echo_of("", "a", Outcome::timed_out));
   all.push_back(echo_of("", "b", Outcome::succeeded));
   const auto text = print_observations(select_from(all), at_second(0));
   EXPECT_LE(text.size(), kMaxSharedBytes);
   auto received = installation::parse_served(text, "own", at_second(0));
-  std::erase_if(received, [](const Observation& one) { return one.origin != "own"; });
+  std::erase_if(received, [](const Observation& observation) { return observation.origin != "own"; });
   EXPECT_THAT(received,
               testing::UnorderedElementsAre(Field(&Observation::host, "a"), Field(&Observation::host, "b")));
 }

@@ -226,7 +226,7 @@ std::vector<const Observation*> SimulatedDaemon::observations() {
   own_ = causes::observe(targets(), shared_, viewpoint());
   std::vector<const Observation*> all;
   for (const auto* list : {&own_, &shared_}) {
-    for (const auto& one : *list) all.push_back(&one);
+    for (const auto& observation : *list) all.push_back(&observation);
   }
   return all;
 }

@@ -25,8 +25,8 @@ class CheckWarnings : public testing::Test {
     const auto inputs = read_inputs(folder.write("q.yml", text), "");
     EXPECT_THAT(inputs.problems, IsEmpty()) << inputs.problems.front().print();
     std::vector<std::string> out;
-    for (const auto& one : lost_alert_warnings(inputs))
-      out.push_back(fmt::format("{}: {}", one.line, one.text));
+    for (const auto& warning : lost_alert_warnings(inputs))
+      out.push_back(fmt::format("{}: {}", warning.line, warning.text));
     return out;
   }
 

@@ -11,10 +11,10 @@ TEST(ShownName, IsTheNameWhereItIsHarmless) {
 
 TEST(ShownName, TwoNamesNeverBecomeOne) {
   const std::string longest(300, 'g');
-  const auto one = shown_name(longest + "1", 255), other = shown_name(longest + "2", 255);
-  EXPECT_NE(one, other);
-  EXPECT_EQ(one.size(), 255U);
-  EXPECT_EQ(shown_name(one, 255), one);
+  const auto first = shown_name(longest + "1", 255), other = shown_name(longest + "2", 255);
+  EXPECT_NE(first, other);
+  EXPECT_EQ(first.size(), 255U);
+  EXPECT_EQ(shown_name(first, 255), first);
   EXPECT_NE(shown_name("line one\nline two", 255), "line one line two");
 }
 

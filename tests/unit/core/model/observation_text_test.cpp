@@ -57,9 +57,9 @@ TEST_F(ObservationText, EveryStepAndOutcomeIsReadAgain) {
   static_assert(kOutcomeNames.size() == std::to_underlying(Outcome::skewed) + 1U);
   Observations all;
   for (std::size_t i = 0; i < kStepNames.size() * kOutcomeNames.size(); ++i) {
-    auto& one = all.emplace_back(example());
-    one.step = static_cast<Step>(i % kStepNames.size());
-    one.outcome = static_cast<Outcome>(i / kStepNames.size());
+    auto& observation = all.emplace_back(example());
+    observation.step = static_cast<Step>(i % kStepNames.size());
+    observation.outcome = static_cast<Outcome>(i / kStepNames.size());
   }
   EXPECT_EQ(round_trip(all), all);
 }
@@ -75,9 +75,10 @@ TEST_F(ObservationText, ThePeriodIsNarrowedByTheRequestOnTheReceiversClock) {
   const SteadyTime sent{std::chrono::hours(7)};
   const auto received = sent + std::chrono::seconds(1);
   const auto text = print_observations(Observations{example()}, kNow);
-  const auto one = parse_observations(text, "peer", {.sent = sent, .received = received}).value().at(0);
-  EXPECT_EQ(one.since, received - std::chrono::seconds(90));
-  EXPECT_EQ(one.at, sent - std::chrono::seconds(2));
+  const auto observation =
+      parse_observations(text, "peer", {.sent = sent, .received = received}).value().at(0);
+  EXPECT_EQ(observation.since, received - std::chrono::seconds(90));
+  EXPECT_EQ(observation.at, sent - std::chrono::seconds(2));
 }
 
 TEST_F(ObservationText, OldObservationsAreNeitherSharedNorAccepted) {
@@ -106,10 +107,10 @@ TEST_F(ObservationText, TheSizeIsLimited) {
 }
 
 TEST_F(ObservationText, AServersTextCannotAddALineOrAField) {
-  auto one = example();
-  one.member = "c\td";
-  one.detail = "full\n" + line("lead\tsucceeded\t0\t0\t0\t");
-  const auto again = round_trip({one});
+  auto observation = example();
+  observation.member = "c\td";
+  observation.detail = "full\n" + line("lead\tsucceeded\t0\t0\t0\t");
+  const auto again = round_trip({observation});
   ASSERT_EQ(again.size(), 1U);
   EXPECT_EQ(again[0].member, "c d");
   EXPECT_EQ(again[0].step, Step::heartbeat);
@@ -135,9 +136,9 @@ TEST_F(ObservationText, MalformedLinesAreSkipped) {
 }
 
 TEST_F(ObservationText, ExtremeNumbersAreClamped) {
-  const auto one = parse_lines(line("clock\tskewed\t9223372036854775807\t0\t-1e308\t")).at(0);
-  EXPECT_EQ(kNow - one.since, std::chrono::days(365));
-  EXPECT_EQ(one.value, -1e9);
+  const auto observation = parse_lines(line("clock\tskewed\t9223372036854775807\t0\t-1e308\t")).at(0);
+  EXPECT_EQ(kNow - observation.since, std::chrono::days(365));
+  EXPECT_EQ(observation.value, -1e9);
 }
 
 TEST_F(ObservationText, OtherResponsesAreRejected) {

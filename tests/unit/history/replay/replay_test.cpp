@@ -242,17 +242,17 @@ TEST(Replay, OneAlertFiresAsItDoesAmongAllRules) {
   ASSERT_TRUE(all);
   const auto starts = [](const std::vector<Fired>& fired, std::string_view alert) {
     std::vector<std::pair<std::string, WallTime>> out;
-    for (const auto& one : fired) {
-      if (one.alert == alert) out.emplace_back(one.subject, one.from);
+    for (const auto& episode : fired) {
+      if (episode.alert == alert) out.emplace_back(episode.subject, episode.from);
     }
     return out;
   };
   for (const auto* alert : {"Second", "Leaderless", "Stopped"}) {
-    const auto one = play_alert(from_text(text), WallTime(), alert, groups, every_second(), {}, 1U << 20U);
-    ASSERT_TRUE(one) << alert;
-    EXPECT_FALSE(one->fired[0].empty()) << alert;
-    EXPECT_EQ(one->fired[0].size(), starts(all->fired[0], alert).size()) << alert;
-    EXPECT_EQ(starts(one->fired[0], alert), starts(all->fired[0], alert)) << alert;
+    const auto alone = play_alert(from_text(text), WallTime(), alert, groups, every_second(), {}, 1U << 20U);
+    ASSERT_TRUE(alone) << alert;
+    EXPECT_FALSE(alone->fired[0].empty()) << alert;
+    EXPECT_EQ(alone->fired[0].size(), starts(all->fired[0], alert).size()) << alert;
+    EXPECT_EQ(starts(alone->fired[0], alert), starts(all->fired[0], alert)) << alert;
   }
   const auto none = play_alert(from_text(text), WallTime(), "Unrecorded", groups, every_second(), {}, 0);
   ASSERT_TRUE(none);

@@ -136,25 +136,25 @@ TEST(RulePlayer, AGapIsNoTimeInWhichAConditionHeld) {
 }
 
 TEST(FiredBook, FindsTheSameAlertInAnother) {
-  Fired one{.alert = "A",
-            .target = {"etcd", "a"},
-            .subject = "A member=x",
-            .from = WallTime(100s),
-            .to = WallTime(130s)};
-  auto other = one;
+  Fired episode{.alert = "A",
+                .target = {"etcd", "a"},
+                .subject = "A member=x",
+                .from = WallTime(100s),
+                .to = WallTime(130s)};
+  auto other = episode;
   other.from = WallTime(150s);
   other.to.reset();
-  EXPECT_EQ(find_same(one, {other}, 10s), nullptr);
-  EXPECT_NE(find_same(one, {other}, 20s), nullptr);
-  EXPECT_NE(find_same(other, {one}, 20s), nullptr);
-  EXPECT_EQ(find_same(other, {one, other}, 1h)->from, other.from) << "the nearest, not the first";
+  EXPECT_EQ(find_same(episode, {other}, 10s), nullptr);
+  EXPECT_NE(find_same(episode, {other}, 20s), nullptr);
+  EXPECT_NE(find_same(other, {episode}, 20s), nullptr);
+  EXPECT_EQ(find_same(other, {episode, other}, 1h)->from, other.from) << "the nearest, not the first";
   other.subject = "A member=y";
-  EXPECT_EQ(find_same(one, {other}, 1h), nullptr);
+  EXPECT_EQ(find_same(episode, {other}, 1h), nullptr);
   // The labels of the scrape were set since.
   other.subject = "A job=j member=x";
-  EXPECT_NE(find_same(one, {other}, 1h), nullptr);
+  EXPECT_NE(find_same(episode, {other}, 1h), nullptr);
   other.alert = "B";
-  EXPECT_EQ(find_same(one, {other}, 1h), nullptr);
+  EXPECT_EQ(find_same(episode, {other}, 1h), nullptr);
 }
 
 }  // namespace

@@ -94,8 +94,8 @@ TEST_P(RecordedTrace, RecordedAgainItComesOutTheSame) {
   std::string text;
   recording::write(text, run, rounds);
   std::size_t at = 0;
-  recording::Reader reader({.find_family = find_family, .take = [&](recording::Recorded one) {
-                              const auto again = second.play(std::move(one));
+  recording::Reader reader({.find_family = find_family, .take = [&](recording::Recorded recorded) {
+                              const auto again = second.play(std::move(recorded));
                               ASSERT_LT(at, rounds.size());
                               EXPECT_EQ(again->looks.size(), rounds[at]->looks.size());
                               EXPECT_EQ(values_of(*again), values_of(*rounds[at++]));

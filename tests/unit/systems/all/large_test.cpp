@@ -76,7 +76,7 @@ class Large : public ::testing::Test {
   /// Those of the last round that contain `part`.
   std::ptrdiff_t requests(std::string_view part) const {
     return std::ranges::count_if(std::span(http_.requests()).subspan(first_request_),
-                                 [part](const auto& one) { return one.line.contains(part); });
+                                 [part](const auto& entry) { return entry.line.contains(part); });
   }
   std::optional<double> seen(const std::string& family, std::string_view label = "",
                              std::string_view is = "") const {

@@ -194,9 +194,9 @@ TEST(Application, AllActiveInstancesHaveNoLeader) {
 }
 
 TEST(Application, APointerWithoutAValueGivesAnUnknownRoleAndAWarning) {
-  const TextCluster one(kApplication, {job(1, true)}, "leader: {pointer: /leader}");
-  EXPECT_FALSE(one.value("quorumwatch_leader_absent_seconds"));
-  EXPECT_THAT(one.warnings(), HasSubstr("no response has a value for /leader"));
+  const TextCluster single(kApplication, {job(1, true)}, "leader: {pointer: /leader}");
+  EXPECT_FALSE(single.value("quorumwatch_leader_absent_seconds"));
+  EXPECT_THAT(single.warnings(), HasSubstr("no response has a value for /leader"));
 }
 
 TEST(Application, RefusesKeysThatContradictEachOther) {
@@ -234,8 +234,8 @@ TEST(Application, StandbysThatRefuseConnectionsSucceedOnlyIfTheyYieldClaims) {
 }
 
 TEST(Application, AnErrorStatusKeepsItsCode) {
-  const TextCluster one(kApplication, {Words{{"GET / HTTP/1.1", http("", "500 No")}}}, kByName);
-  const auto& error = one.round().facts->unanswered.at(0).error;
+  const TextCluster single(kApplication, {Words{{"GET / HTTP/1.1", http("", "500 No")}}}, kByName);
+  const auto& error = single.round().facts->unanswered.at(0).error;
   EXPECT_EQ(error.step(), ErrorStep::request);
   EXPECT_EQ(error.code(), "HTTP_500");
 }

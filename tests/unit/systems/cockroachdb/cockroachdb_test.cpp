@@ -58,20 +58,20 @@ TEST(Cockroachdb, ATrippedBreakerIsAnUnavailableRangeOnlyWhileANodeIsDown) {
 }
 
 TEST(Cockroachdb, ThePublicServiceIsABalancerAndAReplacedNodeIsNone) {
-  TextCluster one(kCockroachdb, {roach(1, 3)});
-  one.member(0) = roach(2, 3);
-  one.run_round();
-  EXPECT_TRUE(one.round().success);
-  one.member(0) = roach(1, 3);
-  one.run_round();
-  EXPECT_THAT(one.round().reason, HasSubstr("load balancer"));
+  TextCluster single(kCockroachdb, {roach(1, 3)});
+  single.member(0) = roach(2, 3);
+  single.run_round();
+  EXPECT_TRUE(single.round().success);
+  single.member(0) = roach(1, 3);
+  single.run_round();
+  EXPECT_THAT(single.round().reason, HasSubstr("load balancer"));
 }
 
 TEST(Cockroachdb, ARedirectMeansThatTheNodeRequiresTls) {
   Words secure;
   secure["GET /_status/vars HTTP/1.1"] = http("", "307 Temporary Redirect");
-  const TextCluster one(kCockroachdb, std::vector<Words>(1, secure));
-  const auto& error = one.round().facts->unanswered.at(0).error;
+  const TextCluster single(kCockroachdb, std::vector<Words>(1, secure));
+  const auto& error = single.round().facts->unanswered.at(0).error;
   EXPECT_THAT(error.message(), HasSubstr("set 'tls'"));
   EXPECT_EQ(error.step(), ErrorStep::request);
   EXPECT_EQ(error.code(), "HTTP_307");

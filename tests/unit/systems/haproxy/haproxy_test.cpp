@@ -21,9 +21,9 @@ constexpr const char* kOneUp = "backends: [{name: b, expect: one_up}], check_int
 
 std::optional<double> splits_with(const std::vector<std::string>& servers,
                                   const std::string& options = kOneUp) {
-  TextCluster one(kHaproxy, {proxy(servers)}, options);
-  one.run_round();
-  return one.value("quorumwatch_split_brain");
+  TextCluster single(kHaproxy, {proxy(servers)}, options);
+  single.run_round();
+  return single.value("quorumwatch_split_brain");
 }
 
 TEST(Haproxy, TwoUpAreTwoLeadersOnlyWhereTheChecksHadTheirTime) {
@@ -35,11 +35,11 @@ TEST(Haproxy, TwoUpAreTwoLeadersOnlyWhereTheChecksHadTheirTime) {
 }
 
 TEST(Haproxy, SpareSlotsAndStandbysAreNotExpected) {
-  const TextCluster one(kHaproxy, {proxy({"UP", "UP 2/3", "MAINT", "MAINT (resolution)", "DRAIN"})},
-                        "backends: [{name: b}, {name: typo}]");
-  EXPECT_EQ(one.value("quorumwatch_backend_usable_servers"), 2);
-  EXPECT_EQ(one.value("quorumwatch_backend_expected_servers"), 2);
-  EXPECT_THAT(one.warnings(), HasSubstr("no backend typo"));
+  const TextCluster single(kHaproxy, {proxy({"UP", "UP 2/3", "MAINT", "MAINT (resolution)", "DRAIN"})},
+                           "backends: [{name: b}, {name: typo}]");
+  EXPECT_EQ(single.value("quorumwatch_backend_usable_servers"), 2);
+  EXPECT_EQ(single.value("quorumwatch_backend_expected_servers"), 2);
+  EXPECT_THAT(single.warnings(), HasSubstr("no backend typo"));
   EXPECT_EQ(
       TextCluster(kHaproxy, {proxy({"UP", "DOWN", "DOWN"})}).value("quorumwatch_backend_expected_servers"),
       1);
@@ -55,9 +55,9 @@ TEST(Haproxy, OnlyAnOperatorsMaintenanceLowersTheExpectationToZero) {
 
 TEST(Haproxy, ANameOverridesThePatternsOfWhichTheFirstWins) {
   const auto expected = [](const std::string& backends) {
-    const TextCluster one(kHaproxy, {proxy({"UP", "DOWN"})}, "backends: [" + backends + "]");
-    EXPECT_EQ(one.warnings(), "");
-    return one.value("quorumwatch_backend_expected_servers");
+    const TextCluster single(kHaproxy, {proxy({"UP", "DOWN"})}, "backends: [" + backends + "]");
+    EXPECT_EQ(single.warnings(), "");
+    return single.value("quorumwatch_backend_expected_servers");
   };
   EXPECT_FALSE(expected("{name: b, expect: ignore}, {name: gone, expect: ignore}"));
   EXPECT_FALSE(expected("{match: 'a|b', expect: ignore}, {match: '.*'}"));
@@ -67,10 +67,10 @@ TEST(Haproxy, ANameOverridesThePatternsOfWhichTheFirstWins) {
 
 TEST(Haproxy, TheLoadIsWeighedAsItIsBalanced) {
   const auto imbalance = [](const std::vector<std::string>& then, const std::string& algorithm) {
-    TextCluster one(kHaproxy, {proxy({"UP,9000", "UP,1000"}, algorithm)});
-    one.member(0) = proxy(then, algorithm);
-    one.run_round();
-    return one.value("quorumwatch_backend_imbalance_ratio");
+    TextCluster single(kHaproxy, {proxy({"UP,9000", "UP,1000"}, algorithm)});
+    single.member(0) = proxy(then, algorithm);
+    single.run_round();
+    return single.value("quorumwatch_backend_imbalance_ratio");
   };
   EXPECT_EQ(imbalance({"UP,9100,90", "UP,1100,10"}, "roundrobin"), 1);
   EXPECT_EQ(imbalance({"UP,9300", "UP,1100"}, "roundrobin"), 3);
@@ -80,8 +80,8 @@ TEST(Haproxy, TheLoadIsWeighedAsItIsBalanced) {
 }
 
 TEST(Haproxy, AWrongPathKeepsItsStatusCode) {
-  const TextCluster one(kHaproxy, {Words{{"GET /stats;csv HTTP/1.1", http("", "404 No")}}});
-  const auto& error = one.round().facts->unanswered.at(0).error;
+  const TextCluster single(kHaproxy, {Words{{"GET /stats;csv HTTP/1.1", http("", "404 No")}}});
+  const auto& error = single.round().facts->unanswered.at(0).error;
   EXPECT_EQ(error.step(), ErrorStep::request);
   EXPECT_EQ(error.code(), "HTTP_404");
 }

@@ -31,15 +31,15 @@ std::string worst_status(const TextCluster& cluster) {
 }
 
 TEST(Temporal, DeadWorkersAreSeenAfterTheCountHasFallenToZero) {
-  const TextCluster one(
+  const TextCluster single(
       kTemporal,
       {front_end(
           R"("stats":{})", 40,
           R"({"state":"PENDING_WORKFLOW_TASK_STATE_SCHEDULED","scheduledTime":"2026-11-21T09:00:00Z"})")},
       kJobs);
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 40);
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_seconds"), 3 * 3600);
-  EXPECT_EQ(worst_status(one), "stopped");
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_messages"), 40);
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_seconds"), 3 * 3600);
+  EXPECT_EQ(worst_status(single), "stopped");
 }
 
 TEST(Temporal, NoWorkersAreNeededWithoutPendingTasks) {
@@ -48,11 +48,11 @@ TEST(Temporal, NoWorkersAreNeededWithoutPendingTasks) {
 }
 
 TEST(Temporal, AWorkflowThatFailsIsNoLackOfWorkers) {
-  const TextCluster one(kTemporal,
-                        {front_end(kPoller + std::string(R"("stats":{})"), 1,
-                                   R"({"state":"PENDING_WORKFLOW_TASK_STATE_STARTED","attempt":9})")},
-                        kJobs);
-  EXPECT_EQ(worst_status(one), "poison");
+  const TextCluster single(kTemporal,
+                           {front_end(kPoller + std::string(R"("stats":{})"), 1,
+                                      R"({"state":"PENDING_WORKFLOW_TASK_STATE_STARTED","attempt":9})")},
+                           kJobs);
+  EXPECT_EQ(worst_status(single), "poison");
 }
 
 TEST(Temporal, TasksOfCancelledWorkflowsAreNoBacklog) {
@@ -83,21 +83,21 @@ TEST(Temporal, AnActivityWithAFreshHeartbeatProvesAWorker) {
   const std::string waiting =
       R"({"state":"PENDING_ACTIVITY_STATE_SCHEDULED","scheduledTime":"2026-11-21T11:45:00Z"},)";
   for (const std::string time : {"11:59:40", "11:50:00"}) {
-    const TextCluster one(
+    const TextCluster single(
         kTemporal,
         {with_activity(kTwoOldTasks,
                        waiting +
                            R"({"state":"PENDING_ACTIVITY_STATE_STARTED","lastHeartbeatTime":"2026-11-21T)" +
                            time + "Z\"}")},
         kJobs);
-    EXPECT_EQ(worst_status(one), time == "11:59:40" ? "ok" : "stopped");
+    EXPECT_EQ(worst_status(single), time == "11:59:40" ? "ok" : "stopped");
   }
 }
 
 TEST(Temporal, ActivitiesOfTerminatedWorkflowsAreNoBacklog) {
-  const TextCluster one(kTemporal, {with_activity(kTwoOldTasks, "")}, kJobs);
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 0);
-  EXPECT_EQ(worst_status(one), "ok");
+  const TextCluster single(kTemporal, {with_activity(kTwoOldTasks, "")}, kJobs);
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_messages"), 0);
+  EXPECT_EQ(worst_status(single), "ok");
 }
 
 TEST(Temporal, AnActivityThatIsRetriedForManyWindowsIsPoison) {
@@ -117,9 +117,9 @@ TEST(Temporal, AWorkflowWithReportedProblemsCountsEvenIfItCannotBeDescribed) {
   server["GET /api/v1/namespaces/default/workflows"] =
       http(R"({"executions":[{"execution":{"workflowId":"order/17"}}]})");
   server["GET /api/v1/namespaces/default/workflows/order%2F17 HTTP/1.1"] = http("", "404 No");
-  const TextCluster one(kTemporal, {server}, kJobs);
-  EXPECT_EQ(worst_status(one), "poison");
-  EXPECT_THAT(one.warnings(), HasSubstr("workflow order/17"));
+  const TextCluster single(kTemporal, {server}, kJobs);
+  EXPECT_EQ(worst_status(single), "poison");
+  EXPECT_THAT(single.warnings(), HasSubstr("workflow order/17"));
 }
 
 TEST(Temporal, ReportsAMissingApiOrPermission) {
@@ -130,9 +130,9 @@ TEST(Temporal, ReportsAMissingApiOrPermission) {
   EXPECT_EQ(old.round().facts->unanswered.at(0).error.code(), "HTTP_404");
   auto server = front_end("");
   server["GET /api/v1/namespaces/default/task-queues/jobs"] = http("Request unauthorized.", "403 No");
-  const TextCluster one(kTemporal, {server}, kJobs);
-  EXPECT_THAT(one.warnings(), HasSubstr("403"));
-  EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
+  const TextCluster single(kTemporal, {server}, kJobs);
+  EXPECT_THAT(single.warnings(), HasSubstr("403"));
+  EXPECT_FALSE(single.value("quorumwatch_consumer_lag_messages"));
 }
 
 TEST(Temporal, ACachedAgeKeepsGrowing) {

@@ -34,15 +34,15 @@ class LargeTarget : public SchedulerTest {
   /// Returns once the probe has replied, while the only worker is busy with something else.
   void start_behind_a_busy_worker() {
     pool.post([this] { free_worker.wait(); });
-    auto one =
+    auto large =
         entry("large", Behaviour::answers, std::chrono::milliseconds(20), std::chrono::milliseconds(10));
-    one.make = [this, id = one.id]() -> Result<std::unique_ptr<probes::Target>> {
+    large.make = [this, id = large.id]() -> Result<std::unique_ptr<probes::Target>> {
       auto target = std::make_unique<probes::Target>(id, std::make_unique<ManyQueues>(deadline), clock);
       target->set_pool(&pool);
       return target;
     };
     scheduler = make();
-    EXPECT_TRUE(scheduler->replace({one}).empty());
+    EXPECT_TRUE(scheduler->replace({large}).empty());
     EXPECT_TRUE(run_until([this] { return deadline != SteadyTime(); }));
   }
 
