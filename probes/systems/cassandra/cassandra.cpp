@@ -53,6 +53,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
       co_return fail(ErrorKind::rejected,
                      "the node reports version 3: Cassandra 3 and managed services such as Amazon Keyspaces "
                      "are not supported because they do not expose each node's view of the cluster");
+
     const auto peers = co_await node.query("SELECT peer, peer_port, host_id FROM system.peers_v2", deadline);
     if (!peers) co_return std::unexpected(peers.error());
     auto gossip = co_await node.query(
@@ -72,13 +73,14 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
                                                ? hint(text, node.name())
                                                : gap(GapPart::membership, reason, text, node.name()));
     }
+
     const auto time = co_await node.query(
         "SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'", deadline);
     if (time && time->rows && !time->rows->empty())
       time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
                        std::chrono::milliseconds(1), state.other_facts);
-    if (const auto one = balancers_.observe(node, std::string(state.local["host_id"])); !one)
-      co_return std::unexpected(one.error());
+    if (const auto single = balancers_.observe(node, std::string(state.local["host_id"])); !single)
+      co_return std::unexpected(single.error());
     co_return answer;
   }
 
@@ -134,6 +136,7 @@ ProbeMaker read_cassandra(config::Fields& fields) {
   options.login = read_login(
       fields,
       "A role with LOGIN and with SELECT on system_views.gossip_info, if the nodes require authentication.");
+
   std::string table = "quorumwatch.staleness";
   const bool writes = fields.object(
       "staleness",
@@ -146,10 +149,12 @@ ProbeMaker read_cassandra(config::Fields& fields) {
                     "expected KEYSPACE.TABLE, using only letters, digits and '_'");
       });
   if (writes) options.table = table;
+
   clock_profile_field(fields, options.clock_profile);
   unused_read_check_field(fields);
   options.write_check =
       write_check_field(fields, "replacing the row in `quorumwatch.write_check` at LOCAL_QUORUM");
+
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto tls = ProbeContext::tls(options.access.tls);
     if (!tls) return std::unexpected(tls.error());

@@ -47,16 +47,17 @@ std::string_view release_line(const CassandraState& state) {
 void add_schemas(std::span<const Answer<CassandraState>> answers, Facts& into) {
   std::map<std::string_view, std::map<std::string_view, std::set<std::string_view>>>
       hosts;  // by release and schema
-  for (const auto& one : answers)
-    hosts[release_line(one.state)][one.state.local["schema_version"]].insert(one.state.local["host_id"]);
+  for (const auto& answer : answers)
+    hosts[release_line(answer.state)][answer.state.local["schema_version"]].insert(
+        answer.state.local["host_id"]);
   std::size_t most = 0;
-  for (const auto& one : answers) {
-    const auto& schemas = hosts[release_line(one.state)];
-    const auto own = one.state.local["schema_version"];
+  for (const auto& answer : answers) {
+    const auto& schemas = hosts[release_line(answer.state)];
+    const auto own = answer.state.local["schema_version"];
     const bool odd = std::ranges::any_of(schemas, [&](const auto& other) {
       return other.first != own && other.second.size() >= schemas.at(own).size();
     });
-    Readings(into).of("member", one.member).add(kCassandraOddSchema, odd);
+    Readings(into).of("member", answer.member).add(kCassandraOddSchema, odd);
     most = std::max(most, schemas.size());
   }
   Readings(into).add(kCassandraSchemas, most);
@@ -103,7 +104,7 @@ void add_gossip_view(const Answer<CassandraState>& answer, Facts& into) {
 void add_cassandra_ring(std::span<const Answer<CassandraState>> answers, Facts& into) {
   if (answers.empty()) return;
   add_schemas(answers, into);
-  for (const auto& one : answers) add_gossip_view(one, into);
+  for (const auto& answer : answers) add_gossip_view(answer, into);
 }
 
 }  // namespace qw::probes

@@ -112,6 +112,7 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
              "clocks are not checked: list each node by its own address",
              answer.member));
   }
+
   const auto* const best = find_best_informed(answers);
   if (best == nullptr) return;
   const auto& state = best->state.cluster;
@@ -124,6 +125,7 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
   if (state.blocks_new_indices) {
     facts.warnings.push_back(hint("the cluster blocks the creation of indices: check the free disk space"));
   }
+
   // An unreachable member may be any of the voters.
   if (!facts.unanswered.empty() || is_balancer(best->member)) return;
   std::vector<std::string> unlisted;
@@ -195,6 +197,7 @@ LeadershipClaim Nodes::make_claim(const Answer<Status>& answer, Statuses answers
     if (state.exclusions.contains(node.id)) claim.departed = answer.member;
     if (is_elected_unknowingly(answer.state, answers)) return claim;
   }
+
   claim.refuses_clients = !state.recovered;
   if (claim.refuses_clients && !state.master.empty()) return claim;
   claim.tenure.lineage = state.cluster_uuid;

@@ -144,7 +144,7 @@ Task<void> ShardPositions::poll(std::vector<HttpMember*> data_nodes, SteadyTime 
 void ShardPositions::add_facts(const std::vector<HttpMember*>& data_nodes, Facts& facts) const {
   const auto is_present = [&data_nodes](const std::string& member) {
     return std::ranges::any_of(data_nodes,
-                               [&member](const HttpMember* one) { return one->name() == member; });
+                               [&member](const HttpMember* node) { return node->name() == member; });
   };
   for (const auto& replicas : replicas_) {
     if (is_present(replicas.member)) facts.shard_replicas.push_back(replicas);

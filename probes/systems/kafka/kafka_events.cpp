@@ -48,6 +48,7 @@ std::vector<KafkaEvents::Unread> KafkaEvents::find_unread(const KafkaTopic& topi
     entered_ = std::make_shared<Entered>();
     places = {{"topic", identity}, {"partitions", std::to_string(topic.partitions.size())}};
   }
+
   const auto at_first = parse_uint64(places["partitions"]).value_or(topic.partitions.size());
   std::vector<Unread> out;
   std::int64_t skipped = 0;
@@ -66,6 +67,7 @@ std::vector<KafkaEvents::Unread> KafkaEvents::find_unread(const KafkaTopic& topi
     place = std::to_string(from);
     if (from != end) out.push_back({number, brokers.find(partition.leader), from, end});
   }
+
   if (skipped > 0)
     check_.skip(
         fmt::format("{} offsets were skipped because the check was behind for a whole window", skipped));
@@ -75,18 +77,19 @@ std::vector<KafkaEvents::Unread> KafkaEvents::find_unread(const KafkaTopic& topi
 Task<Result<bool>> KafkaEvents::read_all(std::vector<Unread> all, KafkaBrokers& brokers,
                                          SteadyTime deadline) {
   Result<bool> outcome = true;
-  if (std::erase_if(all, [](const Unread& one) { return one.leader == nullptr || !one.leader->well; }) > 0)
+  if (std::erase_if(
+          all, [](const Unread& unread) { return unread.leader == nullptr || !unread.leader->well; }) > 0)
     outcome = fail(ErrorKind::unreachable, "a partition leader is unreachable");
   const auto enough = deadline - (deadline - clock_.steady()) / 4;
   while (!all.empty()) {
     if (!check_.may_read() || clock_.steady() >= enough) co_return false;
-    const auto one = all.begin() + static_cast<std::ptrdiff_t>(turn_++ % all.size());
-    const auto before = one->from;
-    const auto fetched = co_await fetch(*one, brokers.aside(*one->leader), deadline);
+    const auto next = all.begin() + static_cast<std::ptrdiff_t>(turn_++ % all.size());
+    const auto before = next->from;
+    const auto fetched = co_await fetch(*next, brokers.aside(*next->leader), deadline);
     if (!fetched) outcome = std::unexpected(fetched.error());
-    check_.places()[std::to_string(one->partition)] = std::to_string(one->from);
+    check_.places()[std::to_string(next->partition)] = std::to_string(next->from);
     // An open transaction blocks further progress.
-    if (one->from == before || one->from >= one->end) all.erase(one);
+    if (next->from == before || next->from >= next->end) all.erase(next);
   }
   co_return outcome;
 }
@@ -97,6 +100,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   if (!done) co_return done;
   if (!connection.version_of<FetchRequest>())
     co_return fail(ErrorKind::protocol, "the broker offers no supported Fetch version");
+
   const auto most = static_cast<std::int32_t>(std::min(kMaxFetched, check_.options().max_bytes_per_second));
   std::vector<KafkaRequest> requests;
   requests.push_back(connection.prepare(FetchRequest{.topic = check_.options().topic,
@@ -113,6 +117,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   };
   done = co_await connection.exchange(std::move(requests), take, deadline);
   if (!done) co_return done;
+
   const auto error = fetched->reply.error;
   if (error == ErrorCode::offset_out_of_range) {
     check_.skip("the check's offset is no longer in the log");
@@ -123,6 +128,7 @@ Task<Result<void>> KafkaEvents::fetch(Unread& unread, KafkaConnection& connectio
   if (error == ErrorCode::topic_authorization_failed)
     co_return std::unexpected(wire::kafka::to_error(error).reworded("the user lacks Read on the topic"));
   if (error != ErrorCode::none) co_return std::unexpected(wire::kafka::to_error(error));
+
   co_await check_.enter(
       fetched->body.size(), [fetched, unread, entered = entered_](
                                 EventLedger& ledger, const wire::EventPointers& pointers, SteadyTime now) {

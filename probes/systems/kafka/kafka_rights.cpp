@@ -19,7 +19,7 @@ constexpr std::size_t kNamed = 3;
 
 struct RightWarning {
   std::uint64_t rounds;  ///< how long the warning stays after the last refusal
-  std::string_view one, many;
+  std::string_view singular, plural;
   std::string_view missing;
   std::string_view fix;
   std::optional<GapPart> hides;
@@ -77,9 +77,9 @@ void KafkaRights::add_warnings(Facts& into) {
       names += (named++ ? ", " : "") + sanitize(name);
     }
     if (rounds.size() > named) names += fmt::format(" and {} more", rounds.size() - named);
-    auto text =
-        fmt::format("{} {} ({}) {}: {}", rounds.size(), rounds.size() == 1 ? warning.one : warning.many,
-                    names, warning.missing, warning.fix);
+    auto text = fmt::format("{} {} ({}) {}: {}", rounds.size(),
+                            rounds.size() == 1 ? warning.singular : warning.plural, names, warning.missing,
+                            warning.fix);
     into.warnings.push_back(warning.hides ? gap(*warning.hides, GapReason::permission, std::move(text))
                                           : hint(std::move(text)));
   }

@@ -61,7 +61,7 @@ class Mongodb final : public Probe {
       if (context_.clock.steady() > last_start) break;
     }
     // Clients cannot reach the shards without a router, so the target is down.
-    const auto is_configured = [this](const auto& one) { return is_configured_member(one.member); };
+    const auto is_configured = [this](const auto& reply) { return is_configured_member(reply.member); };
     if (first_poll && std::ranges::none_of(replies.reports, is_configured)) {
       replies.reports.clear();
       std::erase_if(replies.unanswered, std::not_fn(is_configured));
@@ -140,8 +140,8 @@ class Mongodb final : public Probe {
     }
     if (tasks.empty()) co_return;
     auto results = co_await async::all(std::move(tasks));
-    kept_->sharded |=
-        std::ranges::any_of(results, [](const Polled& one) { return one.report && one.report->is_router(); });
+    kept_->sharded |= std::ranges::any_of(
+        results, [](const Polled& polled) { return polled.report && polled.report->is_router(); });
     for (auto& [server, times, report] : results) {
       if (!report) {
         replies.unanswered.push_back(

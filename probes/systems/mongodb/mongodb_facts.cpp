@@ -79,7 +79,7 @@ bool share_a_set(const wire::mongodb::Hello& a, const wire::mongodb::Hello& b) {
 
 /// The replica set's ID, which needs a login. Without one, the lists of hosts distinguish replica sets.
 std::string lineage_of_set(const MongoReport& report, const MongoPeers& peers) {
-  const auto has_id = [](const MongoReport& one) { return one.config && !one.config->id.empty(); };
+  const auto has_id = [](const MongoReport& member) { return member.config && !member.config->id.empty(); };
   if (has_id(report)) return report.config->id;
   const auto& own = report.hello;
   bool outnumbered = false;
@@ -108,8 +108,9 @@ const MongoRow* healthy_row(const wire::mongodb::Status& status, const std::stri
 bool has_vote(const MongoReport& report) {
   // `hello` does not report votes, and members vote by default, even hidden ones.
   if (!report.config) return true;
-  return std::ranges::any_of(report.config->members,
-                             [&](const auto& one) { return one.host == report.hello.me && one.votes; });
+  return std::ranges::any_of(report.config->members, [&](const auto& member) {
+    return member.host == report.hello.me && member.votes;
+  });
 }
 
 LeadershipClaim claim_of_member(const MongoReport& report, const MongoPeers& peers) {
@@ -151,7 +152,7 @@ void add_set_membership(const MongoReport& report, const MongoPeers& peers, cons
   if (!report.config) {
     // `hello` does not report whether members with priority 0 vote, and does not list hidden ones.
     const bool complete = report.hello.passives == 0 &&
-                          std::ranges::none_of(peers, [](const auto* one) { return one->hello.passive; });
+                          std::ranges::none_of(peers, [](const auto* peer) { return peer->hello.passive; });
     out.voters = complete ? static_cast<unsigned>(report.hello.listed.size()) : 0;
   } else {
     unsigned reachable = 0;

@@ -50,8 +50,8 @@ std::vector<std::string> mongo_write_members(std::span<const MongoReport> report
   }
   if (!members.empty()) {
     // A replica set without a primary has its own alert.
-    const auto is_led = [&facts](const auto& one) {
-      return one.scope.empty() || signals::agreed_leader(facts, one.scope).has_value();
+    const auto is_led = [&facts](const auto& fact) {
+      return fact.scope.empty() || signals::agreed_leader(facts, fact.scope).has_value();
     };
     if (!std::ranges::all_of(facts.claims, is_led) || !std::ranges::all_of(facts.unanswered, is_led))
       members.clear();

@@ -10,7 +10,8 @@
 namespace qw::probes {
 
 void MongoShards::observe(std::span<const MongoReport> reports) {
-  const auto router = std::ranges::find_if(reports, [](const MongoReport& one) { return !!one.shards; });
+  const auto router =
+      std::ranges::find_if(reports, [](const MongoReport& report) { return !!report.shards; });
   if (router != reports.end()) routed_ = *router->shards;
   std::erase_if(configured_, [this](const auto& entry) { return !routed_.contains(entry.first); });
 

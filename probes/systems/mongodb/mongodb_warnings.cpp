@@ -47,7 +47,7 @@ void add_planned_work(const MongoReport& report, std::vector<Warning>& into) {
 }
 
 void add_unknown_name(const MongoReport& report, std::vector<Warning>& into) {
-  const auto is_own = [&report](const auto& one) { return one.host == report.hello.me; };
+  const auto is_own = [&report](const auto& member) { return member.host == report.hello.me; };
   if (!report.config || std::ranges::any_of(report.config->members, is_own)) return;
   into.push_back(gap(GapPart::membership, GapReason::unreadable,
                      fmt::format("the member reports its name as '{}', which is not in its replica set's "
@@ -59,8 +59,8 @@ void add_unknown_name(const MongoReport& report, std::vector<Warning>& into) {
 }  // namespace
 
 void add_mongo_warnings(std::span<const MongoReport> reports, std::vector<Warning>& into) {
-  const bool router_accepts =
-      std::ranges::any_of(reports, [](const MongoReport& one) { return one.shards && !one.login_error; });
+  const bool router_accepts = std::ranges::any_of(
+      reports, [](const MongoReport& server) { return server.shards && !server.login_error; });
   std::set<std::string> shards;
   for (const auto& report : reports) {
     into.insert(into.end(), report.warnings.begin(), report.warnings.end());

@@ -69,8 +69,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
   Server& server_of(const std::string& member) const { return servers_.at(member)->value(); }
 
   bool has_few_consumers() const {
-    return clock().steady() >= few_again_ &&
-           std::ranges::all_of(consumers_, [](const auto& one) { return one.second <= kFewNatsConsumers; });
+    return clock().steady() >= few_again_ && std::ranges::all_of(consumers_, [](const auto& entry) {
+             return entry.second <= kFewNatsConsumers;
+           });
   }
 
   /// Without the streams if their list is too large.
@@ -178,6 +179,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
                     .clock_profile = options_.clock_profile,
                     .failover_time = 3 * kLostAfter,
                     .shows_causes = false};
+
     std::set<std::string_view> domains;
     for (const auto& [member, server] : servers_) {
       if (*server) domains.insert((*server)->domain);
@@ -202,6 +204,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
       if (answer.state.jetstream.meta && answer.state.leads(answer.state.jetstream.meta))
         add_lost_peers(answer, answers, facts);
     }
+
     if (round_ == nullptr) return facts;
     round_->members = find_unlisted(answers);
     if (round_->members.unlisted.empty()) add_missing(answers, facts);
@@ -336,7 +339,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
 
   std::string member_named(const std::string& name) const {
     const auto known = std::ranges::find_if(
-        servers_, [&name](const auto& one) { return *one.second && (*one.second)->name == name; });
+        servers_, [&name](const auto& entry) { return *entry.second && (*entry.second)->name == name; });
     return known == servers_.end() ? name : known->first;
   }
 
@@ -402,12 +405,12 @@ class Nats final : public Probe {
   Task<void> check_writes(Facts& into, SteadyTime deadline) {
     into.service.push_back(not_verified(Operation::read, "the monitoring port serves no messages"));
     std::vector<std::string> servers;
-    for (const auto& one : into.responded) servers.push_back(one.member);
+    for (const auto& server : into.responded) servers.push_back(server.member);
     // JetStream disables itself on a full disk, and the probe then fails although clients can connect.
-    for (const auto& one : into.unanswered) {
-      if (into.responded.empty() && one.error.kind() == ErrorKind::rejected &&
-          one.error.step() == ErrorStep::request)
-        servers.push_back(one.member);
+    for (const auto& server : into.unanswered) {
+      if (into.responded.empty() && server.error.kind() == ErrorKind::rejected &&
+          server.error.step() == ErrorStep::request)
+        servers.push_back(server.member);
     }
     const WriteCheck::Write write = [this](const std::string& member, SteadyTime until) {
       return NatsWriter::write(writers_.at(member), until);

@@ -103,6 +103,7 @@ void NatsConsumers::add(std::span<const Answer<NatsState>> answers, const NatsMe
              into.backlogs.emplace_back(Backlog{
                  .topic = key.first, .group = key.second, .member = leader.member, .asked = leader.times}));
   }
+
   std::map<std::string, const wire::NatsStream*> streams;
   for (const auto& answer : answers) {
     for (const auto& stream : answer.state.jetstream.streams)

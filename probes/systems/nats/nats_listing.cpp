@@ -58,7 +58,7 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
   co_await backlogs_.load(clock_.wall());
   std::size_t streams = 0;
   for (const auto& answer : round.answers) streams += answer.state.jetstream.streams.size();
-  if (std::ranges::all_of(round.answers, [](const auto& one) { return one.state.with_consumers; })) {
+  if (std::ranges::all_of(round.answers, [](const auto& answer) { return answer.state.with_consumers; })) {
     // Without answers a listing goes on, since it may be what makes the servers slow.
     if (!round.answers.empty() || background_.running_for() > kNatsListingTimeout) background_.cancel();
     background_.forget();
@@ -91,7 +91,7 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
   const auto took = co_await background_.collect(deadline);
   if (took) {
     const bool failed = std::ranges::any_of(
-        *parts_, [](const Part& one) { return one.error && one.error->kind() != ErrorKind::too_large; });
+        *parts_, [](const Part& part) { return part.error && part.error->kind() != ErrorKind::too_large; });
     pace_.note_listing(took->sent, took->received - took->sent, failed);
   }
   co_await async::run_borrowed(

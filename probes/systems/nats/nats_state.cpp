@@ -8,7 +8,7 @@ void NatsState::narrow(const NameFilter& filter) {
   std::map<std::string, std::uint64_t> consumers;  // by account
   for (const auto& stream : jetstream.streams) consumers[stream.account_id] += stream.consumer_count;
   std::erase_if(jetstream.streams,
-                [&](const auto& one) { return !filter.wants(topic(one.account, one.name)); });
+                [&](const auto& stream) { return !filter.wants(topic(stream.account, stream.name)); });
   only_account = jetstream.streams.empty() ? "" : jetstream.streams.front().account_id;
   for (auto& stream : jetstream.streams) {
     if (stream.account_id != only_account) only_account.clear();

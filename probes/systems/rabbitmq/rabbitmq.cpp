@@ -158,11 +158,12 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   bool queries_cluster() const override { return true; }
   Task<void> query_cluster(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
     // The nodes without a view may all be in one partition.
-    const auto waiting = std::ranges::count_if(answers, [](const auto& one) { return one.state.lacks_view; });
-    const auto& best = *std::ranges::max_element(answers, {}, [&](const NodeAnswer& one) {
-      const auto running = std::ranges::count_if(one.state.nodes, &wire::RabbitmqNode::running);
-      return std::tuple(one.state.lacks_view ? waiting : running, !one.state.lacks_view,
-                        one.member != queues_->failed_member());
+    const auto waiting =
+        std::ranges::count_if(answers, [](const auto& answer) { return answer.state.lacks_view; });
+    const auto& best = *std::ranges::max_element(answers, {}, [&](const NodeAnswer& answer) {
+      const auto running = std::ranges::count_if(answer.state.nodes, &wire::RabbitmqNode::running);
+      return std::tuple(answer.state.lacks_view ? waiting : running, !answer.state.lacks_view,
+                        answer.member != queues_->failed_member());
     });
     if (!update_running(best, answers)) {
       queues_->skip_round();

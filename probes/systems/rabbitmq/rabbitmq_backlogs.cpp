@@ -114,9 +114,10 @@ void RabbitmqBacklogs::add(const Listed& listed, Facts& into) {
     }
     into.backlogs.push_back(std::move(backlog));
   }
-  std::erase_if(rejects_, [&listed](const auto& one) {
-    return listed.now - one.second.last_seen() > std::chrono::minutes(10);
+  std::erase_if(rejects_, [&listed](const auto& entry) {
+    return listed.now - entry.second.last_seen() > std::chrono::minutes(10);
   });
+
   if (!uncounted.empty()) {
     auto text = "no statistics are reported for " + name_some(uncounted) +
                 ": the queue is new, or management.disable_stats or "

@@ -47,6 +47,7 @@ void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nod
   // The leader's node has stopped since the listing, and the others may have elected a successor.
   const bool outdated =
       queue.serves && !placed.leader.empty() && !nodes.running.contains(placed.leader) && online > voters / 2;
+
   const auto topic = rabbitmq_topic(queue.vhost, queue.name);
   for (const auto& node : placed.members) {
     auto& claim = into.claims.emplace_back();

@@ -34,7 +34,7 @@ class RabbitmqRequests {
     if (plan_.layout || !std::ranges::includes(plan_.exchanges, into_.exchanges)) co_await fetch_bindings();
     // With the metrics collector off, the queues themselves still report how many messages are ready.
     if (plan_.totals &&
-        std::ranges::none_of(into_.queues, [](const auto& one) { return one.ready.has_value(); }))
+        std::ranges::none_of(into_.queues, [](const auto& queue) { return queue.ready.has_value(); }))
       co_await fetch_pages("disable_stats=true&enable_queue_totals=true", into_.totals);
   }
 

@@ -245,8 +245,9 @@ bool RabbitmqQueues::add_missing(const RabbitmqQueueList& queues, Facts& into) {
   auto missing = filter_.missing_from(std::move(topics));
   // A lost permission is indistinguishable from a missing queue until the virtual hosts are read again.
   const auto before = std::exchange(missing_, missing);
-  if (!attempt_.layout &&
-      std::erase_if(missing, [&before](const auto& one) { return std::ranges::count(before, one) == 0; }) > 0)
+  if (!attempt_.layout && std::erase_if(missing, [&before](const auto& topic) {
+                            return std::ranges::count(before, topic) == 0;
+                          }) > 0)
     layout_pace_.make_due();
   if (vhosts_) {
     std::erase_if(missing, [this](const std::string& topic) {

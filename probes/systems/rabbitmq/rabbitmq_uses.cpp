@@ -135,6 +135,7 @@ std::vector<RabbitmqUses::Use> RabbitmqUses::find(const RabbitmqQueueList& queue
     const auto target = listing.by_topic.find(rabbitmq_topic(queue.vhost, queue.name));
     if (target != listing.by_topic.end()) target->second = &queue;
   }
+
   std::vector<Use> out;
   out.reserve(queues.size());
   std::set<const std::vector<std::string>*> ways;
@@ -146,6 +147,7 @@ std::vector<RabbitmqUses::Use> RabbitmqUses::find(const RabbitmqQueueList& queue
       ways.insert(&targets_of(queue));
   }
   for (const auto* targets : ways) dead_.insert(targets->begin(), targets->end());
+
   for (std::size_t i = 0; i < queues.size(); ++i) {
     const auto topic = rabbitmq_topic(queues[i].vhost, queues[i].name);
     if (!dead_.contains(topic)) continue;

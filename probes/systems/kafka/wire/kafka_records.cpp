@@ -53,6 +53,7 @@ std::optional<std::pair<Batch, std::size_t>> read_head(std::string_view records)
     // Before Kafka 0.11: one message, or a compressed set with the offset of its last message.
     batch.messages = 1;
   }
+
   const bool sound = in.ok() && format >= 0 && format <= 2 && size > 0 && more >= 0 && batch.messages >= 0 &&
                      batch.first >= 0 && batch.first < kMaxOffset;
   if (!sound) return std::nullopt;

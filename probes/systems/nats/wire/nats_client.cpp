@@ -7,7 +7,7 @@
 namespace qw::wire {
 namespace {
 
-constexpr std::size_t kLongestNatsOperation = 64U << 10U;
+constexpr std::size_t kMaxNatsOperationBytes = 64U << 10U;
 
 Result<NatsOperation> read_nats_acknowledgement(std::string_view message, std::size_t bytes) {
   using enum NatsOperation::Kind;
@@ -39,7 +39,7 @@ Result<std::optional<NatsOperation>> read_nats_operation(std::string_view input)
   using enum NatsOperation::Kind;
   const auto end = input.find("\r\n");
   if (end == std::string_view::npos) {
-    if (input.size() > kLongestNatsOperation) return fail(ErrorKind::too_large, "a line exceeds 64 KiB");
+    if (input.size() > kMaxNatsOperationBytes) return fail(ErrorKind::too_large, "a line exceeds 64 KiB");
     return std::nullopt;
   }
   const auto line = input.substr(0, end);
@@ -52,7 +52,7 @@ Result<std::optional<NatsOperation>> read_nats_operation(std::string_view input)
   if (!line.starts_with("MSG ") && !line.starts_with("HMSG "))
     return malformed("the reply is not from a NATS client port");
   const auto size = parse_uint64(line.substr(line.rfind(' ') + 1));
-  if (!size || *size > kLongestNatsOperation) return malformed("a message has an invalid size");
+  if (!size || *size > kMaxNatsOperationBytes) return malformed("a message has an invalid size");
   if (input.size() < bytes + *size + 2) return std::nullopt;
   return read_nats_acknowledgement(input.substr(bytes, *size), bytes + *size + 2);
 }

@@ -71,6 +71,7 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
   out.first = or_zero(from.if_inner("state"), "first_seq");
   const auto first_at = parse_timestamp(from.if_inner("state").if_name("first_ts").value_or(""));
   if (out.messages > 0 && first_at && now) out.oldest = std::max(*now - *first_at, Nanoseconds{});
+
   const auto config = from.if_inner("config");
   out.max_age = bounded_time<Nanoseconds>(or_zero(config, "max_age"));
   out.limits_subjects = or_zero(config, "max_msgs_per_subject") > 0;
@@ -79,6 +80,7 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
   out.max_bytes = or_zero(config, "max_bytes");
   out.discards_new = config.if_name("discard") == "new";
   out.consumer_count = or_zero(from.if_inner("state"), "consumer_count");
+
   for (auto& source : from.list("sources"))
     out.sources.push_back(read_nats_source(source, source.name("name")));
   if (auto mirror = from.if_inner("config").if_inner("mirror"); mirror.has("name")) {
@@ -153,6 +155,7 @@ Result<NatsJetStream> NatsJszStream::finish() {
   out.files = {or_zero(root, "storage"), or_zero(root.if_inner("config"), "max_storage")};
   out.consumers = std::max(or_zero(root, "consumers"), taken_);
   out.now = parse_timestamp(root.text("now"));
+
   for (auto& account : root.list("account_details")) {
     for (auto& detail : account.list("stream_detail")) {
       auto& stream = out.streams.emplace_back(read_nats_stream(detail, out.now));

@@ -91,8 +91,9 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
   for (auto& node : root.list("")) {
     const auto applications = node.list("applications");
     const auto runs = [&applications](std::string_view name) {
-      return std::ranges::any_of(applications,
-                                 [name](const JsonReader& one) { return one.if_name("name") == name; });
+      return std::ranges::any_of(applications, [name](const JsonReader& application) {
+        return application.if_name("name") == name;
+      });
     };
     const auto alarm = [&node](std::string_view key) {
       return node.has(key) ? std::optional(node.flag(key)) : std::nullopt;
@@ -131,11 +132,12 @@ Result<RabbitmqQueue> parse_rabbitmq_queue(std::string_view body) {
 std::unique_ptr<JsonStream<std::vector<RabbitmqBinding>>> stream_rabbitmq_bindings(RabbitmqExchanges from) {
   return std::make_unique<JsonListStream<std::vector<RabbitmqBinding>>>(
       [from = std::move(from)](std::string_view item, std::vector<RabbitmqBinding>& into) -> Result<void> {
-        auto one = JsonReader::of(item);
-        if (one.text("destination_type") == "queue" && from.contains({one.name("vhost"), one.name("source")}))
-          into.push_back(
-              {one.name("vhost"), one.name("source"), one.name("destination"), one.name("routing_key")});
-        if (!one.good()) return one.error();
+        auto binding = JsonReader::of(item);
+        if (binding.text("destination_type") == "queue" &&
+            from.contains({binding.name("vhost"), binding.name("source")}))
+          into.push_back({binding.name("vhost"), binding.name("source"), binding.name("destination"),
+                          binding.name("routing_key")});
+        if (!binding.good()) return binding.error();
         if (into.size() > kMaxRabbitmqEntries)
           return fail(ErrorKind::too_large, "dead-letter exchanges have more than 100,000 bindings");
         return {};
@@ -145,9 +147,9 @@ std::unique_ptr<JsonStream<std::vector<RabbitmqBinding>>> stream_rabbitmq_bindin
 std::unique_ptr<JsonStream<std::set<std::string>>> stream_rabbitmq_vhosts() {
   return std::make_unique<JsonListStream<std::set<std::string>>>(
       [](std::string_view item, std::set<std::string>& into) -> Result<void> {
-        auto one = JsonReader::of(item);
-        into.insert(one.name(one.has("vhost") ? "vhost" : "name"));
-        if (!one.good()) return one.error();
+        auto entry = JsonReader::of(item);
+        into.insert(entry.name(entry.has("vhost") ? "vhost" : "name"));
+        if (!entry.good()) return entry.error();
         if (into.size() > kMaxRabbitmqEntries)
           return fail(ErrorKind::too_large, "more than 100,000 virtual hosts");
         return {};
@@ -157,9 +159,9 @@ std::unique_ptr<JsonStream<std::set<std::string>>> stream_rabbitmq_vhosts() {
 Result<std::vector<RabbitmqReplica>> parse_rabbitmq_replicas(std::string_view body) {
   auto root = JsonReader::of(body);
   std::vector<RabbitmqReplica> out;
-  for (auto& one : root.list("")) {
-    if (const auto committed = one.if_count("Commit Index"))
-      out.push_back({one.name("Node Name"), *committed});
+  for (auto& replica : root.list("")) {
+    if (const auto committed = replica.if_count("Commit Index"))
+      out.push_back({replica.name("Node Name"), *committed});
   }
   return root.finish(std::move(out));
 }
