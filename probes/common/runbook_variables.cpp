@@ -12,7 +12,7 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::size_t kLongestShellValue = 16'000;
+constexpr std::size_t kMaxShellValue = 16'000;
 constexpr std::size_t kMaxRunbookAddresses = 200;
 
 bool is_shell_name_character(char c) {
@@ -27,7 +27,7 @@ bool is_plain_host(std::string_view host) {
 
 /// A terminal acts on control characters before the shell sees the quotes around them.
 bool can_be_pasted(std::string_view value) {
-  return sanitize(value, kLongestShellValue) == value;
+  return sanitize(value, kMaxShellValue) == value;
 }
 
 std::string export_line(std::string_view name, std::string_view value) {
@@ -221,8 +221,8 @@ RunbookVariables::Addresses RunbookVariables::addresses(std::string_view key,
   }
   Addresses out, last;
   for (const auto& text : values(key)) {
-    for (auto& one : address_of(text, default_port))
-      (std::ranges::find(down, one) == down.end() ? out : last).push_back(std::move(one));
+    for (auto& address : address_of(text, default_port))
+      (std::ranges::find(down, address) == down.end() ? out : last).push_back(std::move(address));
   }
   out.insert(out.end(), last.begin(), last.end());
   return out;

@@ -118,7 +118,8 @@ bool Isolation::is_isolated(const Roster& roster, const Standing& standing, cons
   if (standing.voters > 0)
     return is_outvoted(roster, standing.voters) || (lost > 0 && has_lost_voters(roster, standing));
   // Half is not enough: to the primary of a pair, a reboot of its replica resembles a partition.
-  return 2 * lost > count_members(roster, [](const Member& one) { return one.looks > 0 && one.may_lead(); });
+  return 2 * lost >
+         count_members(roster, [](const Member& member) { return member.looks > 0 && member.may_lead(); });
 }
 
 bool is_unchecked(const Member& member, const Roster& roster, const Standing& standing,

@@ -25,8 +25,8 @@ class SideHistory {
     std::optional<std::uint64_t> own_log = std::nullopt;
   };
 
-  SideHistory(const std::string& one, const std::string& other)
-      : sides_{Side{.member = one}, Side{.member = other}} {}
+  SideHistory(const std::string& first, const std::string& other)
+      : sides_{Side{.member = first}, Side{.member = other}} {}
 
   /// Call it once in each probe round. `replaced` is Overlap::replaced.
   void update(const Roster& roster, const Traits& traits, const Replication& replication,

@@ -30,8 +30,8 @@ std::optional<std::uint64_t> applied_position(const Writer& writer) {
 
 /// Two sources that write in one MariaDB domain overwrite each other's position on the replica.
 bool mixes_sources(const Writer& writer, const Writer& leader) {
-  return std::ranges::any_of(writer.foreign_channels, [&](const ReplicationChannel& one) {
-    return writer.transactions.shares_stream(one.origin, leader.transactions);
+  return std::ranges::any_of(writer.foreign_channels, [&](const ReplicationChannel& channel) {
+    return writer.transactions.shares_stream(channel.origin, leader.transactions);
   });
 }
 
@@ -51,7 +51,7 @@ void set_log_position(const Topology& topology, const Writer& writer, const Writ
 
 void Positions::begin_round(const Facts& facts) {
   const auto members = members_in(facts);
-  std::erase_if(replicas_, [&members](const auto& one) { return !members.contains(one.first); });
+  std::erase_if(replicas_, [&members](const auto& entry) { return !members.contains(entry.first); });
   answered_.clear();
   for (const auto& state : facts.writers) answered_.insert(state.member);
 }
@@ -169,6 +169,7 @@ void Positions::add_gtid_position(const Topology& topology, const Writer& writer
   const auto* const other = topology.other_leader(writer);
   const bool is_current = other != nullptr && other->state.transactions_known &&
                           writer.observed_at() - other->observed_at() < kSamePoll;
+
   auto& position = into.positions.back();
   position.lineage = "gtid";
   position.position = has.count();
@@ -191,6 +192,7 @@ void Positions::add_gtid_position(const Topology& topology, const Writer& writer
       return;
     }
   }
+
   // A member that is never promoted may have transactions of its own.
   if (!state.may_lead) return;
   const auto own = is_current ? has.count_beyond(other->transactions, state.origin) : 0;

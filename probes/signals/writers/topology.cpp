@@ -21,16 +21,18 @@ bool can_lead(const Writer& writer) {
 }
 
 bool has_stopped_receiving(const Writer& writer) {
-  return std::ranges::none_of(writer.state.channels,
-                              [](const ReplicationChannel& one) { return one.receives || one.connecting; });
+  return std::ranges::none_of(writer.state.channels, [](const ReplicationChannel& channel) {
+    return channel.receives || channel.connecting;
+  });
 }
 
 /// A reporting replica with its own schema keeps writing while a backup stops its applier. Without GTIDs,
 /// such writes cannot be seen beforehand.
 bool is_paused(const Writer& writer) {
   return (writer.writes_as_replica || !writer.state.transactions_known) && writer.has_source() &&
-         std::ranges::all_of(writer.state.channels,
-                             [](const ReplicationChannel& one) { return one.receives && one.error.empty(); });
+         std::ranges::all_of(writer.state.channels, [](const ReplicationChannel& channel) {
+           return channel.receives && channel.error.empty();
+         });
 }
 
 bool is_candidate(const Writer& writer) {
@@ -45,12 +47,12 @@ auto rank_of(const Writer& writer) {
 }  // namespace
 
 bool Topology::any_other(const Writer& writer, const auto& holds) const {
-  return std::ranges::any_of(writers_,
-                             [&](const auto& one) { return &one.second != &writer && holds(one.second); });
+  return std::ranges::any_of(
+      writers_, [&](const auto& entry) { return &entry.second != &writer && holds(entry.second); });
 }
 
 void Topology::keep_only(const MemberNames& members) {
-  std::erase_if(writers_, [&members](const auto& one) { return !members.contains(one.first); });
+  std::erase_if(writers_, [&members](const auto& entry) { return !members.contains(entry.first); });
 }
 
 void Topology::observe(const Facts& facts) {
@@ -58,6 +60,7 @@ void Topology::observe(const Facts& facts) {
   for (const auto& state : facts.writers) answered.push_back(&update(state, facts));
   for (auto* writer : answered) note_starving(*writer);
   if (observe_ring()) return;
+
   for (auto* writer : answered) {
     const auto is_its_replica = [&](const Writer& other) { return source_of(other) == writer; };
     writer->imports = can_lead(*writer) && writer->has_source() && source_of(*writer) == nullptr &&
@@ -67,6 +70,7 @@ void Topology::observe(const Facts& facts) {
     writer->established = writer->state.elected ? claim != facts.claims.end() && claim->claim == Claim::leader
                                                 : has_evidence(*writer);
   }
+
   for (auto* writer : answered) {
     writer->leads = writer->established || is_best_candidate(*writer);
     writer->established = writer->established || (writer->leads && writer->promoted);
@@ -81,11 +85,12 @@ Writer& Topology::update(WriterState state, const Facts& facts) {
              (other.member == channel.address || other.origin == channel.origin);
     };
     return std::ranges::any_of(facts.writers, is_source) ||
-           std::ranges::any_of(writers_, [&](const auto& one) { return is_source(one.second.state); }) ||
+           std::ranges::any_of(writers_, [&](const auto& entry) { return is_source(entry.second.state); }) ||
            std::ranges::count(facts.unanswered, channel.address, &Unanswered::member) > 0;
   };
+
   std::vector<ReplicationChannel> inside, foreign;
-  for (const auto& one : state.channels) (is_from_member(one) ? inside : foreign).push_back(one);
+  for (const auto& channel : state.channels) (is_from_member(channel) ? inside : foreign).push_back(channel);
   if (inside.empty()) std::swap(inside, foreign);
   state.channels = std::move(inside);
   auto& writer = writers_[state.member];
@@ -136,7 +141,7 @@ const Writer* Topology::source_of(const Writer& writer) const {
     auto found = writers_.find(channel.address);
     if (found == writers_.end())
       found = std::ranges::find_if(
-          writers_, [&](const auto& one) { return one.second.state.origin == channel.origin; });
+          writers_, [&](const auto& entry) { return entry.second.state.origin == channel.origin; });
     if (found != writers_.end() && &found->second != &writer) return &found->second;
   }
   return nullptr;
@@ -152,10 +157,11 @@ std::vector<const Writer*> Topology::chain_of(const Writer& writer) const {
 
 bool Topology::needs_its_channels(const Writer& writer) const {
   if (!writer.has_source()) return false;
-  const bool is_switched_off = has_stopped_receiving(writer) &&
-                               std::ranges::all_of(writer.state.channels, [](const ReplicationChannel& one) {
-                                 return !one.applies && one.error.empty();
-                               });
+  const bool is_switched_off =
+      has_stopped_receiving(writer) &&
+      std::ranges::all_of(writer.state.channels, [](const ReplicationChannel& channel) {
+        return !channel.applies && channel.error.empty();
+      });
   // A promoted server may keep the channel that it had as a replica.
   if (writer.leads)
     return !writer.state.writable || writer.imports || (writer.state.elected && !is_switched_off);
@@ -198,6 +204,7 @@ bool Topology::is_new_server(const Writer& writer) const {
 bool Topology::has_evidence(const Writer& writer) const {
   if (!can_lead(writer) || is_new_server(writer)) return false;
   if (writer.imports) return true;
+
   // Of two servers that replicate from each other, the passive one is kept read-only.
   const auto* const source = source_of(writer);
   if (source != nullptr && source_of(*source) == &writer && !can_lead(*source)) return true;
@@ -207,6 +214,7 @@ bool Topology::has_evidence(const Writer& writer) const {
     return writer.opened && starved && writes_apart(writer);
   }
   if ((writer.promoted || !is_paused(writer)) && writes_apart(writer)) return true;
+
   // STOP REPLICA alone can be a promotion, but not in the middle of a chain whose source still leads.
   const bool source_leads = source != nullptr && source->leads && answered_lately(*source, writer);
   const bool independent =

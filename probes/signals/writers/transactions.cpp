@@ -100,8 +100,8 @@ std::uint64_t Transactions::count_holes(const Transactions& source, std::string_
 }
 
 bool Transactions::shares_stream(std::string_view origin, const Transactions& other) const {
-  return std::ranges::any_of(streams_, [&](const auto& one) {
-    return one.second.last_of(origin) > 0 && other.streams_.contains(one.first);
+  return std::ranges::any_of(streams_, [&](const auto& stream) {
+    return stream.second.last_of(origin) > 0 && other.streams_.contains(stream.first);
   });
 }
 

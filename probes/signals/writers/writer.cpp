@@ -8,8 +8,8 @@ namespace {
 
 /// Then every transaction that the server logs is its own.
 bool applies_nothing(const Writer& writer) {
-  const auto is_idle = [](const ReplicationChannel& one) {
-    return !one.applies || (!one.receives && one.behind <= Nanoseconds{});
+  const auto is_idle = [](const ReplicationChannel& channel) {
+    return !channel.applies || (!channel.receives && channel.behind <= Nanoseconds{});
   };
   return writer.state.channels_known && std::ranges::all_of(writer.state.channels, is_idle) &&
          std::ranges::all_of(writer.foreign_channels, is_idle);

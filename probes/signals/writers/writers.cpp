@@ -20,10 +20,10 @@ void drop_derived(Facts& facts) {
     const auto state = std::ranges::find(facts.writers, claim.member, &WriterState::member);
     return state != facts.writers.end() && !state->elected;
   });
-  std::erase_if(facts.readings, [](const Reading& one) {
-    return one.family == &kDivergedTransactions || one.family == &kMysqlStopped ||
-           one.family == &kMysqlCommitsHanging || one.family == &kMysqlChannelUp ||
-           one.family == &kMysqlMissing;
+  std::erase_if(facts.readings, [](const Reading& reading) {
+    return reading.family == &kDivergedTransactions || reading.family == &kMysqlStopped ||
+           reading.family == &kMysqlCommitsHanging || reading.family == &kMysqlChannelUp ||
+           reading.family == &kMysqlMissing;
   });
 }
 
@@ -32,20 +32,21 @@ void add_channels(const Topology& topology, const Writer& writer, Facts& into) {
   auto channels =
       topology.needs_its_channels(writer) ? writer.state.channels : std::vector<ReplicationChannel>();
   channels.insert(channels.end(), writer.foreign_channels.begin(), writer.foreign_channels.end());
+
   std::uint64_t stopped = 0;
   std::string reasons;
   std::set<std::string_view> names;
-  for (const auto& one : channels) {
-    if (names.insert(one.name).second) {
-      add_reading(kMysqlChannelUp, writer.state, one.runs() ? 1 : 0, "", into);
-      if (!one.name.empty()) into.readings.back().labels.emplace_back("name", one.name);
+  for (const auto& channel : channels) {
+    if (names.insert(channel.name).second) {
+      add_reading(kMysqlChannelUp, writer.state, channel.runs() ? 1 : 0, "", into);
+      if (!channel.name.empty()) into.readings.back().labels.emplace_back("name", channel.name);
     }
-    if (one.runs() || ++stopped > kMaxChannelErrors) continue;
-    const std::string state =
-        one.connecting && one.applies ? "connecting to " + one.address : "stopped without an error";
+    if (channel.runs() || ++stopped > kMaxChannelErrors) continue;
+    const std::string state = channel.connecting && channel.applies ? "connecting to " + channel.address
+                                                                    : "stopped without an error";
     reasons.append(reasons.empty() ? "" : ", ")
-        .append(one.name.empty() ? "" : "channel " + one.name + ": ")
-        .append(one.error.empty() ? state : one.error);
+        .append(channel.name.empty() ? "" : "channel " + channel.name + ": ")
+        .append(channel.error.empty() ? state : channel.error);
   }
   add_reading(kMysqlStopped, writer.state, stopped, std::move(reasons), into);
 }
@@ -65,10 +66,12 @@ void Writers::derive(Facts& facts) {
     const auto members = members_in(facts);
     topology_.keep_only(members);
     positions_.begin_round(facts);
-    std::erase_if(commits_, [&members](const auto& one) { return !members.contains(one.first); });
+    std::erase_if(commits_, [&members](const auto& entry) { return !members.contains(entry.first); });
   }
+
   topology_.observe(facts);
   for (const auto& state : facts.writers) positions_.observe(topology_, topology_.at(state.member));
+
   const auto readings = facts.readings.size();
   for (const auto& state : facts.writers) {
     const auto& writer = topology_.at(state.member);
@@ -84,6 +87,7 @@ void Writers::derive(Facts& facts) {
                            topology_.other_leader(writer)->state.member),
                state.member));
   }
+
   // The readings compare members, and a later poll covers only one.
   if (!first_poll) facts.readings.resize(readings);
 }
@@ -100,6 +104,7 @@ void Writers::add_claim(const Writer& writer, Facts& into) const {
   claim.tenure.token = writer.state.identity;
   claim.votes = false;
   claim.names_leader = writer.leads || writer.state.channels_known;
+
   // A replica of a replica follows the same leader.
   bool receives = true;
   const auto* next = &writer;
@@ -122,6 +127,7 @@ void Writers::add_hanging_commits(const Writer& writer, Facts& into) {
       !state.channels_known || std::ranges::any_of(state.channels, &ReplicationChannel::applies);
   if (state.committing > 0U && (state.transactions_known || !may_apply))
     now.finished = state.transactions_known ? writer.own : state.logged;
+
   const auto before = std::exchange(commits_[state.member], now);
   if (now.acknowledged && now.acknowledged == before.acknowledged) {
     add_reading(kMysqlCommitsHanging, state, std::max(*state.unacknowledged, state.committing.value_or(0)),
