@@ -78,23 +78,12 @@ void write_alerts(const View& view, bool may_fold, RowList::Limits limits, Html&
   html.leaf("p", {{"class", "soft"}},
             fmt::format("{} firing, {} pending{}.", alerts.firing, alerts.pending,
                         alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown)));
-  RowList rows(html, limits);
-  {
-    const auto table = html.in("table");
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const std::string_view name : {"alert", "state", "details", "runbook"}) {
-        html.leaf("th", {{"scope", "col"}}, name);
-      }
-    }
-    const auto body = html.in("tbody");
-    for (const auto& alert : alerts.shown) {
-      const auto write = [&](Html& row) { write_alert(row, alert, view.wall); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, alerts.firing + alerts.pending, " alerts");
+  const TableLayout layout{.columns = {"alert", "state", "details", "runbook"},
+                           .limits = limits,
+                           .more = " alerts",
+                           .total = alerts.firing + alerts.pending};
+  write_table(html, layout, alerts.shown,
+              [&](Html& row, const auto& alert) { write_alert(row, alert, view.wall); });
 }
 
 }  // namespace

@@ -99,16 +99,9 @@ void write_purposes(std::vector<Consumer> queues, Html& html) {
   html.leaf("p", {{"class", "soft"}},
             "These queues do not page when they have no consumer. All others are work queues. To correct a "
             "guess, set 'purpose' under 'consumers'.");
-  RowList rows(html, kPurposes);
-  {
-    const auto table = html.in("table");
-    write_table_head(html, {"queue", "purpose", "messages"});
-    const auto body = html.in("tbody");
-    for (const auto& queue : queues) {
-      if (!rows.add([&queue](Html& row) { write_purpose(row, queue); })) break;
-    }
-  }
-  rows.finish(html, queues.size(), " queues");
+  const TableLayout layout{
+      .columns = {"queue", "purpose", "messages"}, .limits = kPurposes, .more = " queues"};
+  write_table(html, layout, queues, write_purpose);
 }
 
 void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled, const View& view) {
@@ -148,19 +141,14 @@ void write_consumer_lag(const Consumers& found, const View& view, Html& html) {
         "p", {{"class", "soft"}},
         fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "consumer")));
   }
-  RowList rows(html, kConsumers);
   std::map<const Round*, StalledOwners> stalled;
-  {
-    const auto table = html.in("table");
-    write_table_head(html, {"group and topic", "lag", "trend", "time to catch up", "reason"});
-    const auto body = html.in("tbody");
-    for (const auto& consumer : found.behind) {
-      const auto& owners = stalled.try_emplace(consumer.round, *consumer.round).first->second;
-      const auto write = [&](Html& row) { write_consumer(row, consumer, owners, view); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, found.behind.size(), " lagging consumers");
+  const TableLayout layout{.columns = {"group and topic", "lag", "trend", "time to catch up", "reason"},
+                           .limits = kConsumers,
+                           .more = " lagging consumers"};
+  write_table(html, layout, found.behind, [&](Html& row, const auto& consumer) {
+    const auto& owners = stalled.try_emplace(consumer.round, *consumer.round).first->second;
+    write_consumer(row, consumer, owners, view);
+  });
 }
 
 /// Those with a problem first, and then by lag. Only the first kConsumers.rows are in order.
@@ -211,16 +199,12 @@ void write_target_consumers(const View& view, const Round& round, Html& html) {
   const auto consumers = consumers_by_lag(round);
   if (consumers.empty()) return;
   const auto section = begin_section(html, "consumers", "Consumers");
-  RowList rows(html, {.rows = kConsumers.rows, .bytes = 40'000});
-  {
-    const auto table = html.in("table");
-    write_table_head(html, {"group and topic", "lag", "messages", "trend", "time to catch up", "status"});
-    const auto body = html.in("tbody");
-    for (const auto& consumer : consumers) {
-      if (!rows.add([&](Html& row) { write_target_consumer(row, consumer, view); })) break;
-    }
-  }
-  rows.finish(html, consumers.size(), "; the search finds any of them by name");
+  const TableLayout layout{
+      .columns = {"group and topic", "lag", "messages", "trend", "time to catch up", "status"},
+      .limits = {.rows = kConsumers.rows, .bytes = 40'000},
+      .more = "; the search finds any of them by name"};
+  write_table(html, layout, consumers,
+              [&](Html& row, const auto& consumer) { write_target_consumer(row, consumer, view); });
 }
 
 std::vector<SeriesPtr> wanted_trends(const Round& round) {

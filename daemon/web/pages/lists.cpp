@@ -167,20 +167,11 @@ class ListWriter {
   template <class Item, class Cells>
   void write_rows(const std::vector<Item>& items, std::initializer_list<std::string_view> columns,
                   RowList::Limits limits, const Cells& cells) {
-    RowList rows(*html_, limits);
-    {
-      const auto table = html_->in("table");
-      write_table_head(*html_, columns);
-      const auto body = html_->in("tbody");
-      for (const auto& item : items) {
-        const auto write = [&](Html& row) {
-          const auto line = row.in("tr");
-          cells(row, item);
-        };
-        if (!rows.add(write)) break;
-      }
-    }
-    rows.finish(*html_, items.size(), "; search to narrow the list");
+    const TableLayout layout{.columns = columns, .limits = limits, .more = "; search to narrow the list"};
+    write_table(*html_, layout, items, [&](Html& row, const auto& item) {
+      const auto line = row.in("tr");
+      cells(row, item);
+    });
   }
 
   static void write_cluster_cells(Html& html, const Round& round, Severity severity) {

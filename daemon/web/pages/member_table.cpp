@@ -66,28 +66,15 @@ void write_member_table(Html& html, const Cluster& cluster) {
       columns.push_back(&column);
   }
   const auto section = begin_section(html, "members", "Members");
-  RowList rows(html, kMemberRows);
-  {
-    const auto table = html.in("table");
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const std::string_view name : {"member", "state"}) html.leaf("th", {{"scope", "col"}}, name);
-      for (const auto* column : columns) html.leaf("th", {{"scope", "col"}}, column->name);
-    }
-    const auto body = html.in("tbody");
-    for (const auto& member : cluster.members) {
-      const auto write = [&](Html& row) {
-        const auto line = row.in("tr");
-        row.leaf("th", {{"scope", "row"}, {"class", "member"}}, member.name);
-        write_member_state(row, member);
-        for (const auto* column : columns)
-          row.leaf("td", {{"data-n", column->name}, {"class", "number"}}, column->text(member));
-      };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, cluster.members.size(), " members");
+  TableLayout layout{.columns = {"member", "state"}, .limits = kMemberRows, .more = " members"};
+  for (const auto* column : columns) layout.columns.push_back(column->name);
+  write_table(html, layout, cluster.members, [&](Html& row, const ClusterMember& member) {
+    const auto line = row.in("tr");
+    row.leaf("th", {{"scope", "row"}, {"class", "member"}}, member.name);
+    write_member_state(row, member);
+    for (const auto* column : columns)
+      row.leaf("td", {{"data-n", column->name}, {"class", "number"}}, column->text(member));
+  });
 }
 
 }  // namespace qw::status

@@ -51,22 +51,12 @@ void write_placement(const View& view, Html& html) {
     return std::tuple<bool, const TargetId&>(doubt(*row.second).empty(), *row.first);
   });
   const auto section = begin_section(html, "placement", "Target placement");
-  RowList list(html, kRows);
-  {
-    const auto table = html.in("table");
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const std::string_view name : {"target", "probed by", "uncertainty"})
-        html.leaf("th", {{"scope", "col"}}, name);
-    }
-    const auto body = html.in("tbody");
-    for (const auto& [target, standing] : rows) {
-      const auto write = [&](Html& row) { write_row(row, *target, *standing); };
-      if (!list.add(write)) break;
-    }
-  }
-  list.finish(html, rows.size(), " in /api/v1/placement");
+  const TableLayout layout{
+      .columns = {"target", "probed by", "uncertainty"}, .limits = kRows, .more = " in /api/v1/placement"};
+  write_table(html, layout, rows, [](Html& row, const auto& entry) {
+    const auto& [target, standing] = entry;
+    write_row(row, *target, *standing);
+  });
 }
 
 }  // namespace qw::status

@@ -32,29 +32,16 @@ std::string_view words_of(Link link) {
 
 /// A table of facts: one row an item, cells as text.
 template <class Item, class Cells>
-void write_table(Html& html, std::string_view title, const std::vector<Item>& items,
-                 std::initializer_list<std::string_view> names, RowList::Limits limits, Cells cells_of) {
+void write_fact_table(Html& html, std::string_view title, const std::vector<Item>& items,
+                      std::initializer_list<std::string_view> names, RowList::Limits limits, Cells cells_of) {
   if (items.empty()) return;
   html.leaf("h3", title);
-  RowList rows(html, limits);
-  {
-    const auto table = html.in("table");
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const auto name : names) html.leaf("th", {{"scope", "col"}}, name);
-    }
-    const auto body = html.in("tbody");
-    for (const auto& item : items) {
-      const auto write = [&](Html& row) {
-        const auto line = row.in("tr");
-        auto name = names.begin();
-        for (const auto& cell : cells_of(item)) row.leaf("td", {{"data-n", *name++}}, cell);
-      };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, items.size());
+  const TableLayout layout{.columns = names, .limits = limits};
+  write_table(html, layout, items, [&](Html& row, const auto& item) {
+    const auto line = row.in("tr");
+    auto name = names.begin();
+    for (const auto& cell : cells_of(item)) row.leaf("td", {{"data-n", *name++}}, cell);
+  });
 }
 
 void write_last_round(Html& html, const Round& round, WallTime now) {
@@ -95,49 +82,49 @@ void write_facts(Html& html, const Round& round) {
   using Cells = std::vector<std::string>;
   const auto section = begin_section(html, "facts", "Probe results");
   const auto& facts = *round.facts;
-  write_table(html, "Failed probes", facts.unanswered, {"member", "reason"}, kFacts,
-              [](const Unanswered& fact) { return Cells{fact.member, fact.error.message()}; });
-  write_table(html, "Leadership", facts.claims, {"member", "role", "epoch", "follows"}, kFacts,
-              [](const LeadershipClaim& fact) {
-                return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.claim)),
-                             epoch_of(fact.tenure), fact.follows.value_or("none")};
-              });
-  write_table(html, "Replication positions", facts.positions,
-              {"member", "role", "position", "link", "reported by"}, kFacts, [](const ReplicaPosition& fact) {
-                return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.role)),
-                             fmt::format("{}", fact.position), std::string(words_of(fact.link)),
-                             fact.reported_by};
-              });
-  write_table(html, "Locks", facts.grants, {"lock", "holder", "token", "reported by"}, kFacts,
-              [](const Grant& fact) {
-                return Cells{fact.scope, fact.holder.empty() ? "none" : fact.holder,
-                             fact.token ? fmt::format("{}", *fact.token) : "none", fact.member};
-              });
+  write_fact_table(html, "Failed probes", facts.unanswered, {"member", "reason"}, kFacts,
+                   [](const Unanswered& fact) { return Cells{fact.member, fact.error.message()}; });
+  write_fact_table(html, "Leadership", facts.claims, {"member", "role", "epoch", "follows"}, kFacts,
+                   [](const LeadershipClaim& fact) {
+                     return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.claim)),
+                                  epoch_of(fact.tenure), fact.follows.value_or("none")};
+                   });
+  write_fact_table(
+      html, "Replication positions", facts.positions, {"member", "role", "position", "link", "reported by"},
+      kFacts, [](const ReplicaPosition& fact) {
+        return Cells{name_in_scope(fact.member, fact.scope), std::string(words_of(fact.role)),
+                     fmt::format("{}", fact.position), std::string(words_of(fact.link)), fact.reported_by};
+      });
+  write_fact_table(html, "Locks", facts.grants, {"lock", "holder", "token", "reported by"}, kFacts,
+                   [](const Grant& fact) {
+                     return Cells{fact.scope, fact.holder.empty() ? "none" : fact.holder,
+                                  fact.token ? fmt::format("{}", *fact.token) : "none", fact.member};
+                   });
   if (facts.traits.listing_deferred)
     html.leaf(
         "p", {{"class", "soft"}},
         "Queues and consumer groups were not listed in this probe round. Their series and alerts keep the "
         "values of the last listing.");
-  write_table(html, "Consumer groups", facts.groups, {"group", "members", "topics"}, kFacts,
-              [](const ConsumerGroup& fact) {
-                return Cells{fact.name, fact.members ? fmt::format("{}", *fact.members) : "unknown",
-                             fmt::format("{}", fact.topics.size())};
-              });
-  write_table(html, "Queues", facts.backlogs,
-              {"queue", "ready", "unacknowledged", "held longest by", "reported by"}, kFacts,
-              [](const Backlog& fact) {
-                return Cells{name_consumer(fact.group, fact.topic),
-                             fmt::format("{}{}", fact.waiting, fact.counted ? "" : " or more"),
-                             fact.unacknowledged ? fmt::format("{}", *fact.unacknowledged) : "unknown",
-                             fact.holder, fact.member};
-              });
-  write_table(html, "Other details", journal::details_of(round), {"subject", "detail"}, kFacts,
-              [](const journal::Detail& detail) { return Cells{detail.subject, detail.text}; });
-  write_table(html, "Clocks", facts.clocks, {"member", "source", "reported time", "received at"}, kFacts,
-              [](const ClockReading& fact) {
-                return Cells{fact.member, fact.source, format_time(fact.remote),
-                             format_time(fact.local_received)};
-              });
+  write_fact_table(html, "Consumer groups", facts.groups, {"group", "members", "topics"}, kFacts,
+                   [](const ConsumerGroup& fact) {
+                     return Cells{fact.name, fact.members ? fmt::format("{}", *fact.members) : "unknown",
+                                  fmt::format("{}", fact.topics.size())};
+                   });
+  write_fact_table(html, "Queues", facts.backlogs,
+                   {"queue", "ready", "unacknowledged", "held longest by", "reported by"}, kFacts,
+                   [](const Backlog& fact) {
+                     return Cells{name_consumer(fact.group, fact.topic),
+                                  fmt::format("{}{}", fact.waiting, fact.counted ? "" : " or more"),
+                                  fact.unacknowledged ? fmt::format("{}", *fact.unacknowledged) : "unknown",
+                                  fact.holder, fact.member};
+                   });
+  write_fact_table(html, "Other details", journal::details_of(round), {"subject", "detail"}, kFacts,
+                   [](const journal::Detail& detail) { return Cells{detail.subject, detail.text}; });
+  write_fact_table(html, "Clocks", facts.clocks, {"member", "source", "reported time", "received at"}, kFacts,
+                   [](const ClockReading& fact) {
+                     return Cells{fact.member, fact.source, format_time(fact.remote),
+                                  format_time(fact.local_received)};
+                   });
   html.leaf(
       "p", {{"class", "soft"}},
       fmt::format("Not shown: {} and {}. See /api/v1/targets for all results.",
@@ -146,13 +133,13 @@ void write_facts(Html& html, const Round& round) {
 
 void write_samples(Html& html, const Round& round) {
   const auto section = begin_section(html, "samples", "Metrics");
-  write_table(html, "Exported series", round.samples, {"series", "value"}, kSamples,
-              [](const Sample& sample) {
-                // The prefix ends in a blank, for the value to follow.
-                auto series = line_prefix(*sample.series);
-                while (series.ends_with(' ')) series.pop_back();
-                return std::vector<std::string>{std::move(series), number(sample.value)};
-              });
+  write_fact_table(html, "Exported series", round.samples, {"series", "value"}, kSamples,
+                   [](const Sample& sample) {
+                     // The prefix ends in a blank, for the value to follow.
+                     auto series = line_prefix(*sample.series);
+                     while (series.ends_with(' ')) series.pop_back();
+                     return std::vector<std::string>{std::move(series), number(sample.value)};
+                   });
 }
 
 }  // namespace

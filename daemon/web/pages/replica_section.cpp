@@ -80,17 +80,11 @@ void write_replicas(const View& view, Html& html) {
   if (found.behind.empty()) return write_healthy_section(html, "replicas", "Replication lag", summary);
   const auto section = begin_section(html, "replicas", "Replication lag");
   if (found.all > found.behind.size()) html.leaf("p", {{"class", "soft"}}, summary);
-  RowList rows(html, kReplicas);
-  {
-    const auto table = html.in("table");
-    write_table_head(html, {"replica", "lag", "trend", "time to catch up", "reason"});
-    const auto body = html.in("tbody");
-    for (const auto& replica : found.behind) {
-      const auto write = [&](Html& row) { write_replica(row, replica, view); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, found.behind.size(), " lagging replicas");
+  const TableLayout layout{.columns = {"replica", "lag", "trend", "time to catch up", "reason"},
+                           .limits = kReplicas,
+                           .more = " lagging replicas"};
+  write_table(html, layout, found.behind,
+              [&](Html& row, const auto& replica) { write_replica(row, replica, view); });
 }
 
 std::string replicas_behind(const View& view) {

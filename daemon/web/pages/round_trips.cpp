@@ -81,23 +81,11 @@ void write_round_trips(const View& view, Html& html) {
   html.leaf("p", {{"class", "soft"}},
             "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute. "
             "The page of a mesh also has the paths between its peers.");
-  RowList rows(html, kRows);
-  {
-    const auto table = html.in("table", {{"class", "matrix"}});
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const std::string_view name : {"peer", "RTT", "loss", "forward loss", "return loss", "state"}) {
-        html.leaf("th", {{"scope", "col"}}, name);
-      }
-    }
-    const auto body = html.in("tbody");
-    for (const auto& way : ways) {
-      const auto write = [&](Html& row) { write_way(row, way); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, ways.size(), " paths (unhealthy ones are listed first)");
+  const TableLayout layout{.columns = {"peer", "RTT", "loss", "forward loss", "return loss", "state"},
+                           .limits = kRows,
+                           .more = " paths (unhealthy ones are listed first)",
+                           .css_class = "matrix"};
+  write_table(html, layout, ways, write_way);
   write_heat_legend(html);
 }
 

@@ -45,23 +45,9 @@ void write_failing(Html& html, const Round& round) {
 }
 
 void write_failing_ones(const std::vector<const Round*>& failing, Html& html) {
-  RowList rows(html, kFailing);
-  {
-    const auto table = html.in("table");
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const std::string_view name : {"target", "state", "reason"}) {
-        html.leaf("th", {{"scope", "col"}}, name);
-      }
-    }
-    const auto body = html.in("tbody");
-    for (const auto* round : failing) {
-      const auto write = [&](Html& row) { write_failing(row, *round); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, failing.size(), " failing targets");
+  const TableLayout layout{
+      .columns = {"target", "state", "reason"}, .limits = kFailing, .more = " failing targets"};
+  write_table(html, layout, failing, [](Html& row, const Round* round) { write_failing(row, *round); });
 }
 
 void write_link(Html& html, const Round& round) {

@@ -150,24 +150,11 @@ void write_who_leads(const View& view, Html& html) {
   const auto clusters = find_clusters(view);
   if (clusters.empty()) return;
   const auto section = begin_folded(html, "leaders", "Leaders", healthy_line(view, clusters));
-  RowList rows(html, kRows);
-  {
-    const auto table = html.in("table");
-    {
-      const auto head = html.in("thead");
-      const auto line = html.in("tr");
-      for (const std::string_view name :
-           {"cluster", "leader", "epoch", "state", "last election", "elections"}) {
-        html.leaf("th", {{"scope", "col"}}, name);
-      }
-    }
-    const auto body = html.in("tbody");
-    for (const auto& cluster : clusters) {
-      const auto write = [&](Html& row) { write_cluster(row, cluster, view.wall); };
-      if (!rows.add(write)) break;
-    }
-  }
-  rows.finish(html, clusters.size(), " clusters (unhealthy ones are listed first)");
+  const TableLayout layout{.columns = {"cluster", "leader", "epoch", "state", "last election", "elections"},
+                           .limits = kRows,
+                           .more = " clusters (unhealthy ones are listed first)"};
+  write_table(html, layout, clusters,
+              [&](Html& row, const auto& cluster) { write_cluster(row, cluster, view.wall); });
 }
 
 }  // namespace qw::status

@@ -112,12 +112,6 @@ std::string sentence(std::string text) {
   return text;
 }
 
-void write_table_head(Html& html, std::initializer_list<std::string_view> names) {
-  const auto head = html.in("thead");
-  const auto line = html.in("tr");
-  for (const auto name : names) html.leaf("th", {{"scope", "col"}}, name);
-}
-
 Html::Element begin_section(Html& html, Literal id, Literal title) {
   const auto heading = fmt::format("{}-title", id.view());
   auto section = html.in("section", {{"id", id.view()}, {"aria-labelledby", heading}});

@@ -36,8 +36,6 @@ std::string brief_subject(const journal::Event& event);
 /// The first letter as a capital.
 std::string sentence(std::string text);
 
-void write_table_head(Html& html, std::initializer_list<std::string_view> names);
-
 /// A section with its heading; `id` is what the script finds it by.
 Html::Element begin_section(Html& html, Literal id, Literal title);
 
