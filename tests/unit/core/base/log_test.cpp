@@ -10,6 +10,7 @@
 #include <thread>
 #include <vector>
 
+#include "tests/support/cpp/in_order.hpp"
 #include "tests/support/cpp/patience.hpp"
 
 namespace qw::log {
@@ -95,7 +96,7 @@ TEST(Log, WritesLinesInOrderAtAndAboveItsLevel) {
   EXPECT_EQ(text.find("too low"), std::string::npos);
   EXPECT_NE(text.find(" level=warn msg=first n=1\n"), std::string::npos);
   EXPECT_NE(text.find(" level=error msg=second\n"), std::string::npos);
-  EXPECT_LT(text.find("first"), text.find("second"));
+  EXPECT_TRUE(appear_in_order(text, "first", "second"));
   EXPECT_EQ(count(text, "\n"), 2U);
 }
 

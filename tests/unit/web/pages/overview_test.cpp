@@ -2,6 +2,7 @@
 
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "tests/support/cpp/in_order.hpp"
 #include "tests/unit/web/pages/small_view.hpp"
 
 namespace qw::status::small {
@@ -114,7 +115,7 @@ TEST(CauseOnThePage, DoesNotOutrankAnUnrelatedOutage) {
   const auto text = visible_in(view, "part-wrong");
   EXPECT_THAT(text, StartsWith("! 3 targets are unhealthy (1 critical).2 of 6 members unreachable."));
   ASSERT_THAT(text, HasSubstr("Host a is down"));
-  EXPECT_LT(text.find("Split brain"), text.find("Host a is down"));
+  EXPECT_TRUE(appear_in_order(text, "Split brain", "Host a is down"));
 }
 
 TEST(CauseOnThePage, TwoCausesAreBothVisibleWithTheCriticalOneFirst) {
@@ -139,6 +140,7 @@ TEST(TargetCard, StartsWithTheUnreachableMemberAndRepeatsNothing) {
   const auto text = text_in(view, "part-wrong");
   EXPECT_THAT(text, AllOf(HasSubstr("postgres ordersa:1: probe failed"), HasSubstr("CPU-starved"),
                           Not(HasSubstr("more"))));
+  ASSERT_TRUE(text.contains("CPU-starved")) << text;
   EXPECT_LT(text.rfind("the link is down"), text.find("CPU-starved"));
 }
 

@@ -11,6 +11,7 @@
 #include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/lists.hpp"
 #include "daemon/web/pages/sections.hpp"
+#include "tests/support/cpp/in_order.hpp"
 #include "tests/support/cpp/sanitized.hpp"
 #include "tests/unit/web/pages/markup.hpp"
 
@@ -171,7 +172,7 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   EXPECT_HAS(text, "1 alert pending.");
   EXPECT_HAS_NOT(text, "this is no trouble");
   EXPECT_HAS_NOT(text, "Alert Pending");
-  EXPECT_LT(text.find("sessions"), text.find("control-plane"));
+  EXPECT_TRUE(appear_in_order(text, "sessions", "control-plane"));
   EXPECT_HAS(html, "href=\"target/redis/sessions\"");
   EXPECT_HAS(html, "role=\"status\" aria-live=\"polite\"");
 }
@@ -200,10 +201,10 @@ TEST(WrongNow, WhatHasJustBegunStandsBeforeWhatIsOldAndAsSevere) {
   view.conditions.back().since = kNow - seconds(2);
   view.conditions.push_back(condition(other, Severity::warning, "something else"));
   const auto text = text_of(section(view, "part-wrong"));
-  EXPECT_LT(text.find("Just begun"), text.find("Old "));
+  EXPECT_TRUE(appear_in_order(text, "Just begun", "Old "));
   EXPECT_HAS(text, "and 4 more");
-  EXPECT_LT(text.find("It does not answer"), text.find("Just begun"));
-  EXPECT_LT(text.find("Just begun"), text.find("Something else"));
+  EXPECT_TRUE(appear_in_order(text, "It does not answer", "Just begun"));
+  EXPECT_TRUE(appear_in_order(text, "Just begun", "Something else"));
 }
 
 TEST(WrongNow, AnAlertThatIsWorseThanAllConditionsSaysWhatItIsAbout) {
@@ -265,7 +266,7 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
   EXPECT_HAS(text, "Last 5 minuteskafka streams g: shared out again (3 times in 5 min) 09:33:06 (20 s ago)");
   EXPECT_HAS(text, "ended (fenced split brain): both led for 1 s");
   EXPECT_HAS(text, "a: leads now, after a planned election");
-  EXPECT_LT(text.find("shared out"), text.find("both led"));
+  EXPECT_TRUE(appear_in_order(text, "shared out", "both led"));
   EXPECT_HAS_NOT(text, "this is old");
   EXPECT_HAS_NOT(text, "it answers again");
   for (int i = 0; i < 9; ++i)
@@ -309,7 +310,7 @@ TEST(WhoLeads, ProvenOverlapsStandThereAndTroubleStandsFirst) {
   EXPECT_HAS(text, "two leaders at once, both accepting writes");
   EXPECT_HAS(text, "two leaders overlapped for at least 4.2 s and at most 6 s");
   EXPECT_HAS(text, "a, b");
-  EXPECT_LT(text.find("redis"), text.find("etcd"));
+  EXPECT_TRUE(appear_in_order(text, "redis", "etcd"));
 }
 
 TEST(Behind, AReplicaWithUnknownLagIsNotKeepingUp) {
@@ -462,7 +463,7 @@ TEST(TargetList, FailingOnesStandFirstWithTheReason) {
   const auto text = text_of(section(view_of({part.make(), down.make()}), "part-targets"));
   EXPECT_HAS(text, "all probes failredis down: nobody answered");
   EXPECT_HAS(text, "some probes failm3: no answer within 2s");
-  EXPECT_LT(text.find("redis down"), text.find("some probes fail"));
+  EXPECT_TRUE(appear_in_order(text, "redis down", "some probes fail"));
 }
 
 TEST(Timeline, TheNewestEventStandsFirst) {
@@ -475,7 +476,7 @@ TEST(Timeline, TheNewestEventStandsFirst) {
   }
   view.events = events;
   const auto text = text_of(section(view, "part-timeline"));
-  EXPECT_LT(text.find("ended: m99: it is off"), text.find("began: m98: it is off"));
+  EXPECT_TRUE(appear_in_order(text, "ended: m99: it is off", "began: m98: it is off"));
   EXPECT_HAS(text, " more earlier events");
   EXPECT_HAS(section(view, "part-timeline"), "<a href=\"api/v1/journal?limit=100\">");
 }
@@ -546,7 +547,7 @@ TEST(StatusPage, SaysWhoAsksWhatOneDaemonAtATimeAsks) {
              "kafka cthis daemon10.0.0.3:10979, 10.0.0.4:10979 are unreachable and may also be probing");
   EXPECT_HAS(text, "kafka dthis daemon and 10.0.0.5:10979handover in progress: both daemons probe briefly");
   EXPECT_HAS(text, "kafka eunknown until the other daemons are polled");
-  EXPECT_LT(text.find("kafka c"), text.find("kafka a")) << "what is in doubt comes first";
+  EXPECT_TRUE(appear_in_order(text, "kafka c", "kafka a")) << "what is in doubt comes first";
 }
 
 /// Everything that comes from outside is as bad as it can be.

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include "tests/support/cpp/in_order.hpp"
 
 namespace qw {
 namespace {
@@ -43,7 +44,7 @@ TEST(ReplayPage, ShowsHowOftenAndHowLongAndWhatWasRaised) {
   EXPECT_THAT(page, Not(HasSubstr("Unlike")));
   // The last one first.
   ASSERT_THAT(page, HasSubstr("member=x"));
-  EXPECT_LT(page.find("member=y"), page.find("member=x"));
+  EXPECT_TRUE(appear_in_order(page, "member=y", "member=x"));
 }
 
 TEST(ReplayPage, WhatWasNotRecordedIsNotNeverFired) {

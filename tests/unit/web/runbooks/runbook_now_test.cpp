@@ -10,6 +10,7 @@
 #include "config/written.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/web/runbooks/runbooks.hpp"
+#include "tests/support/cpp/in_order.hpp"
 
 namespace qw {
 namespace {
@@ -217,7 +218,7 @@ TEST_F(RunbookNowTest, ShowsOnlyTheSystemOfTheAlertAndItsFirstStep) {
   EXPECT_THAT(html, HasSubstr("<a href=\"../target/redis/r\">open the status page</a>"));
   EXPECT_THAT(html,
               HasSubstr("uses them: <code>REDIS_NEW</code>, <code>REDIS_OLD</code>, <code>SENTINELS</code>"));
-  EXPECT_LT(html.find("export REDIS_NODES"), html.find("<h2 id=\"first-commands\">"));
+  EXPECT_TRUE(appear_in_order(html, "export REDIS_NODES", "<h2 id=\"first-commands\">"));
   EXPECT_THAT(page("QuorumwatchSplitBrain", "system=all"),
               AllOf(HasSubstr("<h3>etcd</h3>"), Not(HasSubstr("REDIS_NODES="))));
 }
