@@ -5,10 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include <string_view>
 #include "daemon/alerting/causes/member_links.hpp"
-#include "daemon/alerting/causes/round_samples.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/round.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::causes {
@@ -23,6 +24,22 @@ constexpr double kStarvedSeconds = 0.1;
 constexpr Nanoseconds kLossIsCurrent = std::chrono::seconds(15);
 /// A check that is not made in every round keeps its result for this long.
 constexpr Nanoseconds kReportKept = std::chrono::seconds(20);
+
+/// Calls visit(labels, value). The layout avoids a scan of the thousands of other series of a large target.
+template <class Visit>
+void for_each_sample(const Round& round, std::string_view family, Visit visit) {
+  if (!round.layout) {
+    for (const auto& [series, value] : round.samples) {
+      if (series->family->name == family) visit(series->labels, value);
+    }
+    return;
+  }
+  for (const auto& run : round.layout->runs()) {
+    if (run.family->name != family) continue;
+    for (const auto& line : round.layout->lines().subspan(run.begin, run.end - run.begin))
+      visit(round.samples[line.sample].series->labels, round.samples[line.sample].value);
+  }
+}
 
 /// Calls visit(member, labels, value) for the samples that are not 0.
 template <class Visit>

@@ -230,16 +230,8 @@ class Printer {
   }
 
   std::string member_table() {
-    TextTable table(relevant({{"MEMBER", Tone::faint},
-                              {"UP", Tone::faint},
-                              {"ROLE", Tone::faint},
-                              {"FOLLOWS", Tone::faint},
-                              {"EPOCH", Tone::faint},
-                              {"POSITION", Tone::faint},
-                              {"BEHIND", Tone::faint},
-                              {"LINK", Tone::faint},
-                              {"RTT", Tone::faint},
-                              {"CLOCK", Tone::faint}}));
+    TextTable table(
+        relevant({"MEMBER", "UP", "ROLE", "FOLLOWS", "EPOCH", "POSITION", "BEHIND", "LINK", "RTT", "CLOCK"}));
     for (const auto& [name, member] : members_) table.add(relevant(row(name, member)));
     std::string out = table.print(color_);
     for (const auto& [name, member] : members_) {
@@ -254,12 +246,7 @@ class Printer {
   std::string consumer_table() {
     const auto consumers = consumers_of(round_.samples);
     if (consumers.empty()) return "";
-    TextTable table({{"GROUP", Tone::faint},
-                     {"TOPIC", Tone::faint},
-                     {"LAG", Tone::faint},
-                     {"BEHIND", Tone::faint},
-                     {"STATUS", Tone::faint},
-                     {"REASON", Tone::faint}});
+    TextTable table({"GROUP", "TOPIC", "LAG", "BEHIND", "STATUS", "REASON"});
     for (const auto& consumer : consumers) {
       if (table.size() == kMaxConsumers) break;
       std::vector<Cell> row{shown(consumer.group), shown(consumer.topic), lag_cell(consumer),
@@ -298,12 +285,7 @@ class Printer {
   std::string wire_table() {
     const auto wires = wires_of(round_.samples);
     if (wires.empty()) return "";
-    TextTable table({{"PEER", Tone::faint},
-                     {"METHOD", Tone::faint},
-                     {"RTT", Tone::faint},
-                     {"JITTER", Tone::faint},
-                     {"LOST", Tone::faint},
-                     {"PROBLEM", Tone::faint}});
+    TextTable table({"PEER", "METHOD", "RTT", "JITTER", "LOST", "PROBLEM"});
     for (const auto& wire : wires) {
       if (table.size() == kMaxWires) break;
       const auto words = describe(wire);

@@ -27,8 +27,7 @@ std::string print_scopes(std::span<const Sample> samples, bool color) {
   // One round cannot show how long the leader has been missing.
   for (auto& row : rows) row.absent_seconds.reset();
   sort_stably(rows, [](const LeadershipRow& row) { return describe(row).empty(); });
-  TextTable table(
-      {{"SCOPE", Tone::faint}, {"LEADER", Tone::faint}, {"EPOCH", Tone::faint}, {"STATE", Tone::faint}});
+  TextTable table({"SCOPE", "LEADER", "EPOCH", "STATE"});
   for (const auto& row : rows)
     table.add(
         {row.scope, name_leaders(row), row.epoch ? fmt::format("{:.0f}", *row.epoch) : "-", state_cell(row)});

@@ -1,4 +1,5 @@
 #pragma once
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,7 +22,9 @@ struct Cell {
 /// Columns as wide as their widest cell; trailing blanks are left out.
 class TextTable {
  public:
-  explicit TextTable(std::vector<Cell> header) { rows_.push_back(std::move(header)); }
+  explicit TextTable(std::vector<Cell> header) {
+    for (auto& cell : rows_.emplace_back(std::move(header))) cell.tone = Tone::faint;
+  }
   void add(std::vector<Cell> row) { rows_.push_back(std::move(row)); }
   std::size_t size() const { return rows_.size() - 1; }
   std::string print(bool color) const;
@@ -29,5 +32,9 @@ class TextTable {
  private:
   std::vector<std::vector<Cell>> rows_;
 };
+
+/// How many columns of a terminal the text takes: two for each wide character (Chinese, emoji), none for an
+/// accent that stands on the letter before. `text` has no control characters (sanitize).
+std::size_t columns_of(std::string_view text);
 
 }  // namespace qw

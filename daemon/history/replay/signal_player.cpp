@@ -2,7 +2,9 @@
 
 #include <stdexcept>
 
-#include "daemon/history/replay/recorded_probe.hpp"
+#include "daemon/core/model/round.hpp"
+#include "daemon/history/recording/reader.hpp"
+#include "probes/probe.hpp"
 #include "probes/target.hpp"
 
 namespace qw::replay {
@@ -13,6 +15,56 @@ Task<void> measure(probes::Target& target, Round& into) {
 }
 
 }  // namespace
+
+/// The clocks at an instant of the recording.
+class PastClock final : public Clock {
+ public:
+  SteadyTime steady() const override { return steady_; }
+  WallTime wall() const override { return wall_; }
+  void set(SteadyTime steady, WallTime wall) {
+    steady_ = steady;
+    wall_ = wall;
+  }
+  void advance(SteadyTime steady) {
+    wall_ += steady - steady_;
+    steady_ = steady;
+  }
+
+ private:
+  SteadyTime steady_;
+  WallTime wall_;
+};
+
+/// Returns the responses of a recorded round at their original times. A request that was not recorded fails.
+class RecordedProbe final : public probes::Probe {
+ public:
+  explicit RecordedProbe(PastClock& clock) : clock_(clock) {}
+
+  /// Sets the next round.
+  void set(Round& round) {
+    round_ = &round;
+    next_ = 0;
+  }
+  Task<Result<Facts>> ask(probes::Question question, SteadyTime deadline) override;
+
+ private:
+  PastClock& clock_;
+  Round* round_ = nullptr;
+  std::size_t next_ = 0;  ///< index of the next poll
+};
+
+Task<Result<Facts>> RecordedProbe::ask(probes::Question question, SteadyTime /*deadline*/) {
+  const auto& looks = round_->looks;
+  if (looks.empty()) co_return fail(ErrorKind::internal, round_->reason);
+  const auto member = question.only.empty() ? std::string() : question.only.front();
+  for (auto i = next_; i < looks.size(); ++i) {
+    if (looks[i].about != question.about() || looks[i].member != member) continue;
+    next_ = i + 1;
+    clock_.advance(next_ == looks.size() ? round_->finished : looks[i].ended);
+    co_return recording::take_poll(*round_, i);
+  }
+  co_return fail(ErrorKind::internal, "the recording does not contain this probe");
+}
 
 struct SignalPlayer::Played {
   Played(const TargetId& id, probes::EarlierAbsences earlier)

@@ -1,5 +1,5 @@
 #include "daemon/alerting/rules/links.hpp"
-#include "daemon/web/pages/lines.hpp"
+#include "daemon/web/pages/html.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/sections.hpp"
 

@@ -73,4 +73,7 @@ std::string_view from_base(std::string_view path);
 /// `text` as it stands in HTML: escaped, valid UTF-8, without control characters, cut at `max_bytes`.
 std::string escaped(std::string_view text, std::size_t max_bytes = Html::kMaxText);
 
+/// escaped() of several lines, which stay lines: for <pre>.
+std::string escaped_lines(std::string_view text, std::size_t max_bytes);
+
 }  // namespace qw::status

@@ -3,9 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "daemon/app/commands/columns.hpp"
+#include "daemon/app/commands/text_table.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/signals/judgement.hpp"
+#include "tests/support/cpp/in_order.hpp"
 
 namespace qw {
 namespace {
@@ -144,7 +145,7 @@ TEST_F(TableTest, NodesHaveTheWayToEachAndNoColumnsOfLeaders) {
   EXPECT_THAT(text, HasSubstr("1 of 50"));
   EXPECT_THAT(text, HasSubstr("no response"));
   const auto table = text.substr(text.find("PEER"));
-  EXPECT_LT(table.find("10.0.0.3"), table.find("10.0.0.1")) << "those in trouble first\n" << text;
+  EXPECT_TRUE(appear_in_order(table, "10.0.0.3", "10.0.0.1")) << "those in trouble first\n" << text;
 }
 
 TEST_F(TableTest, WhenNobodyAnsweredTheReasonIsThere) {
@@ -247,7 +248,7 @@ TEST_F(TableTest, ConsumersAreListedTheWorstFirstWithTheReason) {
   facts.topics.push_back(std::move(topic));
   const auto text = print();
   EXPECT_THAT(text, HasSubstr("audit"));
-  EXPECT_LT(text.find("audit"), text.find("billing"));
+  EXPECT_TRUE(appear_in_order(text, "audit", "billing"));
   EXPECT_THAT(text, HasSubstr("60 messages were deleted by retention before being consumed"));
   EXPECT_THAT(text, HasSubstr("400"));
   EXPECT_THAT(text, HasSubstr("no backlog"));

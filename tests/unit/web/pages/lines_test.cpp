@@ -1,4 +1,4 @@
-#include "daemon/web/pages/lines.hpp"
+#include "daemon/web/pages/html.hpp"
 
 #include <gtest/gtest.h>
 
