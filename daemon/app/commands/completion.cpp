@@ -4,16 +4,11 @@
 
 #include <algorithm>
 
+#include <fmt/ranges.h>
 #include "daemon/app/commands/flags.hpp"
 
 namespace qw {
 namespace {
-
-std::string join(const std::vector<std::string_view>& words, std::string_view between) {
-  std::string out;
-  for (const auto word : words) (out += out.empty() ? "" : between) += word;
-  return out;
-}
 
 bool takes_files(const CommandHelp& command) {
   return command.argument.find("FILE") != std::string_view::npos;
@@ -48,7 +43,7 @@ std::vector<std::string_view> command_words() {
 std::string bash_values(const FlagHelp& flag) {
   if (is_file(flag)) return "-f";
   if (is_folder(flag)) return "-d";
-  return flag.choices.empty() ? "" : fmt::format("-W '{}'", join(flag.choices, " "));
+  return flag.choices.empty() ? "" : fmt::format("-W '{}'", fmt::join(flag.choices, " "));
 }
 
 // Bash cuts words at '=', so that a flag, '=' and the value are three of them.
@@ -95,7 +90,7 @@ std::string bash() {
                     command.word, flags);
   }
   out += fmt::format("    '') mapfile -t COMPREPLY < <(compgen -W '{} --help --version' -- \"$word\") ;;\n",
-                     join(command_words(), " "));
+                     fmt::join(command_words(), " "));
   return out += "  esac\n}\ncomplete -F _quorumwatch quorumwatch\n";
 }
 
@@ -116,7 +111,7 @@ std::string zsh_doc(std::string_view text) {
 std::string zsh_values(const FlagHelp& flag) {
   if (is_file(flag)) return "_files";
   if (is_folder(flag)) return "_files -/";
-  return flag.choices.empty() ? " " : fmt::format("({})", join(flag.choices, " "));
+  return flag.choices.empty() ? " " : fmt::format("({})", fmt::join(flag.choices, " "));
 }
 
 std::string zsh() {
@@ -175,10 +170,10 @@ std::string fish() {
                         : is_file(flag)        ? std::string("-r -F")
                         : is_folder(flag)      ? std::string("-x -a '(__fish_complete_directories)'")
                         : flag.choices.empty() ? std::string("-x")
-                                               : fmt::format("-x -a '{}'", join(flag.choices, " "));
+                                               : fmt::format("-x -a '{}'", fmt::join(flag.choices, " "));
     out += fmt::format("complete -c quorumwatch -n {} -l {} {} -d {}\n",
-                       fish_quoted("__fish_seen_subcommand_from " + join(flag.of, " ")), flag.name, values,
-                       fish_quoted(flag.doc));
+                       fish_quoted(fmt::format("__fish_seen_subcommand_from {}", fmt::join(flag.of, " "))),
+                       flag.name, values, fish_quoted(flag.doc));
   }
   return out +=
          "complete -c quorumwatch -n __fish_use_subcommand -l help -d 'print a summary'\n"

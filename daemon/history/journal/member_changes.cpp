@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include <fmt/ranges.h>
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/warnings.hpp"
@@ -42,8 +43,7 @@ void find_warnings(const Round& round, Findings& out) {
   std::set<std::string> warned;
   for (const auto& [member, texts] : by_member) {
     warned.insert(member);
-    std::string text;
-    for (const auto& one : texts) text += (text.empty() ? "" : "; ") + one;
+    const auto text = fmt::format("{}", fmt::join(texts, "; "));
     out.holds({.kind = Kind::target,
                .severity = Severity::info,
                .what = "warned",
