@@ -1,6 +1,7 @@
 #pragma once
 #include <memory>
 
+#include <utility>
 #include "daemon/core/async/task.hpp"
 #include "daemon/core/base/time.hpp"
 
@@ -23,6 +24,24 @@ class DelayMeter {
   static void start_timer(const std::shared_ptr<State>& state);
 
   std::shared_ptr<State> state_;
+};
+
+/// Tracks for how long every probe round of a target has had a timeout while the daemon was delayed.
+class DelayStreak {
+ public:
+  /// The streak ends unless the previous round was marked.
+  void begin_round(SteadyTime now) {
+    if (!std::exchange(marked_, false)) since_ = now;
+    length_ = now - since_;
+  }
+  void mark_round() { marked_ = true; }
+  /// Up to the start of the current round.
+  Nanoseconds length() const { return length_; }
+
+ private:
+  SteadyTime since_;
+  Nanoseconds length_{};
+  bool marked_ = false;
 };
 
 }  // namespace qw::schedule

@@ -4,7 +4,6 @@
 #include <boost/asio/error.hpp>
 #include <boost/system/system_error.hpp>
 #include <map>
-#include <optional>
 #include <utility>
 
 #include "daemon/core/async/slots.hpp"
@@ -71,8 +70,8 @@ struct Scheduler::Runner {
   std::unique_ptr<probes::Probe> next_probe;  ///< for the rounds to come; null: the target keeps its own
   bool started = false;
   bool canceled = false;
-  bool over = false;                        ///< its coroutine has ended
-  std::optional<SteadyTime> doubted_since;  ///< every round since then had a timeout and was delayed
+  bool over = false;  ///< its coroutine has ended
+  DelayStreak delay_streak;
   async::TaskGroup group;
 
   static Task<void> run(std::shared_ptr<Runner> self);
@@ -228,12 +227,12 @@ Task<RoundPtr> Scheduler::Runner::one_round(SteadyTime began) {
   const auto deadline = began + timeout;
   const auto tolerated = std::max(timeout / 4, kLeastDelay);
   const DelayMeter delay(state->executor, state->clock, tolerated / 5);
-  const auto earlier_doubt = std::exchange(doubted_since, std::nullopt);
+  delay_streak.begin_round(began);
   const std::function<probes::OwnDelay()> own_delay = [&] {
     if (delay.total() < tolerated) return probes::OwnDelay::none;
-    doubted_since = earlier_doubt.value_or(began);
-    return began - *doubted_since < state->longest_doubt ? probes::OwnDelay::recent
-                                                         : probes::OwnDelay::lasting;
+    delay_streak.mark_round();
+    return delay_streak.length() < state->longest_doubt ? probes::OwnDelay::recent
+                                                        : probes::OwnDelay::lasting;
   };
   RoundPtr measured;
   [[maybe_unused]] const auto in_time =

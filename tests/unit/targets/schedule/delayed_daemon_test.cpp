@@ -5,6 +5,7 @@
 #include <boost/system/system_error.hpp>
 #include <thread>
 
+#include "daemon/targets/schedule/delay_meter.hpp"
 #include "tests/unit/targets/schedule/scheduler_fixture.hpp"
 
 namespace qw::schedule {
@@ -72,6 +73,22 @@ class DelayedDaemon : public SchedulerTest {
   Nanoseconds timeout_ = milliseconds(1000);
   Nanoseconds longest_doubt_ = Scheduler::kLongestDoubt;
 };
+
+TEST(DelayStreak, LastsUntilARoundIsNotMarked) {
+  DelayStreak streak;
+  streak.begin_round(SteadyTime(milliseconds(100)));
+  streak.mark_round();
+  streak.mark_round();
+  EXPECT_EQ(streak.length(), milliseconds(0));
+
+  streak.begin_round(SteadyTime(milliseconds(110)));
+  streak.mark_round();
+  streak.begin_round(SteadyTime(milliseconds(120)));
+  EXPECT_EQ(streak.length(), milliseconds(20));
+
+  streak.begin_round(SteadyTime(milliseconds(130)));
+  EXPECT_EQ(streak.length(), milliseconds(0));
+}
 
 TEST_F(DelayedDaemon, DiscardsRoundsWithAnyKindOfTimeout) {
   EXPECT_EQ(count_discarded({Reply::times_out, Reply::write_times_out, Reply::locks_time_out, Reply::never}),
