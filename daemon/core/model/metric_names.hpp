@@ -95,6 +95,7 @@ inline constexpr std::string_view kMemberUp = "quorumwatch_member_up";
 inline constexpr std::string_view kMembersDown = "quorumwatch_members_down";
 inline constexpr std::string_view kMembersOfAnotherCluster = "quorumwatch_members_of_another_cluster";
 inline constexpr std::string_view kMembersUnseen = "quorumwatch_members_unseen";
+inline constexpr std::string_view kMeshZoneInfo = "quorumwatch_mesh_zone_info";
 inline constexpr std::string_view kMultipathIoWaits = "quorumwatch_multipath_io_waits";
 inline constexpr std::string_view kMultipathLeftover = "quorumwatch_multipath_leftover";
 inline constexpr std::string_view kMysqlCommitsHanging = "quorumwatch_mysql_commits_hanging";

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/wires.hpp"
 
@@ -66,9 +67,9 @@ std::map<std::string, std::string> mesh_zones_of(const Round& round) {
   std::map<std::string, std::string> zones;
   // Unlike a sample, a reading cannot have the label `zone` from the target's `labels`.
   for (const auto& reading : round.facts->readings) {
-    const auto& labels = reading.labels;
-    if (labels.size() == 2 && labels[0].first == "peer" && labels[1].first == "zone")
-      zones[std::string(machine_of(round.tuning.get(), labels[0].second))] = labels[1].second;
+    if (reading.family->name != metric::kMeshZoneInfo) continue;
+    std::map<std::string, std::string> labels(reading.labels.begin(), reading.labels.end());
+    zones[std::string(machine_of(round.tuning.get(), labels["peer"]))] = labels["zone"];
   }
   return zones;
 }

@@ -15,6 +15,7 @@
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/node_name.hpp"
 #include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/members/own_clock.hpp"
 #include "probes/network/nodes/departed_peers.hpp"
 #include "probes/network/nodes/icmp.hpp"
@@ -56,7 +57,7 @@ constexpr MetricFamily kReflectorUp{
         "Whether the STAMP reflector of a reachable peer replied in the last probe round. Present only for "
         "peers from an SRV record, and for those whose reflector has replied before.",
     .labels = "member"};
-constexpr MetricFamily kPeerZone{.name = "quorumwatch_mesh_zone_info",
+constexpr MetricFamily kPeerZone{.name = metric::kMeshZoneInfo,
                                  .type = MetricType::gauge,
                                  .help =
                                      "The zone from `zones` of this node, of the peers that it probes, and "
