@@ -82,6 +82,7 @@ std::optional<TargetConfig> read_target(Reading& reading, TargetDefinition defin
   const StandardTarget standard(definition.node, definition.defaults->kinds);
   Reader fields(reading, standard.node(), definition.path);
   if (fields.node() == nullptr) return std::nullopt;
+
   const auto defaults = definition.defaults;
   CommonFields common;
   target_fields(fields, common);
@@ -89,6 +90,7 @@ std::optional<TargetConfig> read_target(Reading& reading, TargetDefinition defin
   fields.check("name", is_target_name(common.name),
                "must be 1 to 128 of the characters a-z, A-Z, 0-9, '_', '.', ':' and '-'");
   const Kind* kind = find_kind(fields, defaults->kinds, common.system);
+
   TargetConfig target{.common = {.system = common.system,
                                  .name = common.name,
                                  .interval = period.interval,
@@ -101,6 +103,7 @@ std::optional<TargetConfig> read_target(Reading& reading, TargetDefinition defin
   target.common.labels.insert(tuning.labels.begin(), tuning.labels.end());
   if (kind != nullptr && !kind->host.empty()) tuning.labels.set("host", kind->host);
   target.common.tuning = share(std::move(tuning));
+
   // The other keys of an unknown system cannot be checked.
   if (kind != nullptr) {
     target.plan = kind->read(fields);
@@ -108,6 +111,7 @@ std::optional<TargetConfig> read_target(Reading& reading, TargetDefinition defin
     for (const Entry& entry : fields.node()->entries) fields.value(entry.key);
   }
   fields.finish();
+
   target.secrets_fingerprint = reading.outside;
   target.where = fields.where("tls");
   target.ports = reading.ports;

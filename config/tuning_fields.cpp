@@ -122,18 +122,21 @@ ConsumerTuning consumer_fields(Fields& fields) {
                   "groups. Required unless `topic` is set.");
   fields.optional("topic", &topic, "RE2 pattern for the whole name of the topic, stream or queue.");
   fields.check("match", match || topic, "is required unless 'topic' is set");
+
   ConsumerTuning out;
   out.match = compile_field(fields, "match", match);
   out.topic = compile_field(fields, "topic", topic);
   out.thresholds = threshold_fields(fields, "Overrides the target's thresholds.", true);
   fields.check("thresholds", !topic || !out.thresholds[Threshold::rebalances],
                "'rebalances' applies to a whole group; set it in an entry without 'topic'");
+
   fields.optional("consumer_window", &out.window,
                   "Overrides the target's `consumer_window`. The consumer does not count as stopped, stalled "
                   "or slow until its backlog is this old. Set it for scheduled jobs.");
   fields.check("consumer_window",
                !out.window || (out.window > Nanoseconds{} && out.window <= std::chrono::days(7)),
                "must be greater than 0 and at most 7d");
+
   out.purpose = purpose_field(fields);
   fields.optional(
       "holds_messages", &out.holds_messages,

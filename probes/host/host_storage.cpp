@@ -90,10 +90,12 @@ Task<void> HostStorage::refresh(SteadyTime deadline) {
     disks = wire::parse_disk_activity(read_proc_table(proc_ + "/diskstats"));
     oom_kills_ = wire::parse_oom_kills(read_proc_table(proc_ + "/vmstat"));
   });
+
   mounts.resize(std::min(mounts.size(), kMaxFileSystems));
   std::erase_if(systems_, [&mounts](const auto& entry) {
     return !std::ranges::binary_search(mounts, entry.first, {}, &wire::Mount::path);
   });
+
   auto hung =
       std::ranges::count_if(systems_, [](const auto& entry) { return entry.second.is_reading->load(); });
   for (auto& mount : mounts) {

@@ -152,6 +152,7 @@ void Scopes::observe_groups(const Facts& facts) {
   const bool incomplete = has_unlisted_queues(facts);
   // Only needed to decide whether the leader of a scope has lost the members that do not respond.
   if (!facts.unanswered.empty()) part.views = facts.views;
+
   for (auto& [name, group] : groups_) {
     group.take_share(facts, part);
     part.unanswered.clear();
@@ -166,6 +167,7 @@ void Scopes::observe_groups(const Facts& facts) {
     // A member that responds without reporting this scope has left it.
     if (first_poll_) group.keep_only(members_in(part));
   }
+
   whole_.take_share(facts, part);
   part.unanswered = facts.unanswered;
   part.shard_replicas = facts.shard_replicas;
@@ -197,6 +199,7 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
     // Where the probe chooses the scopes, those that it dropped would crowd out the next ones.
     return !entry.second.observed && (omitted_ > 0 || entry.second.last_observed + kForgottenAfter < now);
   });
+
   std::vector<ScopeSamples> all;
   const ScopeSamples no_views;
   for (auto& [name, group] : groups_) {
@@ -208,15 +211,18 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
     // No series may be there twice.
     if (!groups_.contains(name)) lock.report(now, all.emplace_back(name));
   }
+
   std::erase_if(all, [](const ScopeSamples& scope) { return scope.empty(); });
   const auto seen = all.size() + unevaluated_ + omitted_;
   if (seen == 0) return;
+
   if (all.size() > kMaxExported) {
     sort_stably(all, [](const ScopeSamples& scope) { return -std::to_underlying(scope.urgency()); });
     failing_left_out_ = static_cast<std::size_t>(
         std::ranges::count(std::span(all).subspan(kMaxExported), Urgency::failing, &ScopeSamples::urgency));
     all.resize(kMaxExported);
   }
+
   for (const auto& scope : all) scope.write(out);
   out.add(kScopes, static_cast<double>(seen));
   out.add(kScopesLeftOut, static_cast<double>(seen - all.size()));

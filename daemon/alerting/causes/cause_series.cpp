@@ -153,23 +153,27 @@ void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const 
   const auto team = labels_of(target->second);
   const auto of_cause = with_label(with_label(team, "cause", name(cause.kind)), "host", cause.host);
   add(kCauseFamily, of_cause, input.now);
+
   // If one target rejects the login, its own alerts state that.
   const bool has_level = cause.kind != Kind::login_rejected || cause.affected.size() > 1;
   if (has_level) {
     auto& level = add(kLevelFamily, with_alert_of(team, cause), input.now).value;
     if (cause.critical) level = 2;
   }
+
   const auto labels = with_target(of_cause, affected.target);
   const auto of_alert = with_target(with_alert_of(team, cause), affected.target);
   // Annotations find a bad path by its far end, and the alert finds it by its own labels.
   if (cause.kind == Kind::bad_path) add(kInfoFamily, with_label(labels, "reason", cause.summary), input.now);
   add(kInfoFamily, with_label(of_alert, "reason", cause.summary), input.now);
+
   if (affected.can_damage) {
     damage_[{affected.target, labels}] = {
         .summary = cause.summary, .until = input.now + kLinger, .last_found = input.now};
   } else if (const auto known = damage_.find({affected.target, labels}); known != damage_.end()) {
     known->second.last_found = input.now;
   }
+
   if (!input.explain || !has_level) return;
   add_symptoms(cause, affected, of_alert, input.now);
   if (has_alert_in_0_2_0(cause, *input.targets, team)) add_explained(cause, affected, labels, input);

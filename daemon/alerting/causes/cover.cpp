@@ -109,6 +109,7 @@ class CoverSearch {
       Numbers choices;
       std::size_t next = 0;
     };
+
     std::optional<Numbers> best;
     std::vector<Level> levels;
     Numbers chosen;
@@ -120,6 +121,7 @@ class CoverSearch {
       }
       levels.push_back({.choices = std::move(choices).value_or(Numbers())});
     };
+
     descend();
     while (!levels.empty()) {
       auto& level = levels.back();

@@ -156,9 +156,11 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
     if (finding.cause.kind == Kind::resolver_failing)
       finding.suspects.push_back({.type = Resource::Type::resolver});
   }
+
   keep_unreachable_hosts(findings, before);
   join_equal(findings);
   join_paths(findings);
+
   for (auto& [cause, failures, suspects] : findings) {
     Diagnosis joined{.suspects = {}, .failures = failures};
     std::set<std::string> names;

@@ -182,6 +182,7 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
   std::vector<Reach> reaches;
   reaches.reserve(findings.size());
   for (const auto& finding : findings) reaches.emplace_back(finding, from);
+
   for (const auto* target : targets) {
     std::set<std::string> explained;
     std::vector<Affected*> hits;
@@ -202,6 +203,7 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
       explained.insert(affected.dependents.begin(), affected.dependents.end());
       hits.push_back(&affected);
     }
+
     // A symptom of a whole target is explained only if the problems of all its members are.
     const bool whole =
         hits.empty() || std::ranges::all_of(target->members, [&explained](const MemberState& member) {

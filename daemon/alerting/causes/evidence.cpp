@@ -110,6 +110,7 @@ std::vector<std::string> list_evidence(const Diagnosis& diagnosis,
     hosts.insert(failure->host);
     if (failure->reporter.empty() && is_silence(*failure)) silent[failure->origin].insert(failure->member);
   }
+
   std::vector<std::string> lines;
   for (const auto& [origin, members] : silent) {
     if (lines.size() == kMaxFailureLines / 2) break;
@@ -121,10 +122,12 @@ std::vector<std::string> list_evidence(const Diagnosis& diagnosis,
     if (lines.size() == kMaxFailureLines) break;
     if (!failure->reporter.empty() || !is_silence(*failure)) add_line(describe_failure(*failure), lines);
   }
+
   using enum Resource::Type;
   for (const auto type : {host, monitor, resolver, account, clock}) {
     if (diagnosis.find(type) != nullptr) return lines;
   }
+
   const auto most = lines.size() + kMaxSuccessLines;
   const auto* const suspected_disk = diagnosis.find(disk);
   for (const auto* observation : observations) {

@@ -130,6 +130,7 @@ Finder::Update Finder::search() {
     members_ += target.members.size();
     has_problem_ = has_problem_ || target.has_problem();
   }
+
   Causes found;
   std::vector<RivalLeader> rivals;
   std::vector<Finding> findings;
@@ -143,6 +144,7 @@ Finder::Update Finder::search() {
   } else {
     settling_.withhold_unsettled(findings, now_);
   }
+
   incidents_.update(found, now_, wall_);
   sort_causes(found);
   const bool changed = found != causes_;

@@ -118,9 +118,11 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
     }
     add_episode(incident, cause, now);
   }
+
   std::erase_if(incidents_, [&](const auto& entry) {
     return !present.contains(entry.first) && now - entry.second.last_seen > kIncidentEnds;
   });
+
   has_intermittent_ = false;
   for (auto& [subject, incident] : incidents_) {
     incident.is_present = present.contains(subject);

@@ -167,6 +167,7 @@ Observations newest_observations(Observations observations) {
 bool PeerObservations::update(const Round& round) {
   const auto known = by_target_.find(round.target);
   if (known == by_target_.end() && round.facts->observations.empty()) return false;
+
   Observations all;
   all.reserve(round.facts->observations.size() + (known == by_target_.end() ? 0 : known->second.size()));
   for (const auto& observation : round.facts->observations) {
@@ -177,6 +178,7 @@ bool PeerObservations::update(const Round& round) {
       *host = std::string(machine_of(round.tuning.get(), *host));
     if (added.origin.empty() || added.observer.empty()) all.pop_back();
   }
+
   std::uint64_t before = 0;
   if (known != by_target_.end()) {
     before = fingerprint_of_failures(known->second);
@@ -185,11 +187,13 @@ bool PeerObservations::update(const Round& round) {
     }
     by_target_.erase(known);
   }
+
   all = newest_observations(std::move(all));
   if (all.size() > kMaxPeerObservations) {
     std::ranges::partition(all, needs_attention);
     all.resize(kMaxPeerObservations);
   }
+
   const bool changed = fingerprint_of_failures(all) != before;
   if (!all.empty()) by_target_[round.target] = std::move(all);
   return changed;

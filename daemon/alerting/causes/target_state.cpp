@@ -131,6 +131,7 @@ void read_paths(TargetState& target, const Round& round) {
     member->path.received += train.received;
     if (train.received < train.sent) member->last_loss = round.finished;
   }
+
   for_each_member(target, round, metric::kRttLossRatio, [](MemberState& member, const auto&, double value) {
     member.path.loss_ratio = std::max(member.path.loss_ratio, value);
   });
@@ -329,24 +330,28 @@ bool TargetState::update(const Round& round) {
   own_host = machine_of(tuning.get(), traits.own_host);
   detection = traits.failure_detection;
   settling = traits.settling;
+
   for (auto& member : members) {
     member.probed = round.started;
     member.failure.reset();
     member.clock = {};
     member.path = {};
   }
+
   read_failures(*this, round);
   update_member_links(*this, round);
   read_clocks(*this, round);
   read_paths(*this, round);
   read_disks(*this, round);
   const auto flags = read_reports(*this, round);
+
   // Members of a cluster are probed over TCP, whereas NTP and DNS servers have no connection to accept.
   const bool has_servers = std::ranges::any_of(members, &MemberState::was_clustered);
   for (auto& member : members) {
     extend_probe_streaks(member, has_servers, round);
     extend_other_streaks(member, flags, static_cast<bool>(own_clock_wrong), round);
   }
+
   forwarded = is_forwarded(*this);
   read_damage(*this, round);
   read_reigns(*this, round);

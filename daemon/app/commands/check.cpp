@@ -28,6 +28,7 @@ bool make_all(const Inputs& inputs) {
   net::Resolver resolver(io.get_executor(), {});
   net::Net net(io.get_executor(), resolver);
   bool good = true;
+
   for (const auto& target : inputs.config.targets) {
     const auto made = make_target(target, {.net = net, .clock = clock});
     if (made) continue;
@@ -35,6 +36,7 @@ bool make_all(const Inputs& inputs) {
     std::cerr << fmt::format("{}: {} {}: {}\n", target.where, target.common.system, target.common.name,
                              made.error().message());
   }
+
   for (const auto& entry : inputs.config.templates) {
     if (config::has_files_per_group(entry)) continue;
     const auto made = check_target(entry, net, clock);
@@ -43,10 +45,12 @@ bool make_all(const Inputs& inputs) {
     std::cerr << fmt::format("{}: {} {}: {}\n", entry.where, entry.common.system, entry.common.name,
                              made.error().message());
   }
+
   if (const auto notify = notify_options(inputs.config.alerting, host_name()); !notify) {
     good = false;
     std::cerr << notify.error().message() + '\n';
   }
+
   if (inputs.web.tls) {
     net::HttpServer server(io.get_executor(), nullptr, net::HttpServer::Limits(),
                            [](std::string_view, const std::string&) {});
@@ -118,11 +122,13 @@ int check_command(const Flags& flags) {
     std::cerr << "quorumwatch: check needs a file\n";
     return kBadUsage;
   }
+
   Inputs inputs;
   if (!read_inputs(flags, inputs)) return kBadUsage;
   // The web configuration contains no targets.
   if (flags.config_file.empty()) inputs.config = {};
   if (!make_all(inputs) || !check_members(inputs.config)) return kBadUsage;
+
   if (const auto text = idle_text(inputs.idle_rules); !text.empty()) {
     const config::Problem problem{.file = inputs.config.file,
                                   .line = line_of_rules(inputs.config, inputs.idle_rules.front()),
@@ -132,6 +138,7 @@ int check_command(const Flags& flags) {
     std::cerr << problem.print() << '\n';
     return kBadUsage;
   }
+
   for (const auto& warning : config::web_warnings(inputs.web))
     std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);
   auto warnings = rule_warnings(inputs.config, inputs.rules);
@@ -143,6 +150,7 @@ int check_command(const Flags& flags) {
   note_unchecked(inputs.config);
   print_watchdog_note(inputs.config.alerting);
   suggest_explain(inputs.config);
+
   std::cout << fmt::format(
       "{}: good, {}{}\n", flags.config_file.empty() ? flags.web_config_file : flags.config_file,
       describe_targets(inputs.config), flags.config_file.empty() ? "" : describe_rules(inputs));

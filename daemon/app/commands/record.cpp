@@ -158,6 +158,7 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << "names, addresses and server messages are replaced with placeholders such as member-3; "
            "timestamps, numbers, states and system types are kept\n";
   }
+
   const auto directory = recording::recording_directory(state_folder(flags.storage_path));
   Sink sink(flags, out);
   Result<void> taken;
@@ -179,6 +180,7 @@ int record_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   }
   sink.write();
   out.flush();
+
   if (!taken) {
     err << fmt::format("quorumwatch: {}\n", taken.error().message());
     return 1;

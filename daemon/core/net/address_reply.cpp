@@ -82,6 +82,7 @@ Result<AddressReply> read_address_reply(std::string_view message, const AddressQ
   if (questions != 1 || lower_case(reader.name()) != question.name)
     return fail(ErrorKind::protocol, "the DNS response does not match the query");
   reader.skip(4);
+
   AddressReply out;
   out.exists = (flags & 0xfU) != kNoSuchName;
   const bool ipv6 = question.type == DnsType::aaaa, soa = question.type == DnsType::soa;
@@ -94,6 +95,7 @@ Result<AddressReply> read_address_reply(std::string_view message, const AddressQ
     auto data = reader;
     reader.skip(length);
     if (reader.broken()) return fail(ErrorKind::protocol, "malformed DNS message");
+
     const Nanoseconds ttl = std::chrono::seconds(raw_ttl > 0x7fffffff ? 0 : raw_ttl);  // RFC 2181 8
     const bool is_requested = type == std::to_underlying(question.type);
     if (soa) {

@@ -109,6 +109,7 @@ std::vector<Event> CauseWatch::on_causes(const causes::Causes& all, WallTime at)
       events.push_back(std::move(*update));
     }
   }
+
   std::erase_if(open_, [&](const auto& entry) {
     const Open& open = entry.second;
     if (!open.found || current.contains(entry.first)) return false;

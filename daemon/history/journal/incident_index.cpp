@@ -169,6 +169,7 @@ void IncidentIndex::take_problem(const Event& event, const Key& key) {
                                                       : 0);
   const bool is_new = open == open_.end();
   if (is_new && is_update(event)) return;
+
   // A standing warning must not join everything that follows it into one incident.
   if (found == series_.end() || (is_new && event.at - found->second.last_change > kBefore)) {
     IncidentRecord record{.id = causes::make_incident_id(event.at, subject),
@@ -179,12 +180,14 @@ void IncidentIndex::take_problem(const Event& event, const Key& key) {
     found = series_.find(add(series_, std::move(record)));
     latest_[subject] = found->first;
   }
+
   auto& entry = found->second;
   auto& headline = entry.record.headline;
   if (rank_of_headline(event) > rank_of_headline(headline) ||
       (about(event) == about(headline) && event.severity == headline.severity))
     headline = event;
   if (!is_new) return;
+
   entry.last_began = std::max(entry.last_began, event.at);
   entry.last_change = std::max(entry.last_change, event.at);
   if (event.change == Change::began && open_.size() < OpenEvents::kMost) {
@@ -245,9 +248,11 @@ std::optional<IncidentRecord> IncidentIndex::find(std::string_view id) const {
       if (entry.record.id == id) return entry.record;
     }
   }
+
   constexpr std::uint64_t kLatestSecond = 7'000'000'000;
   const auto second = parse_uint64(id.substr(0, id.find('-')));
   if (!second || *second > kLatestSecond || series_.empty()) return std::nullopt;
+
   // An alert that was taken over from a peer has fired before this journal began.
   const auto fired =
       std::max(WallTime(std::chrono::seconds(static_cast<std::int64_t>(*second))), first_event_);
@@ -263,6 +268,7 @@ std::optional<IncidentRecord> IncidentIndex::find(std::string_view id) const {
     nearest = &entry;
   }
   if (nearest == nullptr) return std::nullopt;
+
   // An alert can fire minutes after its cause has ended, as when a split brain follows a partition.
   const auto* cause = cause_of(*nearest, fired);
   if (cause == nullptr) cause = cause_of(*nearest, nearest->record.since);

@@ -38,10 +38,12 @@ std::set<const rules::Rule*> empty_without(std::string_view metric,
       if (!rule->alerting) ++producers[rule->name];
     }
   }
+
   const promql::SpreadOf spread_of = [&producers](const promql::VectorSelector& selector, promql::Millis) {
     const auto found = producers.find(selector.name);
     return found != producers.end() && found->second == 0 ? std::optional(store::Spread()) : std::nullopt;
   };
+
   std::set<const rules::Rule*> empty;
   for (bool grown = true; std::exchange(grown, false);) {
     for (const auto& group : groups) {
@@ -77,6 +79,7 @@ Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups
       }
     }
   }
+
   for (auto group : groups) {
     std::erase_if(group.rules, [&](const rules::RulePtr& rule) { return !needed.contains(rule.get()); });
     for (auto& rule : group.rules) {

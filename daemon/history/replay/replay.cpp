@@ -65,6 +65,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     if (focus == nullptr) out.unrecorded.merge(find_unrecorded(groups));
     tried.emplace_back(std::move(groups), settings, focus);
   }
+
   SignalPlayer signals(tunings, focus != nullptr ? focus->omitted() : std::vector<const MetricFamily*>());
   causes::Finder finder;
   finder.set_explain(tunings.explain);
@@ -78,6 +79,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     for (auto& event : cause_watch.on_causes(finder.causes(), round.at + (round.finished - round.started)))
       out.causes.push_back(std::move(event));
   };
+
   auto& span = out.span;
   WallTime run_began;
   const auto take = [&](recording::Recorded recorded) {
@@ -100,6 +102,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     find_causes(*round);
     for (auto& set : tried) set.observe(round);
   };
+
   recording::Reader reader({.find_family = find_family,
                             .take = take,
                             .skips_consumers = focus != nullptr && !focus->needs_consumers(),
@@ -109,6 +112,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
   } catch (const Stopped& stopped) {
     return std::unexpected(stopped.why);
   }
+
   for (auto& set : tried) out.fired.push_back(set.finish());
   out.read = reader.outcome();
   return out;

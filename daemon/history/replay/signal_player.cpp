@@ -86,6 +86,7 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
   // A new process has no state from the previous one.
   if (run_ != recorded.run->began) targets_.clear();
   run_ = recorded.run->began;
+
   auto& played = targets_[was.target];
   // Round numbers restart when the target's configuration changes.
   if (!played || was.number <= played->last) {
@@ -99,6 +100,7 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
     played->target.omit(omitted_);
   }
   played->last = was.number;
+
   if (was.new_members) {
     auto next = std::make_unique<RecordedProbe>(played->clock);
     played->probe = next.get();
@@ -106,12 +108,14 @@ RoundPtr SignalPlayer::play(recording::Recorded recorded) {
   }
   played->clock.set(was.started, was.at);
   played->probe->set(was);
+
   auto now = std::make_shared<Round>();
   async::TaskGroup tasks(io_.get_executor(),
                          [](std::string_view, const std::string& what) { throw std::runtime_error(what); });
   tasks.spawn("replay", measure(played->target, *now));
   io_.restart();
   while (tasks.size() > 0) io_.run_one();
+
   now->number = was.number;
   // The recorded reason already has the target's name, which Target adds again.
   if (was.looks.empty()) now->reason = was.reason;

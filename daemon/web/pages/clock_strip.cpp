@@ -83,6 +83,7 @@ void write_clock_strip(Html& html, const ClocksRow& clocks, std::size_t most) {
   }
   const double reach = reach_of_clocks(clocks);
   if (rows.empty() || reach <= 0) return;
+
   const auto scale = std::to_string(kClockScaleHeight);
   const auto svg =
       html.in("svg", {{"class", "axis"},
@@ -99,11 +100,13 @@ void write_clock_strip(Html& html, const ClocksRow& clocks, std::size_t most) {
                {"height", "100%"}},
               "");
   }
+
   html.leaf("line", {{"class", "zero"}, {"x1", "50%"}, {"x2", "50%"}, {"y1", scale}, {"y2", "100%"}}, "");
   html.leaf("text", {{"y", "12"}}, fmt::format("behind by {}", duration(reach)));
   html.leaf("text", {{"x", "50%"}, {"y", "12"}, {"text-anchor", "middle"}}, "0");
   html.leaf("text", {{"x", "100%"}, {"y", "12"}, {"text-anchor", "end"}},
             fmt::format("ahead by {}", duration(reach)));
+
   int top = kClockScaleHeight;
   for (const auto* row : rows) {
     write_clock_row(html, *row, reach, top);

@@ -34,6 +34,7 @@ void read_roles(const Facts& facts, const RoleWords& words, MembersByName& membe
     member.epoch = claim.tenure.epoch;
     member.follows = claim.follows && !member.leads ? std::string_view(*claim.follows) : "";
   }
+
   for (const auto& position : facts.positions) {
     if (!position.scope.empty() || position.role != Role::replica) continue;
     auto& member = member_in(members, position.member);
@@ -42,6 +43,7 @@ void read_roles(const Facts& facts, const RoleWords& words, MembersByName& membe
     member.role = words.follower;
     member.follows = position.reported_by;
   }
+
   for (const auto& failed : facts.unanswered) {
     auto& member = member_in(members, failed.member);
     member.error = failed.error.message();
@@ -96,6 +98,7 @@ Cluster cluster_of(const Round& round) {
   MembersByName members;
   read_roles(*round.facts, out.words, members);
   read_member_samples(round, members);
+
   for (const auto& side : advised_sides(round.samples, "")) {
     const auto found = members.find(side.member);
     if (found == members.end() || side.advice == SplitAdvice::rejoined || side.advice == SplitAdvice::kept)
@@ -103,16 +106,19 @@ Cluster cluster_of(const Round& round) {
     found->second.advice = side.advice;
     found->second.evidence = side.evidence;
   }
+
   for (auto& replica : replicas_of(round.samples)) {
     const auto found = members.find(replica.member);
     // The list has the worst first, which stands for all scopes of the member.
     if (found != members.end() && !found->second.replica) found->second.replica = std::move(replica);
   }
+
   members.erase("");
   for (auto& [name, member] : members) {
     member.host = machine_of(round.tuning.get(), name);
     out.members.push_back(std::move(member));
   }
+
   for (auto& row : leaderships_of(round.samples)) {
     if (row.scope.empty()) {
       out.whole = std::move(row);

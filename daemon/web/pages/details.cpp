@@ -17,6 +17,7 @@ void write_details(const View& view, Html& html) {
     for (auto& detail : details) shown.emplace_back(&round->target, std::move(detail));
   }
   if (shown.empty()) return;
+
   const auto section = begin_section(html, "details", "Other details");
   RowList lines(html, {.rows = 30, .bytes = 8'000});
   {

@@ -160,6 +160,7 @@ void write_history(const View& view, Html& html) {
                        : axis.span == std::chrono::minutes(15)
                            ? begin_section(html, "history", "Last 15 minutes")
                            : begin_section(html, "history", "Last 30 minutes");
+
   const auto write_axis = [&] {
     const auto row = html.in("div", {{"class", "plot"}});
     write_time_axis(html, axis);
@@ -169,6 +170,7 @@ void write_history(const View& view, Html& html) {
   write_leaders(html, history, axis);
   write_quantities(html, history, axis);
   write_axis();
+
   std::string note =
       "Times are UTC. Each plot shows the worst value of every 15 seconds, and a gap means no data.";
   if (history.end - history.began < History::kSlot * History::kSlots)

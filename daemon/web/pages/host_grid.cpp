@@ -43,6 +43,7 @@ Grid unhealthy_part(const std::vector<HostState>& hosts) {
   std::ranges::sort(out.rows, {}, [](const HostState* host) {
     return std::tuple(-static_cast<int>(host->state.health), -static_cast<int>(host->worst), host->name);
   });
+
   // The hosts take turns, so that one host with many targets leaves columns for the others.
   std::vector<std::tuple<std::size_t, std::size_t, const TargetId*>> candidates;
   for (std::size_t row = 0; row < std::min(out.rows.size(), kHostRows.rows); ++row) {
@@ -55,6 +56,7 @@ Grid unhealthy_part(const std::vector<HostState>& hosts) {
   for (const auto& [turn, row, target] : candidates) {
     if (out.columns.size() < kMaxColumns) out.columns.insert(*target);
   }
+
   for (const auto& host : hosts) {
     const auto has = [&host](const TargetId& target) { return host.cells.contains(target); };
     if (host.worst == Health::good && std::ranges::any_of(out.columns, has)) out.rows.push_back(&host);
@@ -142,6 +144,7 @@ void write_hosts(const View& view, Html& html) {
     return write_healthy_section(html, "hosts", "Hosts",
                                  fmt::format("All members on {} respond.", count(hosts.size(), "host")));
   }
+
   const auto section = begin_section(html, "hosts", "Hosts");
   RowList rows(html, kHostRows);
   {
@@ -153,6 +156,7 @@ void write_hosts(const View& view, Html& html) {
       if (!rows.add(write)) break;
     }
   }
+
   html.leaf("p", {{"class", "marks soft"}},
             "\xE2\x9C\x93 ok, \xE2\x98\x85 leader, ! degraded, \xE2\x9C\x95 failed, ? unknown");
   if (rows.rows() == hosts.size() && grid.columns.size() == whole.columns.size()) return;

@@ -25,6 +25,7 @@ void worsen(HealthState& state, HealthState to) {
 CellsByMember add_members(const Round& round, HostMap& hosts) {
   std::map<std::string_view, ProbeFailure> failures;
   for (const auto& failed : round.facts->unanswered) failures[failed.member] = failure_of(failed.error);
+
   CellsByMember out;
   for (const auto& [series, value] : round.samples) {
     if (series->family->name != metric::kMemberUp) continue;
@@ -41,6 +42,7 @@ CellsByMember add_members(const Round& round, HostMap& hosts) {
     }
     out[member] = &cell;
   }
+
   for (const auto& [series, value] : round.samples) {
     if (value != 1 || series->family->name != metric::kLeaderClaim || !series->labels.get("scope").empty())
       continue;

@@ -60,6 +60,7 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const IncidentPro
   auto severity = record.headline.severity;
   for (const auto& problem : problems) severity = std::max(severity, problem.worst->severity);
   const bool is_over = record.ended() && open == 0;
+
   const auto section = html.in("section", {{"id", "wrong"},
                                            {"class", is_over ? "ended" : journal::name(severity)},
                                            {"aria-labelledby", "wrong-title"}});
@@ -76,10 +77,12 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const IncidentPro
       html.leaf("b", fmt::format(" Still ongoing: {}.", count(open, "problem")));
     if (!record.has_cause()) html.text(" No cause was identified.");
   }
+
   if (!evidence_named(record.headline, "observed").empty()) html.leaf("h3", "Evidence");
   for (const auto& [fact, value] : record.headline.evidence) {
     if (fact == "observed") html.leaf("p", sentence(value) + ".");
   }
+
   if (!record.targets.empty()) html.leaf("h3", "Affected");
   for (const auto& target : record.targets) {
     const auto line = html.in("p");
@@ -113,6 +116,7 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
     // The step for a resolved alert may now do harm. After the incident, only its runbook is listed.
     const bool is_outdated = problem.ended != nullptr && !record.ended();
     if (alert.empty() || is_outdated || !seen.insert(alert).second) continue;
+
     // The reader may reach the daemon at another address than the one in the alert.
     const auto path = fmt::format("/runbooks/{}", alert);
     const auto url = evidence_named(*problem.worst, "runbook_url");
@@ -123,6 +127,7 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
                    .text = problem.ended != nullptr ? "" : evidence_named(*problem.worst, "first_step"),
                    .runbook = is_own ? path + std::string(query) : std::string(url)});
   }
+
   const auto alert = record.has_cause() ? runbook_of_cause(record.headline.what) : "";
   if (alert.empty() || seen.contains(alert)) return out;
   auto path = fmt::format("/runbooks/{}", alert);
@@ -196,6 +201,7 @@ void write_problem_table(Html& html, const IncidentProblems& problems, bool aler
       alerts ? begin_section(html, "fired", "Alerts") : begin_section(html, "damage", "Damage and symptoms");
   if (total == 0)
     return html.leaf("p", {{"class", "soft"}}, alerts ? "No alert fired." : "None were observed.");
+
   html.leaf("p", {{"class", "soft"}}, "From the same period and targets, so some may have another cause.");
   RowList rows(html, kIncidentRows);
   {

@@ -210,6 +210,7 @@ class ListWriter {
                          : host.worst == Health::failed ? "bad"
                                                         : "part"}},
               is_good ? "\xE2\x9C\x93 ok" : fmt::format("! {}", word));
+
     const auto cell = html.in("td", {{"data-n", "members of"}});
     const auto list = html.in("ul", {{"class", "links"}});
     std::size_t shown = 0;

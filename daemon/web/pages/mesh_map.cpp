@@ -87,11 +87,13 @@ void write_heat_map(Html& html, const MeshCells& cells, std::string_view noun) {
         fmt::format("Showing the {} of {} with the worst paths.", kMaxMeshRows, count(rows.size(), noun)));
     rows.resize(kMaxMeshRows);
   }
+
   std::set<std::string> sources, destinations;
   for (const auto& [ends, cell] : cells) {
     if (std::ranges::find(rows, ends.first) != rows.end()) sources.insert(ends.first);
     if (std::ranges::find(rows, ends.second) != rows.end()) destinations.insert(ends.second);
   }
+
   const auto scroller = html.in("div", {{"class", "wide"}, {"tabindex", "0"}});
   const auto table = html.in("table", {{"class", "grid mesh"}});
   {
@@ -100,6 +102,7 @@ void write_heat_map(Html& html, const MeshCells& cells, std::string_view noun) {
     html.leaf("th", {{"scope", "col"}}, "from \\ to");
     for (const auto& to : destinations) html.leaf("th", {{"scope", "col"}}, to);
   }
+
   const auto body = html.in("tbody");
   for (const auto& from : sources) {
     const auto line = html.in("tr");

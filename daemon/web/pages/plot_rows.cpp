@@ -36,6 +36,7 @@ void write_leader_plot(Html& html, const Plot<History::Leader>& plot, const Time
   using Leaders = History::Leaders;
   const bool shared = plot.target == nullptr;
   const auto changed = shared ? History::Slots<bool>() : leader_changes(plot.slots);
+
   History::Slots<Shade> shades;
   std::size_t changes = 0;
   for (std::size_t i = 0; i < shades.size(); ++i) {
@@ -51,6 +52,7 @@ void write_leader_plot(Html& html, const Plot<History::Leader>& plot, const Time
       shades[i].text = plot.target->leader_names[leader.name];
     }
   }
+
   const auto several = std::ranges::count(plot.slots, Leaders::several, &History::Leader::count);
   const auto none = std::ranges::count(plot.slots, Leaders::none, &History::Leader::count);
   std::string summary = several > 0 ? "two leaders for " + lasted(several, axis)

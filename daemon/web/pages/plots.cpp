@@ -115,10 +115,12 @@ void write_strip(Html& html, const TimeAxis& axis, const History::Slots<Shade>& 
         {{"class", shade.style}, {"x", share(static_cast<double>(x) / slots + fraction / 2)}, {"y", "14"}},
         shade.text);
   });
+
   History::Slots<std::string> texts;
   std::ranges::transform(shades, texts.begin(), [](const Shade& shade) {
     return std::string(shade.tip.empty() ? shade.text : shade.tip);
   });
+
   const auto svg = begin_plot(html, "strip", axis, texts, description);
   {
     const auto shapes = begin_shapes(html, axis);

@@ -125,6 +125,7 @@ Problems group(const View& view, const causes::Causes& all) {
       continue;
     groups[journal::explained_by(all, condition)].add(condition);
   }
+
   for (const auto& alert : view.alerts.shown) {
     if (!alert.firing || alert.severity == Severity::info) continue;
     if (const auto* cause = cause_reported_by(all, alert)) {
@@ -133,6 +134,7 @@ Problems group(const View& view, const causes::Causes& all) {
       groups[cause_of_symptom(all, alert)].add(alert);
     }
   }
+
   Problems out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
   for (const auto& cause : all) {
     Fault fault{.cause = &cause,
@@ -146,6 +148,7 @@ Problems group(const View& view, const causes::Causes& all) {
     }
     out.faults.push_back(std::move(fault));
   }
+
   std::ranges::sort(out.faults, {}, [](const Fault& fault) {
     return std::pair(-static_cast<int>(fault.severity), fault.cause);
   });

@@ -60,6 +60,7 @@ void write_last_round(Html& html, const Round& round, WallTime now) {
                              : "~ some probes failed");
     if (!round.reason.empty()) html.text(": " + round.reason);
   }
+
   for (const auto operation : {Operation::read, Operation::write}) {
     const auto reason = why_unverified(*round.facts, operation);
     if (reason.empty() || !round.success) continue;
@@ -67,6 +68,7 @@ void write_last_round(Html& html, const Round& round, WallTime now) {
     html.leaf("dt", is_read ? "read check" : "write check");
     html.leaf("dd", fmt::format("{} are not verified: {}", is_read ? "reads" : "writes", reason));
   }
+
   html.leaf("dt", "started");
   {
     const auto began = html.in("dd");

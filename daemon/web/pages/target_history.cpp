@@ -43,6 +43,7 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
   const auto end = view.history ? view.wall + (view.history->end - view.now) : view.wall;
   const auto target = history_of(id, view.week.get(), view.history.get(), end, range->span);
   const auto axis = time_axis(end, range->span, range->step);
+
   const auto section = begin_section(html, "week", "History");
   {
     const auto nav = html.in("nav", {{"class", "choices"}, {"aria-label", "time range"}});
@@ -53,6 +54,7 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
                 choice.title);
     }
   }
+
   if (recency(target.service, [](Reach reach) { return reach != Reach::unknown; }) == 0)
     return html.leaf("p", {{"class", "soft"}}, "There is no data for this period yet.");
   write_availability(html, target, axis);
@@ -69,6 +71,7 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
                      write_area(html, axis, target.lag_seconds, std::max(peak, 5.0F), print, description);
                    });
   }
+
   {
     const auto row = html.in("div", {{"class", "plot"}});
     write_time_axis(html, axis);

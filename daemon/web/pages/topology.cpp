@@ -186,6 +186,7 @@ void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes) {
   std::ranges::sort(shards, {}, [](const auto& shard) {
     return std::tuple<bool, const std::string&>(shard.first.empty(), shard.second->scope);
   });
+
   html.leaf("h3", std::ranges::all_of(scopes, [](const auto& row) { return row.held.has_value(); })
                       ? "Locks and their holders"
                       : "Shards and their leaders");

@@ -46,6 +46,7 @@ std::vector<Mount> parse_mounts(std::string_view text) {
     const auto mount = split(line.substr(0, separator), ' ');
     const auto system = split(line.substr(separator + 3), ' ');
     if (mount.size() < 6 || system.size() < 3) continue;
+
     auto path = unescape_mount_path(mount[4]);
     visible[path] = mount[2];
     if (std::ranges::count(kDataFileSystems, system[0]) == 0) continue;
@@ -57,6 +58,7 @@ std::vector<Mount> parse_mounts(std::string_view text) {
     if (known.path.empty() || path.size() < known.path.size())
       known = {std::move(path), std::string(mount[2]), read_only};
   }
+
   std::vector<Mount> out;
   for (auto& [device, mount] : by_device) {
     if (visible[mount.path] == device) out.push_back(std::move(mount));

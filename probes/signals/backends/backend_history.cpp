@@ -51,6 +51,7 @@ void BackendHistory::evaluate(const ProxyBackend& backend, std::vector<Reading>&
   std::ranges::copy_if(backend.servers, std::back_inserter(usable), &BackendServer::is_usable);
   weigh_load(backend, now);
   weigh_failures(usable, now);
+
   const auto is_out_by_plan = [](const BackendServer& server) {
     return server.backup || server.health == ServerHealth::disabled;
   };
@@ -60,6 +61,7 @@ void BackendHistory::evaluate(const ProxyBackend& backend, std::vector<Reading>&
   } else {
     weigh_outage(usable, now);
   }
+
   const auto add = [&](const MetricFamily& family, const Ratio& ratio, std::string detail) {
     if (ratio.value && now - ratio.taken < kRatioHolds)
       out.push_back(backend_reading(family, backend, *ratio.value, std::move(detail)));

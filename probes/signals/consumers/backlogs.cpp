@@ -170,17 +170,20 @@ void Backlogs::report(SteadyTime now, Samples& out) {
   const auto is_kept = [&](const Queue& queue) {
     return is_unhealthy(queue) && (queue.unmeasured || gaps_.hide_consumers());
   };
+
   // At the limit, deleted queues make room for new ones at once.
   const auto patience = unevaluated_ > 0 ? Nanoseconds{} : std::chrono::minutes(10);
   std::erase_if(queues_, [&](const Queue& queue) {
     return !queue.listed && unseen(queue) > patience && !is_kept(queue);
   });
+
   std::vector<const Queue*> shown;
   for (const auto& queue : queues_) {
     if (queue.listed || is_kept(queue) || (is_unhealthy(queue) && unseen(queue) < detail_.window / 2))
       shown.push_back(&queue);
   }
   if (shown.empty()) return;
+
   const bool few = shown.size() * (kMaxOfQueue + std::size(kQueueStatuses)) <= detail_.series_limit;
   if (!few) sort_stably(shown, [](const Queue* queue) { return queue->progress.status(); });
   std::size_t written = 0;

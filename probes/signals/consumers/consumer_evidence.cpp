@@ -15,6 +15,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
   const auto now = group.asked.received;
   const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
   const bool reported = told_now(log, round);
+
   ConsumerEvidence e;
   e.end_known = reported;
   e.leaderless = log && log->leaderless;
@@ -31,6 +32,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
     e.open_transaction = log->stuck_looks >= 2 && all_read;
   }
   e.perhaps_nothing = perhaps_nothing_waits(group, consumer, place);
+
   e.committed = place.has_commit;
   e.members_known = group.members_known();
   e.has_members = !group.has_no_members();
@@ -40,6 +42,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
                           (place.lag > 0 && ((group.rebalances.just_now() && place.frozen_looks >= 1) ||
                                              group.rebalances.storm(now, window.for_events()))));
   e.commits_without_members = group.commits_without_members;
+
   e.lag = place.lag;
   e.lag_age = place.dated ? std::max(Nanoseconds{}, Nanoseconds(now - place.latest)) : Nanoseconds{};
   e.looks = place.looks;
@@ -88,6 +91,7 @@ void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow wi
     consumer.status = forgotten;
     return;
   }
+
   auto worst = ok;
   bool evaluated = false, known = true;
   std::uint64_t unread = 0;
@@ -101,6 +105,7 @@ void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow wi
     evaluated = true;
     worst = std::min(worst, place.status);
   }
+
   // Keeps the previous value while the leader of a partition is unreachable.
   if (known && !consumer.places.empty()) consumer.unread = unread;
   const bool recreated_now = consumer.log && consumer.log->recreated &&

@@ -71,11 +71,13 @@ bool ConsumerReads::take(const std::vector<FirstReadable>& answers, PartitionLog
     const bool has_result = answer.offset || answer.until > answer.question.from;
     if (auto* log = requested && has_result ? logs.observe(answer) : nullptr) answered.push_back(log);
   }
+
   for (auto* log : queried_) {
     const bool failed = std::ranges::find(answered, log) == answered.end();
     log->read_in_vain = failed ? now : SteadyTime{};
   }
   if (answered.empty() && !queried_.empty()) paused_until_ = now + kPause;
+
   bool changed = false;
   std::erase_if(standing_, [&](const Standing& standing) {
     const auto before = standing.place->lag;

@@ -19,6 +19,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
     suspend(backlog);
     return;
   }
+
   const auto before = std::exchange(last_, QueueReading(backlog));
   const auto at = last_.asked.received;
   if (arrivals_.last() != nullptr) {
@@ -28,10 +29,12 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
     frozen_since_ = at - backlog.unmoved;
     low_water_ = depth();
   }
+
   if (last_.lost.value_or(0) > before.lost.value_or(0)) lost_at_ = at;
   abandoned_ = !holds_messages && has_abandoned_message(backlog, window.length);
   scheduled_ = !abandoned_ && last_.consumers != 0U &&
                (holds_messages || (backlog.consumer_is_waiting && last_.waiting == 0));
+
   if (due() == 0) {
     arrivals_.clear();
     frozen_since_.reset();
@@ -39,6 +42,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
     frozen_since_ = at;
     low_water_ = depth();
   }
+
   arrivals_.add(at, out_ + depth(), most_points);
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
   status_ = evaluate(backlog, window);
@@ -153,15 +157,18 @@ ConsumerStatus QueueProgress::evaluate_waiting(const Backlog& backlog, Nanosecon
     if (last_.waiting == 0) return unknown;
     return grows && !last_.added ? slow : stalled;
   }
+
   // A plain list shows no consumers, so dead ones cannot be told from stuck ones. The extra half window is a
   // margin for a job that only just exceeds its window.
   const bool hides_consumers = last_.floor && !last_.consumers && !last_.unacknowledged && !last_.done;
   if (hides_consumers && frozen() >= window * 3 / 2) return stopped;
+
   const auto held = scheduled_ || abandoned_ || is_within(moved_at_, window) ? Nanoseconds{} : backlog.held;
   if (std::max(frozen(), held) >= kLongJob * window) return no_consumers ? stopped : stalled;
   if (last_.waiting == 0 && (no_consumers || depth() <= last_.consumers.value_or(1))) return ok;
   if (no_consumers && has_stopped(window)) return stopped;
   if (frozen() >= window) return stalled;
+
   // A lower bound of the age cannot show that the backlog is young, so its own duration counts instead.
   const auto oldest = age();
   const bool old =

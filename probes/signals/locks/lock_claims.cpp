@@ -54,6 +54,7 @@ void LockClaims::report(Samples& out) {
   };
   const auto leaders = std::ranges::count_if(
       claims_, [&](const auto& claim) { return is_last(claim) && led_when_lock_was_read(claim); });
+
   bool any_proven = false, any_lapses = false;
   for (const auto& claim : claims_) {
     if (!claim.holds) continue;
@@ -70,6 +71,7 @@ void LockClaims::report(Samples& out) {
             leaders > 1 || claim.lock_asked.sent - *claimant.without_since > ttl_.value_or(kUsualTtl);
       }
     }
+
     if (!is_last(claim)) continue;
     const bool proven = claim.leads && claimants_.at(claim.member).proven;
     const bool lapses =
@@ -80,6 +82,7 @@ void LockClaims::report(Samples& out) {
     any_lapses = any_lapses || lapses;
     has_lapsed_ = has_lapsed_ || lapses;
   }
+
   if (has_lapsed_ && !claims_.empty() && claims_.back().holds.has_value())
     out.add(kLockRisk, any_lapses && !any_proven ? 1 : 0,
             {{"reason", "lapses"}, {"scope", claims_.back().scope}});

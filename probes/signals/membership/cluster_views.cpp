@@ -25,6 +25,7 @@ constexpr unsigned kFullyReplicatedNodes = 3;
 std::optional<ViewQuorum> find_ring_quorum(std::span<const ClusterView> views, std::span<const Missed> missed,
                                            std::size_t unreachable) {
   if (views.empty() || !std::ranges::all_of(views, &ClusterView::sharded)) return std::nullopt;
+
   std::pair<unsigned, unsigned> largest;  // the side with the most live nodes, and the size of its ring
   bool all_known = true, some_lost = unreachable > 0;
   for (std::size_t i = 0; i < views.size(); ++i) {
@@ -41,6 +42,7 @@ std::optional<ViewQuorum> find_ring_quorum(std::span<const ClusterView> views, s
     largest = std::max(largest, std::pair(nodes - lost, nodes));
     some_lost = some_lost || lost > 0;
   }
+
   const auto [alive, nodes] = largest;
   const int spare = static_cast<int>(alive) - static_cast<int>(majority(nodes));
   // While every node is up, a refused write shows a misconfigured test keyspace and no outage.

@@ -53,9 +53,11 @@ Missed Liveness::from_peers(const ClusterView& view, const Running& running, Dis
     return !peer.node.empty() && peer.state == PeerState::unknown;
   };
   if (std::ranges::any_of(view.peers, undecided)) return {};
+
   // A probe repeats a view that is expensive to fetch.
   if (std::exchange(disputed.sent, view.asked.sent) != view.asked.sent)
     disputed.previous = std::exchange(disputed.latest, {});
+
   NodeList down, unseen, failed;
   for (const auto& [node, peer] : missed_peers(view)) {
     const bool reported = running.reported.contains(peer->node);
@@ -68,6 +70,7 @@ Missed Liveness::from_peers(const ClusterView& view, const Running& running, Dis
   for (const auto& peer : view.peers) {
     if (peer.replacing && peer.state == PeerState::dead) add_peer(failed, view, peer);
   }
+
   Missed out;
   // In a pool without a fixed size, nodes fail and leave all the time. Only a comparison shows a fault.
   if (view.nodes) out.down = std::move(down);

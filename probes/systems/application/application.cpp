@@ -60,11 +60,13 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (lock_ && !is_confirmation) keeper_ = last_round_(options_.lock->target);
     // Only a new connection shows a load balancer.
     if (!options_.selectors[Part::instance].empty()) member.close();
+
     const auto sent = clock().steady();
     auto reply = co_await member.exchange(net::HttpRequest("GET", options_.path), deadline);
     if (!reply && options_.standbys_refuse && reply.error().kind() == ErrorKind::refused)
       co_return Answer<InstanceState>{member.name(), {sent, clock().steady()}, {}};
     if (!reply) co_return std::unexpected(reply.error());
+
     const auto refusal = member.refusal_in(*reply);
     const auto select = [selectors = options_.selectors](std::string_view body) {
       return wire::select_values(body, selectors);
@@ -74,6 +76,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (reply->status / 100 != 2 && (!parts || (*parts)[Part::leader].empty()))
       co_return std::unexpected(refusal);
     if (!parts) co_return std::unexpected(parts.error());
+
     member.cancel_backoff();
     Answer<InstanceState> answer{member.name(), {reply->sent, reply->received}, {std::move(*parts)}};
     if (is_balanced(answer))
@@ -105,6 +108,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
                     .failover_time = options_.failover_time,
                     .shows_causes = false,
                     .leader_reports_itself = true};
+
     for (const auto& answer : answers) {
       if (const auto instance = answer.state.value(Part::instance)) {
         same_.observe(answer.member, *instance);
@@ -115,6 +119,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
       options_.all_active ? add_activity(answer, facts) : add_claims(answer, facts);
     }
     for (const auto& answer : answers) add_serving(answer, facts);
+
     const auto lacks_value = [this](const Answer<InstanceState>& instance) {
       return claim_in(instance.state, "") == Claim::unknown && instance.state.parts[Part::leader].empty();
     };

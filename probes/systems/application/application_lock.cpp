@@ -82,11 +82,13 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
                                              "{}/{}, and that target must be able to read {}",
                                              lock_.target.system, lock_.target.name, lock_.scope)));
   }
+
   const auto holders = grant ? members_named(*grant) : std::set<std::string>();
   naming_->is_comparable |= !holders.empty();
   if (grant && !grant->holder.empty() && !naming_->is_comparable)
     facts.warnings.push_back(explain_unknown_holder(grant->holder));
   missing_name_ = MissingName::none;
+
   for (const auto& claim : facts.claims) {
     if (claim.claim == Claim::unknown) continue;
     LockClaim lock_claim{.member = claim.member,

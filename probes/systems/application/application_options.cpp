@@ -56,6 +56,7 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
                 "Condition under which an instance is the leader. If the value is missing, the instance's "
                 "role is unknown.",
                 [&](config::Fields& inner) { read_condition(inner, claim, options.leader_values); });
+
   const auto further = [&](std::string_view key, Part part, std::vector<std::string>& values,
                            std::string_view doc) {
     auto& selector = options.selectors[part];
@@ -76,6 +77,7 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
   further("old_version", Part::old_version, options.old_version_values,
           "Condition under which an instance is too old to report `follower` and `instance`. Their absence "
           "then raises no alert.");
+
   read_value(fields, "epoch", Part::epoch,
              "Pointer or metric: an integer that increases with each new leader.", options);
   read_value(fields, "progress", Part::progress,
@@ -128,12 +130,14 @@ ApplicationOptions read_application_options(config::Fields& fields) {
   options.access = read_http_access(
       fields, static_cast<std::uint16_t>(std::clamp<std::uint64_t>(port.value_or(80), 1, 65'535)),
       "URL of every instance, without a path. Do not use a Service or load balancer.");
+
   fields.optional("path", &options.path,
                   "Path to GET on each instance. The body is evaluated regardless of the HTTP status.");
   fields.check("path", options.path.starts_with('/') && !options.path.contains(' '),
                "must start with '/' and contain no spaces");
   read_login(fields, options);
   read_selectors(fields, options);
+
   std::string expect;
   fields.optional(
       "expect", config::Choice{&expect, {"one_leader", "one_per_scope", "all_active"}},
@@ -148,6 +152,7 @@ ApplicationOptions read_application_options(config::Fields& fields) {
                "must be one_per_scope, because 'scope' or a '*' in 'leader' allows several leaders");
   fields.check("progress", !options.all_active || options.selectors[Part::progress].empty(),
                "applies only to a leader, but 'expect' is all_active");
+
   fields.optional(
       "failover_time", &options.failover_time,
       "How long a normal failover may leave the application without a leader. Use twice the lock's TTL.");
@@ -160,6 +165,7 @@ ApplicationOptions read_application_options(config::Fields& fields) {
   fields.optional(
       "silent_standbys", &options.standbys_refuse,
       "Set if only the leader listens. A refused connection then means that the instance is a standby.");
+
   read_lock(fields, options);
   fields.check("lock", !options.lock || (!scoped && !options.all_active),
                "needs 'expect: one_leader', because one lock elects one leader");

@@ -45,6 +45,7 @@ ProbeMaker read_certificates(config::Fields& fields) {
                                  "`tls` already monitor their own members' certificates.",
                                  false);
   access.tls.enabled = true;
+
   CertificateWatch::Options options{.pause = std::chrono::minutes(1), .as_client = true};
   std::string protocol = "tls";
   fields.optional(
@@ -64,15 +65,18 @@ ProbeMaker read_certificates(config::Fields& fields) {
       "renew_before", &options.renew_before,
       "How long before expiry certificates are renewed. Set this if renewal happens later than with a third "
       "of the lifetime or 30 days remaining. The value is also learned from the first observed renewal.");
+
   fields.check("members", access.found || !access.members.empty() || !options.files.empty(),
                "needs at least one address, or 'files'");
   fields.check("dual_certificates", !dual || (protocol != "mysql" && protocol != "postgres"),
                "MySQL and PostgreSQL serve only one certificate: remove this key");
+
   if (!options.renew_before) options.renew_before = access.tls.renew_before;
   options.greeting = greeting_named(protocol);
   if (dual) options.key_types = {net::KeyType::rsa, net::KeyType::ecdsa};
   // Each check is a denied login in the server's log.
   if (options.greeting == net::Greeting::mysql) options.pause = std::chrono::minutes(10);
+
   return [access, options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = ProbeContext::tls(access.tls);
     if (!tls) return std::unexpected(tls.error());

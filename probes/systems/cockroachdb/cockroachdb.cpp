@@ -98,11 +98,13 @@ class Cockroach final : public MemberProbe<HttpMember, CockroachState> {
       same_.observe(answer.member, answer.state.identity());
       most = std::max(most, answer.state.vars.live_nodes.value_or(0));
     }
+
     std::set<std::string> nodes;
     for (const auto& member : options_.access.members) nodes.emplace(same_.representative(member.print()));
     const bool all_live = std::ranges::all_of(answers, [&](const NodeAnswer& answer) {
       return answer.state.vars.live_nodes >= std::max(most, static_cast<double>(nodes.size()));
     });
+
     for (const auto& [member, times, state] : answers) {
       const auto& vars = state.vars;
       const auto out = Readings(facts).of("member", member);

@@ -66,6 +66,7 @@ class Dns final : public Probe {
     for (const auto& name : options_.names)
       tasks.push_back(query_name(context_, options_.servers, name, !options_.follows, deadline));
     const auto by_name = co_await async::all(std::move(tasks));
+
     answers_.clear();
     responded_.clear();
     unanswered_.clear();
@@ -100,12 +101,14 @@ class Dns final : public Probe {
                 "the leader is unknown: this daemon must also probe the target in 'follows'"));
       co_return;
     }
+
     std::map<std::string, bool> leads;
     for (const auto& failed : (*round)->facts->unanswered) leads[failed.member] = false;
     for (const auto& claim : (*round)->facts->claims) {
       if (claim.scope.empty() && claim.may_lead) leads[claim.member] = claim.claim == Claim::leader;
     }
     if (std::ranges::count_if(leads, [](const auto& entry) { return entry.second; }) != 1) co_return;
+
     for (const auto& [member, is_leader] : leads) {
       const auto at = net::HostPort::parse(member);
       if (!at) continue;
@@ -115,6 +118,7 @@ class Dns final : public Probe {
       for (const auto& address : *addresses)
         (is_leader ? into.leader_addresses : into.other_addresses).push_back(address_record(address));
     }
+
     // Members may share a host.
     std::erase_if(into.other_addresses, [&into](const NameRecord& record) {
       return std::ranges::count(into.leader_addresses, record.value, &NameRecord::value) > 0;
@@ -150,6 +154,7 @@ ProbeMaker read_dns(config::Fields& fields) {
     fields.check("names", is_domain_name(name),
                  quote_typed(name) + ": expected a name of ASCII letters, digits, '-' and dots");
   }
+
   const bool found =
       fields.addresses("members", &resolvers, address_rule(kDnsPort),
                        "Resolvers that clients use, as host[:port]. For CoreDNS, list each Pod.");
@@ -163,11 +168,13 @@ ProbeMaker read_dns(config::Fields& fields) {
   for (const auto& address :
        read_members(fields, {.key = "authoritative", .default_port = kDnsPort}, authoritative, seen))
     options.servers.push_back({address, true});
+
   fields.optional("failover_budget", &options.budget,
                   "How long clients may receive a stale address after a failover.");
   fields.optional("failover_changes", config::Choice{&options.changes, {"address", "cname"}},
                   "The record that a failover changes. Its TTL is compared with `failover_budget`; for "
                   "`cname`, the longest TTL in the chain is.");
+
   fields.optional("follows", &follows,
                   "Another target of this daemon, as system/name. The DNS names are expected to point to its "
                   "current leader.");
@@ -175,6 +182,7 @@ ProbeMaker read_dns(config::Fields& fields) {
   fields.check("follows", follows.empty() || slash != std::string::npos,
                "expected system/name, as in postgres/orders");
   if (slash != std::string::npos) options.follows = {follows.substr(0, slash), follows.substr(slash + 1)};
+
   return [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     return std::make_unique<Dns>(context, options);
   };

@@ -42,6 +42,7 @@ Task<Result<net::AddressReply>> query_server(const ProbeContext& context, NameSe
                                              net::DnsType type, SteadyTime deadline) {
   const auto addresses = co_await context.net.resolver().resolve(server.address.host, deadline);
   if (!addresses) co_return std::unexpected(addresses.error());
+
   const net::AddressQuestion question{static_cast<std::uint16_t>(random_number()), std::move(name), type,
                                       !server.authoritative};
   const auto text = question.write();
@@ -52,12 +53,14 @@ Task<Result<net::AddressReply>> query_server(const ProbeContext& context, NameSe
                                 .is_answer = [&question](std::span<const std::byte> reply) {
                                   return question.is_answered_by(as_chars(reply));
                                 }};
+
   const auto now = context.clock.steady();
   auto answer = co_await net::ask_udp(context.net.executor(), packet, now + (deadline - now) / 2);
   if (!answer) answer = co_await net::ask_udp(context.net.executor(), packet, deadline);
   if (!answer) co_return std::unexpected(answer.error());
   auto reply = net::read_address_reply(as_chars(answer->bytes), question);
   if (!net::is_truncated(as_chars(answer->bytes))) co_return reply;
+
   const net::HostPort same_server{addresses->front().to_string(), server.address.port};
   auto whole = co_await query_over_tcp(context.net, same_server, question, deadline);
   if (whole) co_return whole;

@@ -145,6 +145,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       facts.backends.push_back({answer.member, answer.times, "", BackendExpectation::ignore});
       return;
     }
+
     std::size_t unlisted = 0, ignored = 0;
     bool lacks_algorithm = false;
     for (const auto& [name, backend] : answer.state) {
@@ -161,6 +162,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
       lacks_algorithm = lacks_algorithm || (expect != BackendExpectation::one_up &&
                                             backend.servers.size() > 1 && backend.algorithm.empty());
     }
+
     for (const auto& [name, expect] : options_.expected.by_name) {
       if (expect != BackendExpectation::ignore && !answer.state.contains(name))
         warn(GapReason::missing,
@@ -184,6 +186,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
     const bool any_up =
         std::ranges::any_of(servers, [](const auto& server) { return server.state == up && !server.backup; });
     bool chosen = any_up;
+
     for (const auto& server : servers) {
       auto claim = Claim::not_leader;
       if (server.state == unknown || server.state == unchecked) {

@@ -94,16 +94,19 @@ class Multipath final : public Probe {
       maps = co_await read_reply<Maps>(context_.pool, std::move(*reply), &wire::parse_multipath_maps);
       if (!maps) maps = fail_at(ErrorStep::request, maps.error());
     }
+
     Facts facts;
     if (!maps) {
       facts.unanswered.push_back({"multipathd", {sent, context_.clock.steady()}, maps.error()});
       co_return facts;
     }
     facts.responded.push_back({"multipathd"});
+
     auto idle = co_await read_idle_counts(*maps, deadline);
     if (!idle)
       facts.warnings.push_back(
           hint("cannot read sysfs to check for leftover devices: " + idle.error().message()));
+
     auto before = std::exchange(known_, {});
     for (const auto& map : *maps) {
       auto& known = known_[map.uuid] = before[map.uuid];

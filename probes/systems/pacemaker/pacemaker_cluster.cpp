@@ -119,6 +119,7 @@ ClusterView view_of_corosync(const Answer<wire::PacemakerStatus>& answer) {
                    .node = status.self,
                    .lists_peers = true,
                    .needs_majority = !status.ignores_quorum};
+
   unsigned voters = 0, online = 0;
   for (const auto& [name, node] : status.nodes) {
     voters += node.remote ? 0 : 1;
@@ -128,12 +129,14 @@ ClusterView view_of_corosync(const Answer<wire::PacemakerStatus>& answer) {
       view.peers.push_back({.node = name, .state = node.online ? PeerState::alive : PeerState::dead});
   }
   view.nodes = voters;
+
   if (!status.fencing) {
     for (const auto& [name, resource] : status.resources)
       view.unfenced_resources.push_back({.runs_here = resource.nodes.contains(status.self),
                                          .scope = name,
                                          .node = resource.nodes.empty() ? "" : *resource.nodes.begin()});
   }
+
   if (!status.has_dc || status.ignores_quorum) return view;
   view.accepts_writes = status.quorate;
   // Two nodes rely on two_node or a quorum device, neither of which crm_mon reports.

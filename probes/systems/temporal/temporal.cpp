@@ -59,6 +59,7 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
     auto& server = client_of(answers[failures_ % answers.size()]);
     const auto date = std::ranges::find(into.clocks, server.name(), &ClockReading::member);
     const auto now = date == into.clocks.end() ? clock().wall() : date->remote;
+
     std::vector<TemporalQueue*> counted;
     for (auto& queue : queues_) {
       const auto response = co_await queue.fetch_counts(server, now, deadline);
@@ -71,6 +72,7 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
       }
     }
     if (counted.empty()) ++failures_;
+
     // Queues that are skipped now are still due in the next round.
     const auto enough = half_way(deadline);
     auto longest_waiting = counted;
@@ -86,6 +88,7 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
                                           " are not monitored: " + response.error().message()));
       }
     }
+
     std::map<std::string, TemporalActivitiesByQueue> activities;  // by namespace
     for (const auto* const queue : counted) queue->add_activities(activities[queue->space()]);
     for (const auto* const queue : counted)
@@ -105,6 +108,7 @@ ProbeMaker read_temporal(config::Fields& fields) {
   fields.optional("token_file", &options.token,
                   "File that contains a token or API key with Read on the namespaces. Required if the server "
                   "has an authorizer.");
+
   fields.optional("namespaces", &options.namespaces,
                   "Namespaces in which each of `task_queues` is monitored. Outside `default`, the `topic` "
                   "label is `namespace/queue`.");
@@ -118,6 +122,7 @@ ProbeMaker read_temporal(config::Fields& fields) {
                  "a name must not be empty or contain a quote or backslash");
   options.queues = read_queue_options(fields);
   clock_profile_field(fields, options.clock_profile);
+
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, HttpMember::Token::bearer(options.token.value));
     if (!members) return std::unexpected(members.error());

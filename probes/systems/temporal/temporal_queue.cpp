@@ -92,8 +92,10 @@ Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalLi
     if (!interrupted) failing_ = sample->undescribed;
     sample->whole = false;
   }
+
   if (!sample || are_counts_suspect())
     sample = co_await take_sample(server, budget, own, kMaxSampled, deadline);
+
   // A slow server must not resolve the alert of a workflow that was not reached this time.
   interrupted = interrupted || !sample || sample->interrupted;
   if (interrupted && sample_.tasks[kWorkflowTasks].attempts > most_retried.attempts)
@@ -104,6 +106,7 @@ Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalLi
     tasks.hardest = most_retried.hardest;
   }
   if (!sample) co_return std::unexpected(sample.error());
+
   if (is_activity_count_suspect()) {
     auto all = co_await take_sample(server, budget, "", kMaxSampled, deadline);
     if (!all) co_return std::unexpected(all.error());
@@ -111,6 +114,7 @@ Task<Result<void>> TemporalQueue::fetch_workflows(HttpMember& server, TemporalLi
   } else {
     of_namespace_ = {};
   }
+
   co_await find_retries(server, budget, deadline);
   sampled_ = times_.received;
   co_return Result<void>();
@@ -217,18 +221,21 @@ std::optional<Backlog> TemporalQueue::backlog_of(std::size_t kind,
               .oldest = stats.oldest,
               .deliveries = tasks.attempts,
               .message = tasks.hardest};
+
   if (!stats.waiting && !sample_.whole && tasks.waiting == 0) return std::nullopt;
   if (out.waiting == 0 && tasks.waiting > 0 && (!stats.waiting || workers + workflow_workers == 0)) {
     out.waiting = tasks.waiting;
     out.counted = out.oldest_exact = sample_.whole;
     out.oldest = tasks.oldest + (times_.received - sampled_.value_or(times_.received));
   }
+
   // Tasks of workflows that have ended. An activity may belong to a workflow of another queue.
   const auto& owners = kind == kWorkflowTasks ? sample_ : of_namespace_;
   if (owners.whole && owners.tasks[kind].waiting == 0 && stats.oldest >= window_ / 2) {
     out.waiting = 0;
     out.oldest = Nanoseconds{};
   }
+
   // A worker whose slots are all taken does not poll.
   if (workers == 0 && workflow_workers > 0 && tasks.started > 0) out.consumers = 1;
   if (kind == kWorkflowTasks) {
@@ -239,6 +246,7 @@ std::optional<Backlog> TemporalQueue::backlog_of(std::size_t kind,
     }
     return out;
   }
+
   if (workers == 0 && activities.running) out.consumers = 1;
   if (activities.retried_for > Nanoseconds{}) {
     out.deliveries = activities.attempts;

@@ -109,6 +109,7 @@ void find_program(std::string_view system, const KnownProgram& known, const Host
       .name = std::string(known.program.contains('.') || !known.argument.empty() ? system : known.program)};
   Entry members{.key = "members"};
   Requirements required;
+
   for (const auto& process : view.processes) {
     if (!is_server(known, process)) continue;
     if (known.probe_port == 0) {
@@ -123,6 +124,7 @@ void find_program(std::string_view system, const KnownProgram& known, const Host
       add_item(members.list, {print(choice.place), choice.note.empty() ? who : who + "; " + choice.note});
     }
   }
+
   if (members.list.empty() && out.notes.empty()) return;
   out.notes.emplace_back(known.advice);
   out.usable = known.complete && (known.probe_port == 0 || !members.list.empty());

@@ -26,8 +26,10 @@ Result<std::vector<MultipathMap>> parse_multipath_maps(std::string_view message)
   if (text.ends_with("timeout"))
     return fail(ErrorKind::timeout, "multipathd timed out on the request: raise its uxsock_timeout");
   if (!text.starts_with('{')) return malformed("multipathd replied: " + sanitize(text));
+
   auto root = JsonReader::of(text, kMaxJsonListBytes);
   if (!root.has("maps")) root.complain("maps", "a list");
+
   std::vector<MultipathMap> out;
   for (auto& entry : root.list("maps")) {
     // "on", or how many checks or seconds are left; "-" leaves it to the features.

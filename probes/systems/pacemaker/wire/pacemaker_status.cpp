@@ -42,12 +42,14 @@ class StatusReader : public XmlReader {
     if (path_.size() > kMaxDepth || out_.nodes.size() > kMaxNodes ||
         out_.resources.size() + out_.clones.size() > kMaxResources)
       stop();
+
     if (element == "current_dc") {
       out_.quorate = has.is("with_quorum");
       out_.has_dc = has["present"] != "false";
     }
     if (element == "status") message_ = has["message"];
     if (element == "cluster_options") read_options(has);
+
     if (element == "node" && parent == "nodes")
       out_.nodes[has.name("name")] = {has.is("online"),      has.is("unclean"),     has.is("standby"),
                                       has.is("maintenance"), has.is("expected_up"), has["type"] == "remote"};
@@ -58,6 +60,7 @@ class StatusReader : public XmlReader {
       clone_ = {path_.size(), has.is("multi_state") || has.is("promotable"), element == "bundle",
                 has.name("id")};
     if (element == "group") group_ = {without_instance(has["id"])};
+
     if (element == "failure") read_failure(has);
     if (element == "fence_event" && has["action"] != "on") {
       if (has["status"] == "success") out_.fenced.push_back(has.name("target"));
@@ -90,11 +93,13 @@ class StatusReader : public XmlReader {
       if (has.is("active") && !has.is("failed") && !has.is("blocked")) ++out_.devices_running;
       return;
     }
+
     const bool enabled = !has.is("orphaned") && !has.is("removed") && !all_stopped_ && target != "stopped";
     if (clone_.bundle) {
       if (!enabled) disabled_bundles_.insert(clone_.name);
       return;
     }
+
     const auto name = clone_.depth > 0 ? without_instance(has["id"]) : has.name("id");
     add_dependencies(name);
     if (clone_.depth > 0 && !clone_.promotable) {
@@ -104,6 +109,7 @@ class StatusReader : public XmlReader {
       if (has.is("active") && (!has.is("failed") || has.is("failure_ignored"))) ++clone.instances;
       return;
     }
+
     auto& resource = out_.resources[name];
     resource.promotable = clone_.promotable;
     resource.should_run = has.is("managed") && enabled && target != "unpromoted" && target != "slave";
