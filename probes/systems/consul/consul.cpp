@@ -90,11 +90,13 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     if (!self) co_return std::unexpected(self.error());
     Answer<ConsulReplies> answer{member.name(), self->times, ConsulReplies{.self = std::move(self->value)}};
     if (is_confirmation) co_return answer;
+
     // Without `stale`, a partitioned server would forward the request to its leader.
     auto servers = co_await member.get("/v1/operator/raft/configuration?stale", &wire::parse_consul_servers,
                                        half_way(deadline));
     if (servers) answer.state.servers = std::move(servers->value);
     if (!servers) answer.state.servers_error = servers.error();
+
     if (!with_gossip) co_return answer;
     auto gossip = co_await member.stream("/v1/agent/members", wire::stream_consul_gossip(), deadline);
     if (gossip) {
@@ -145,13 +147,13 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
 
   bool several_datacenters() const {
     return std::ranges::any_of(
-        datacenters_, [this](const auto& one) { return one.second != datacenters_.begin()->second; });
+        datacenters_, [this](const auto& entry) { return entry.second != datacenters_.begin()->second; });
   }
 
   async::WorkerPool* worker_for(std::span<const Answer<ConsulReplies>> answers) const override {
     constexpr std::size_t kManyNodes = 1000;
-    const auto is_large = [](const auto& one) {
-      return one.state.gossip && one.state.gossip->size() > kManyNodes;
+    const auto is_large = [](const auto& answer) {
+      return answer.state.gossip && answer.state.gossip->size() > kManyNodes;
     };
     return std::ranges::any_of(answers, is_large) ? pool_ : nullptr;
   }
@@ -165,8 +167,9 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     }
     if (!views.empty()) history_->gossip.observe(views, clock().steady());
     if (!answers.empty() &&
-        std::ranges::all_of(answers, [](const auto& one) { return one.state.gossip_too_large; }))
+        std::ranges::all_of(answers, [](const auto& answer) { return answer.state.gossip_too_large; }))
       history_->gossip.note_too_large(clock().steady());
+
     Facts facts;
     facts.traits = raft_traits(history_->heartbeat_timeout.value_or(kHeartbeatTimeout));
     facts.traits.election_timeout = history_->heartbeat_timeout;
@@ -185,6 +188,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
       const auto voters = std::ranges::count_if(answer.state.servers, &wire::ConsulServer::votes);
       voters_.observe(self.bootstrap_expect, static_cast<std::uint64_t>(voters));
     }
+
     add_gaps(answers, facts);
     return facts;
   }
@@ -192,7 +196,8 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
   /// The reply of any one server lists all servers and all nodes.
   void add_gaps(std::span<const Answer<ConsulReplies>> answers, Facts& facts) const {
     if (answers.empty()) return;
-    if (std::ranges::all_of(answers, [](const auto& one) { return one.state.servers_error.has_value(); })) {
+    if (std::ranges::all_of(answers,
+                            [](const auto& answer) { return answer.state.servers_error.has_value(); })) {
       const auto& error = *answers.front().state.servers_error;
       facts.warnings.push_back(gap(GapPart::membership, gap_reason(error),
                                    "the Raft configuration, which needs operator:read, cannot be read, so "
@@ -200,7 +205,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
                                        error.message()));
     }
     if (std::ranges::all_of(answers,
-                            [this](const auto& one) { return gossip_errors_.contains(one.member); })) {
+                            [this](const auto& answer) { return gossip_errors_.contains(answer.member); })) {
       const auto& error = gossip_errors_.at(answers.front().member);
       facts.warnings.push_back(gap(GapPart::membership, gap_reason(error),
                                    "the gossip members cannot be listed: " + error.message() +
@@ -313,6 +318,7 @@ ProbeMaker read(config::Fields& fields) {
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "a consistent read of the catalog");
   options.write_check = write_check_field(fields, "putting the key `quorumwatch/write-check`");
+
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const HttpMember::Token token("X-Consul-Token", options.token.value);
     auto members = HttpMember::make(context, options.access, token);

@@ -71,9 +71,11 @@ std::vector<Warning> explain_what_is_missing(std::span<const EtcdAnswer> answers
     warnings.push_back(knows_alarms ? hint(std::move(reason), member)
                                     : gap(GapPart::alarms, why, std::move(reason), member));
   }
-  const bool all_the_same =
-      warnings.size() > 1 && warnings.size() == answers.size() &&
-      std::ranges::all_of(warnings, [&](const Warning& one) { return one.text == warnings.front().text; });
+
+  const bool all_the_same = warnings.size() > 1 && warnings.size() == answers.size() &&
+                            std::ranges::all_of(warnings, [&](const Warning& warning) {
+                              return warning.text == warnings.front().text;
+                            });
   if (all_the_same) {
     warnings.resize(1);
     warnings.front().member.clear();

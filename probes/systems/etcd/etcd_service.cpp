@@ -66,6 +66,7 @@ void EtcdService::add_facts(std::span<const EtcdAnswer> answers, const EtcdClust
       if (vars->first_collection) run = std::to_string(*vars->first_collection);
       into.processes.push_back({.member = member, .asked = answer.asked, .run = run});
     }
+
     add_etcd_pending_work(member, answer, into);
     const auto cluster_id = status ? fmt::format("{:x}", status->cluster_id) : "";
     // The cluster ID is a hash of the initial configuration, so a wiped cluster often has the same one.
@@ -73,6 +74,7 @@ void EtcdService::add_facts(std::span<const EtcdAnswer> answers, const EtcdClust
       into.histories.push_back(
           {.member = member, .identity = cluster_id, .position = vars ? vars->commit : status->commit});
     }
+
     // A member that is installing a snapshot or applying a backlog moves its two counters at different times.
     if (status && status->revision > 0 && status->applied > 0 && status->applied <= status->commit) {
       into.applied_states.push_back({.member = member,

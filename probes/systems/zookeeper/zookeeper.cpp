@@ -115,6 +115,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     for (auto& answer : answers) {
       if (is_keeper_observer(answer, replies)) answer.state.srvr.mode = ZookeeperMode::observer;
     }
+
     Facts facts;
     facts.traits = {.fencing = Fencing::fenced,
                     .failure_detection = kElection,
@@ -193,8 +194,10 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
 
   /// With leaderServes=no, the leader refuses clients just like a member outside the quorum.
   static bool may_be_hidden_leader(const ZookeeperAnswer& answer, std::span<const ZookeeperAnswer> answers) {
-    const auto follows = [](const ZookeeperAnswer& one) { return one.state.srvr.mode && !one.state.leads(); };
-    const auto leads = [](const ZookeeperAnswer& one) { return one.state.leads(); };
+    const auto follows = [](const ZookeeperAnswer& other) {
+      return other.state.srvr.mode && !other.state.leads();
+    };
+    const auto leads = [](const ZookeeperAnswer& other) { return other.state.leads(); };
     return !answer.state.srvr.mode && std::ranges::any_of(answers, follows) &&
            std::ranges::none_of(answers, leads);
   }
@@ -214,6 +217,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       // Each standalone server has its own data.
       claim.tenure.lineage = state.alone() ? "standalone " + answer.member : "ensemble";
     }
+
     claim.refuses_clients = !state.srvr.mode;
     if (claim.claim == Claim::not_leader) {
       // A follower serves clients only while it is connected to a leader, but does not report which.
@@ -276,6 +280,7 @@ ProbeMaker read(config::Fields& fields) {
     inner.check("path", options.write_path.starts_with('/') && !options.write_path.ends_with('/'),
                 "must start with '/' and must not end with '/'");
   });
+
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto clients = TextClient::make(context, options.access);
     if (!clients) return std::unexpected(clients.error());

@@ -25,6 +25,7 @@ void ZookeeperEvidence::observe(const LeadershipClaim& claim, bool leads, const 
   if (is_settled)
     into.histories.push_back(
         {.member = claim.member, .position = epoch > 1 ? state.zxid : state.zxid & 0xFFFF'FFFFU});
+
   if (!counters.proposals || !counters.commits) return;
   // The counters include the abandoned proposals of earlier epochs.
   if (std::exchange(commits_, counters.commits) != counters.commits || !is_settled)

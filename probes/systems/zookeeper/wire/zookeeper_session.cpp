@@ -44,10 +44,10 @@ std::string write_create(std::string_view path) {
 }
 
 Result<std::size_t> read_length(std::string_view head) {
-  constexpr std::uint32_t kLongestReply = 4096;
+  constexpr std::uint32_t kMaxReplyBytes = 4096;
   const auto length =
       head.size() == kLengthBytes ? get_big_endian<std::uint32_t>(std::as_bytes(std::span(head)), 0) : 0;
-  if (length == 0 || length > kLongestReply)
+  if (length == 0 || length > kMaxReplyBytes)
     return fail(ErrorKind::protocol, "the reply is not from a ZooKeeper client port");
   return length;
 }
