@@ -27,8 +27,10 @@ void ZookeeperEvidence::observe(const LeadershipClaim& claim, bool leads, const 
         {.member = claim.member, .position = epoch > 1 ? state.zxid : state.zxid & 0xFFFF'FFFFU});
 
   if (!counters.proposals || !counters.commits) return;
+  // A reconfiguration counts as a proposal but not as a commit, so only the zxid shows its end.
+  const bool has_applied = std::exchange(zxid_, state.zxid) != state.zxid;
   // The counters include the abandoned proposals of earlier epochs.
-  if (std::exchange(commits_, counters.commits) != counters.commits || !is_settled)
+  if (std::exchange(commits_, counters.commits) != counters.commits || has_applied || !is_settled)
     proposals_at_commit_ = *counters.proposals;
   if (*counters.proposals <= proposals_at_commit_) return;
   into.pending_work.push_back({.member = claim.member,

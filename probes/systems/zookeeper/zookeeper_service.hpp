@@ -23,10 +23,10 @@ class ZookeeperEvidence {
   void add_process(const LeadershipClaim& claim, const wire::ZookeeperState& state, Facts& into);
 
   bool was_refused_ = false;
-  std::uint64_t received_ = 0, restarts_ = 0;
+  std::uint64_t received_ = 0, restarts_ = 0, zxid_ = 0;
   std::optional<std::uint64_t> led_epoch_;
   std::optional<std::uint64_t> commits_;
-  std::uint64_t proposals_at_commit_ = 0;  ///< when `commits_` last changed
+  std::uint64_t proposals_at_commit_ = 0;  ///< when `commits_` or `zxid_` last changed
 };
 
 }  // namespace qw::probes

@@ -40,6 +40,15 @@ TEST(ZookeeperEvidence, OnlyProposalsSinceTheLastCommitWait) {
   EXPECT_TRUE(pending(23, 18).empty());
 }
 
+TEST(ZookeeperEvidence, AnAppliedReconfigurationDoesNotWait) {
+  ZookeeperEvidence evidence;
+  observed(evidence, 2, 1, {.voters = 3, .synced = 2, .proposals = 2, .commits = 2});
+  const wire::ZookeeperFollowers proposed{.voters = 3, .synced = 2, .proposals = 3, .commits = 2};
+  EXPECT_EQ(observed(evidence, 2, 2, proposed).pending_work.size(), 1U);
+  EXPECT_TRUE(observed(evidence, 3, 3, proposed).pending_work.empty());
+  EXPECT_TRUE(observed(evidence, 3, 4, proposed).pending_work.empty());
+}
+
 TEST(ZookeeperEvidence, TheLogOfTheFirstEpochIsItsCounter) {
   ZookeeperEvidence evidence;
   EXPECT_TRUE(observed(evidence, 0x1'0000'0040, 1).histories.empty())
