@@ -170,6 +170,8 @@ class Forest {
       html_->leaf("span", {{"class", "soft"}}, fmt::format("on {}", member.host));
     if (has_failed(member))
       html_->leaf("span", {{"class", "bad"}}, fmt::format("\xE2\x9C\x95 {}", member.problem()));
+    if (cluster_->has_two_leaders() && !heads_side(member) && !member.evidence.empty())
+      html_->leaf("span", {{"class", "soft"}}, member.evidence);
     if (member.replica && !member.leads)
       html_->leaf("span", {{"class", lags ? "lag part" : "soft"}}, describe_replica_lag(*member.replica));
   }

@@ -10,6 +10,7 @@ void ScopeSamples::add_info(const MetricFamily& family, std::vector<Samples::Lab
 }
 
 void ScopeSamples::merge(const ScopeSamples& other) {
+  if (infos_.empty()) infos_ = other.infos_;
   for (const auto& more : other.held_) {
     const auto same = std::ranges::find_if(held_, [&more](const Held& held) {
       return held.family == more.family && held.label.value == more.label.value;

@@ -22,7 +22,7 @@ class ScopeSamples {
   void add(const MetricFamily& family, double value, Samples::Label label = {}) {
     held_.push_back({&family, value, label});
   }
-  /// Adds a series with the value 1 and several labels. merge() ignores it.
+  /// Adds a series with the value 1 and several labels.
   void add_info(const MetricFamily& family, std::vector<Samples::Label> labels);
   /// Adds the samples of `other`. A series that both have gets the higher value.
   void merge(const ScopeSamples& other);

@@ -95,8 +95,10 @@ ScopeSamples ClusterViews::report(SteadyTime now) {
     out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
     out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
   }
-  if (const auto split = split_.evaluate(views_, without_view_, now))
-    out.add(leadership_family(metric::kSplitBrain), *split ? 1 : 0, {"kind", "unfenced"});
+  const auto split = split_.evaluate(views_, without_view_, now);
+  if (split) out.add(leadership_family(metric::kSplitBrain), *split ? 1 : 0, {"kind", "unfenced"});
+  sides_.observe(views_);
+  if (split.value_or(false)) sides_.report(views_, leadership_family(metric::kSplitBrainSideInfo), out);
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "probes/signals/common/scope_samples.hpp"
+#include "probes/signals/leadership/leaderless_sides.hpp"
 #include "probes/signals/membership/heartbeats.hpp"
 #include "probes/signals/membership/liveness.hpp"
 #include "probes/signals/membership/sides.hpp"
@@ -38,6 +39,7 @@ class ClusterViews {
   std::map<std::string, History> histories_;  ///< by member
   Liveness liveness_;
   SplitSides split_;
+  LeaderlessSides sides_;
   std::vector<Reading> readings_;
 };
 
