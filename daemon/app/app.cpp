@@ -29,9 +29,8 @@
 #include "daemon/history/recording/files.hpp"
 #include "daemon/history/week/week_keeper.hpp"
 #include "daemon/peers/state_copies.hpp"
-#include "daemon/web/metrics/notification_metrics.hpp"
-#include "daemon/web/metrics/reflector_metrics.hpp"
-#include "daemon/web/metrics/start_metrics.hpp"
+#include "daemon/web/metrics/daemon_snapshot.hpp"
+#include "daemon/web/metrics/own_samples.hpp"
 #include "daemon/web/replay/replays.hpp"
 
 namespace qw {
@@ -105,6 +104,7 @@ struct App::Impl {
 
   // In order of construction; what is used by others comes first, and the groups of tasks come last.
   Inputs inputs;  ///< the first ones, until start()
+  std::optional<bool> after_failure;
   asio::io_context io{1};
   SystemClock clock;
   asio::signal_set signals{io, SIGTERM, SIGINT, SIGHUP};
@@ -112,9 +112,8 @@ struct App::Impl {
   net::Net net{io.get_executor(), resolver};
   store::Store store{store::Store::Options()};
   exporting::SelfMetrics self{clock};
-  exporting::NotificationMetrics notified{self.registry()};
-  exporting::ReflectorMetrics reflections{self.registry()};
-  Workers workers;  ///< their jobs read the store's snapshots and `self`
+  exporting::OwnSamples own_samples;  ///< for the rules
+  Workers workers;                    ///< their jobs read the store's snapshots and `self`
   ServiceManager manager{
       clock,
       ServiceManager::from_environment(),
@@ -153,10 +152,10 @@ int App::run() {
 
 App::Impl::Impl(const AppOptions& options, Inputs inputs_)
     : inputs(std::move(inputs_)),
+      after_failure(options.after_failure),
       chronicle({.executor = io.get_executor(),
                  .clock = clock,
                  .disk = workers.disk,
-                 .registry = self.registry(),
                  .on_bug = bug_sink(),
                  .deliveries = [this] { return notifier.stats(); },
                  .silent = [this] { return notifier.silent(); },
@@ -167,7 +166,6 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
              .pool = workers.rules,
              .disk = workers.disk,
              .http = workers.http,
-             .registry = self.registry(),
              .on_bug = bug_sink(),
              .publish = [this](AlertsPtr alerts) { publish(std::move(alerts)); },
              .on_alerts = [this](const rules::RuleEngine& engine,
@@ -246,9 +244,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
       tasks(io.get_executor(), bug_sink()),
       stopping(io.get_executor(), bug_sink()),
       ending_rounds(io.get_executor(), bug_sink()),
-      final_writes(io.get_executor(), bug_sink()) {
-  exporting::add_start_metrics(self.registry(), options.after_failure);
-}
+      final_writes(io.get_executor(), bug_sink()) {}
 
 int App::Impl::run() {
   std::signal(SIGPIPE, SIG_IGN);
@@ -428,19 +424,31 @@ bool App::Impl::ready() {
 }
 
 void App::Impl::refresh() {
-  targets.refresh();
-  const auto stats = http.stats();
-  self.set_http(stats.connections, stats.evicted, stats.accept_failures, stats.timeouts);
-  self.set_series(store.series(), store.series_dropped());
-  self.set_dns(resolver.lookups_in_flight(), resolver.cache_age(clock.steady()));
-  self.set_live_coroutines(async::live_tasks());
-  self.set_log_dropped(log::dropped());
-  self.set_recording_dropped(recorder.dropped());
-  for (const auto& [pool_name, pool] : workers.by_name()) self.set_oldest_job(pool_name, pool->oldest_wait());
-  notified.set(notifier.stats(), notifier.silent());
-  chronicle.refresh();
-  if (const auto* const reflector = configuration.reflector())
-    reflections.set(reflections_of(reflector->stats()));
+  exporting::DaemonSnapshot now;
+  now.targets = targets.size();
+  now.rounds_in_flight = targets.in_flight();
+  now.discovery = targets.discovery();
+  now.placement = targets.placement();
+  now.series = store.series();
+  now.series_dropped = store.series_dropped();
+
+  now.rules = rules.metrics();
+  now.deliveries = notifier.stats();
+  now.is_shadowing = notifier.silent();
+  now.journal = chronicle.journal().stats();
+  now.journal_left_out = chronicle.left_out();
+  now.recording_dropped = recorder.dropped();
+
+  now.http = http.stats();
+  now.reflector = configuration.reflector_totals();
+  now.dns_in_flight = resolver.lookups_in_flight();
+  now.dns_cache_age = resolver.cache_age(clock.steady());
+  now.live_coroutines = async::live_tasks();
+  now.log_dropped = log::dropped();
+  now.started_after_failure = after_failure;
+  for (const auto& [pool_name, pool] : workers.by_name()) now.oldest_jobs[pool_name] = pool->oldest_wait();
+
+  self.set_snapshot(std::move(now));
 }
 
 ServiceFigures App::Impl::figures() const {

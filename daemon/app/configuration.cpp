@@ -274,9 +274,16 @@ Result<void> Configuration::listen(bool tls) {
   return {};
 }
 
+std::optional<probes::Reflector::Stats> Configuration::reflector_totals() const {
+  if (!reflector_) return earlier_totals_;
+  return add_earlier_totals(reflector_->stats(), earlier_totals_.value_or(probes::Reflector::Stats()));
+}
+
 /// The previous reflector is closed first, because it may have the same address.
 Result<void> Configuration::reflect(const config::ReflectorOptions& options) {
+  earlier_totals_ = reflector_totals();
   reflector_.reset();
+
   auto opened = open_reflector(parts_.executor, options);
   if (!opened) return std::unexpected(opened.error().within("reflector"));
   reflector_ = std::move(*opened);

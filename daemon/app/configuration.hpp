@@ -56,6 +56,8 @@ class Configuration {
   const std::vector<std::string>& idle_rules() const { return idle_rules_; }
   /// Null: none is configured.
   const probes::Reflector* reflector() const { return reflector_.get(); }
+  /// The totals since the start; nothing if there has never been a reflector.
+  std::optional<probes::Reflector::Stats> reflector_totals() const;
 
  private:
   Result<void> put_in_place(Inputs next, std::shared_ptr<members::Targets> found);
@@ -73,6 +75,7 @@ class Configuration {
   unsigned changes_ = 0;                  ///< of config_, for any reason
   std::vector<net::HostPort> listening_;  ///< empty before the first configuration
   std::unique_ptr<probes::Reflector> reflector_;
+  std::optional<probes::Reflector::Stats> earlier_totals_;  ///< of closed reflectors
 };
 
 }  // namespace qw

@@ -33,12 +33,11 @@ Result<std::unique_ptr<probes::Reflector>> open_reflector(asio::any_io_executor 
   return probes::Reflector::open(std::move(executor), how, probes::own_clock_bound);
 }
 
-exporting::Reflections reflections_of(const probes::Reflector::Stats& stats) {
-  exporting::Reflections out{.reflected = stats.reflected, .refused = {}, .sessions = stats.sessions};
-  for (std::size_t i = 0; i < stats.refused.size(); ++i) {
-    out.refused.emplace_back(probes::name(static_cast<probes::Refusal>(i)), stats.refused[i]);
-  }
-  return out;
+probes::Reflector::Stats add_earlier_totals(probes::Reflector::Stats stats,
+                                            const probes::Reflector::Stats& earlier) {
+  stats.reflected += earlier.reflected;
+  for (std::size_t i = 0; i < stats.refused.size(); ++i) stats.refused.at(i) += earlier.refused.at(i);
+  return stats;
 }
 
 }  // namespace qw

@@ -2,7 +2,6 @@
 #include <memory>
 
 #include "config/reflector.hpp"
-#include "daemon/web/metrics/reflector_metrics.hpp"
 #include "probes/network/nodes/reflector.hpp"
 
 namespace qw {
@@ -11,7 +10,8 @@ namespace qw {
 Result<std::unique_ptr<probes::Reflector>> open_reflector(asio::any_io_executor executor,
                                                           const config::ReflectorOptions& options);
 
-/// What it did, as the page shows it.
-exporting::Reflections reflections_of(const probes::Reflector::Stats& stats);
+/// The counters continue when a reload replaces the reflector.
+probes::Reflector::Stats add_earlier_totals(probes::Reflector::Stats stats,
+                                            const probes::Reflector::Stats& earlier);
 
 }  // namespace qw

@@ -11,6 +11,7 @@
 #include "daemon/targets/target_plan.hpp"
 #include "daemon/web/api/api_causes.hpp"
 #include "daemon/web/api/api_incidents.hpp"
+#include "daemon/web/api/api_journal.hpp"
 #include "daemon/web/api/query_json.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/runbooks/runbook_now.hpp"
@@ -160,7 +161,9 @@ constexpr Route kRoutes[] = {
      [](Responders& by, ServerRequest) { return at_once(by.targets.observations_reply()); }},
     {"/api/v1/journal", kGet,
      "Journal events as JSON. Parameters: `since`, `until`, `target`, `kind`, `limit`.",
-     [](Responders& by, ServerRequest request) { return by.chronicle.answer(std::move(request)); }},
+     [](Responders& by, ServerRequest request) {
+       return exporting::journal_reply(by.chronicle.journal(), std::move(request), by.clock.wall());
+     }},
     {"/api/v1/placement", kGet, "Shows which daemon probes each target that is assigned to a single daemon.",
      [](Responders& by, ServerRequest) { return at_once(by.targets.placing().claims_reply()); }},
     {"/api/v1/placement/alerts", kGet,

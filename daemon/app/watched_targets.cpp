@@ -24,8 +24,6 @@ Task<Result<void>> run_preparation(async::WorkerPool& pool, std::function<void()
 
 WatchedTargets::WatchedTargets(Parts parts)
     : parts_(std::move(parts)),
-      placed_(parts_.self.registry()),
-      found_members_(parts_.self.registry()),
       members_({.clock = parts_.clock,
                 .resolver = parts_.resolver,
                 .pool = parts_.pool,
@@ -207,15 +205,6 @@ bool WatchedTargets::ready() {
   const auto now = parts_.clock.steady();
   std::erase_if(unready_, [now](const auto& entry) { return entry.second <= now; });
   return unready_.empty();
-}
-
-void WatchedTargets::refresh() {
-  parts_.self.set_targets(scheduler_.size(), scheduler_.in_flight());
-  placed_.set(placement());
-  std::vector<exporting::FoundMembers> lists;
-  for (const auto& one : members_.standings())
-    lists.push_back({.id = one.id, .count = one.found, .failed = one.failed, .reasons = one.reasons});
-  found_members_.set(lists);
 }
 
 void WatchedTargets::on_start(const TargetId& /*id*/, Nanoseconds late) {

@@ -18,8 +18,6 @@
 #include "daemon/peers/placement_service.hpp"
 #include "daemon/targets/discovery/watch.hpp"
 #include "daemon/targets/schedule/scheduler.hpp"
-#include "daemon/web/metrics/member_metrics.hpp"
-#include "daemon/web/metrics/placement_metrics.hpp"
 #include "daemon/web/metrics/self_metrics.hpp"
 
 namespace qw {
@@ -72,8 +70,7 @@ class WatchedTargets final : public schedule::Observer {
   std::size_t answering() const { return answering_.size(); }
   /// Whether each target has had its first round, or time enough for it.
   bool ready();
-  /// Brings the metrics up to date.
-  void refresh();
+  std::vector<members::Standing> discovery() const { return members_.standings(); }
   const placement::Standings& placement() const { return placement_.placement().standings(); }
   const causes::Causes& causes() const { return finder_.causes(); }
   store::SnapshotPtr snapshot() const { return parts_.store.snapshot(); }
@@ -108,8 +105,6 @@ class WatchedTargets final : public schedule::Observer {
   std::map<std::string, std::weak_ptr<probes::LocalWord>> offered_;  ///< by system
   config::Config* config_ = nullptr;                                 ///< the one in effect; null: none is yet
   probes::PortSystems ports_;                                        ///< of `config_`
-  exporting::PlacementMetrics placed_;
-  exporting::MemberMetrics found_members_;
   members::Watch members_;
   /// Who is on no list any more, until the target's rounds leave them out.
   std::map<TargetId, std::vector<std::string>> leaving_;

@@ -11,7 +11,6 @@
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/targets/target_plan.hpp"
-#include "daemon/web/api/api_journal.hpp"
 #include "probes/target.hpp"
 
 namespace qw {
@@ -58,7 +57,6 @@ Chronicle::Chronicle(const Parts& parts)
     : clock_(parts.clock),
       deliveries_(parts.deliveries),
       silent_(parts.silent),
-      metrics_(parts.registry),
       journal_(parts.disk, options_of(parts.folder)),
       tasks_(parts.executor, parts.on_bug) {
   journal_.on_loaded([this](const journal::Journal::Past& past) { on_past(past); });
@@ -291,21 +289,6 @@ void Chronicle::on_members_gone(const TargetId& target, std::span<const std::str
 
 void Chronicle::tell(std::string_view what, Severity severity, std::string text) {
   record({event_of(clock_.wall(), what, severity, std::move(text))});
-}
-
-void Chronicle::refresh() {
-  const auto stats = journal_.stats();
-  metrics_.set({.written = stats.written,
-                .dropped = stats.dropped,
-                .errors = stats.errors,
-                .skipped = stats.skipped,
-                .left_out = watch_.left_out() + alerts_.left_out(),
-                .bytes = stats.bytes});
-}
-
-Task<net::ServerReply> Chronicle::answer(net::ServerRequest request) const {
-  auto reply = co_await exporting::journal_reply(journal_, std::move(request), clock_.wall());
-  co_return reply;
 }
 
 }  // namespace qw

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/core/net/http_server.hpp"
 #include "daemon/history/journal/alert_watch.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/delivery_watch.hpp"
@@ -18,7 +17,6 @@
 #include "daemon/history/journal/watch.hpp"
 #include "daemon/peers/placement/placement.hpp"
 #include "daemon/targets/discovery/watch.hpp"
-#include "daemon/web/metrics/journal_metrics.hpp"
 
 namespace qw {
 
@@ -30,7 +28,6 @@ class Chronicle {
     asio::any_io_executor executor;
     const Clock& clock;
     async::WorkerPool& disk;
-    prometheus::Registry& registry;
     async::TaskGroup::OnBug on_bug;
     /// Of the notifier: the totals of each Alertmanager, and whether a Prometheus speaks for us.
     std::function<std::vector<Delivery>()> deliveries;
@@ -76,10 +73,8 @@ class Chronicle {
 
   const journal::Journal& journal() const { return journal_; }
   const journal::Watch& watch() const { return watch_; }
-  /// Brings the metrics up to date.
-  void refresh();
-  /// /api/v1/journal.
-  Task<net::ServerReply> answer(net::ServerRequest request) const;
+  /// The number of changes that exceeded a limit of the journal.
+  std::uint64_t left_out() const { return watch_.left_out() + alerts_.left_out(); }
 
  private:
   /// Until it is known what earlier runs left, events wait: the start comes first in the journal.
@@ -94,7 +89,6 @@ class Chronicle {
   std::function<std::vector<Delivery>()> deliveries_;
   std::function<bool()> silent_;
   std::function<void()> tell_news_ = [] {};
-  exporting::JournalMetrics metrics_;
   journal::Journal journal_;
   journal::Watch watch_;
   journal::AlertWatch alerts_;

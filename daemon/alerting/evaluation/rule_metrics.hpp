@@ -1,49 +1,32 @@
 #pragma once
-#include <prometheus/registry.h>
-
 #include <cstdint>
-#include <memory>
-#include <optional>
+#include <map>
 #include <string>
-#include <vector>
-
 #include "daemon/core/base/time.hpp"
-#include "daemon/core/model/metric.hpp"
 
-namespace qw::exporting {
+namespace qw {
 
-/// What the daemon says of the rules that it evaluates, under the names that Prometheus has for the same.
-class RuleMetrics {
- public:
-  explicit RuleMetrics(prometheus::Registry& registry);
-  ~RuleMetrics();
-
-  /// A group as it is configured; `name` is "FILE;GROUP", as Prometheus' label rule_group has it.
+/// The statistics of rule evaluation, which web/metrics exports.
+struct RuleMetrics {
   struct Group {
-    std::string name;
     std::size_t rules = 0;
-    Nanoseconds interval{};
+    Nanoseconds interval{}, last_duration{};
+    WallTime last_evaluation;
+    std::uint64_t iterations = 0, missed = 0, evaluations = 0, failures = 0;
   };
-  /// All groups there are; others go.
-  void set_groups(const std::vector<Group>& groups);
-  /// One cycle of a group.
-  struct Cycle {
-    WallTime at;
-    Nanoseconds took{};
-    std::size_t evaluations = 0, failures = 0, template_failures = 0, missed = 0;
-  };
-  void evaluated(const std::string& group, const Cycle& cycle);
 
-  void set_alerts(std::size_t pending, std::size_t firing, std::size_t unknown);
-  void state_saved(WallTime at, Nanoseconds took);
-  void state_save_failed();
-  void state_was_corrupt();
+  void state_saved(WallTime at, Nanoseconds took) {
+    saved_at = at;
+    save_duration = took;
+  }
+  void state_save_failed() { ++save_errors; }
+  void state_was_corrupt() { ++corrupt_states; }
 
-  static std::vector<MetricFamily> families();
-
- private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  std::map<std::string, Group> groups;  ///< by "FILE;GROUP", as Prometheus' label rule_group has it
+  std::size_t pending = 0, firing = 0, unknown = 0;
+  std::uint64_t template_failures = 0, save_errors = 0, corrupt_states = 0;
+  WallTime saved_at;
+  Nanoseconds save_duration{};
 };
 
-}  // namespace qw::exporting
+}  // namespace qw

@@ -116,14 +116,16 @@ void RuleRunner::apply_configuration() {
   next->settings.promql.expired = [this] { return SystemClock().steady() >= rule_deadline_; };
   engine_.replace(std::move(next->groups), next->settings, now());
   due_.clear();
-  std::vector<exporting::RuleMetrics::Group> groups;
+  std::map<std::string, RuleMetrics::Group> groups;
   const auto steady = parts_.clock.steady();
   for (std::size_t i = 0; i < engine_.size(); ++i) {
     const auto& group = engine_.group(i);
     const auto known = before.extract(id_of(group));
     const auto first = steady + milliseconds(std::min<rules::Millis>(group.interval(), 1000));
     due_.push_back(known ? known.mapped() : Due{.at = first, .regular = first, .last = std::nullopt});
-    groups.push_back({name_of(group), group.size(), milliseconds(group.interval())});
+    auto& totals = groups[name_of(group)] = parts_.metrics.groups[name_of(group)];
+    totals.rules = group.size();
+    totals.interval = milliseconds(group.interval());
   }
   for (const auto& [gone, due] : before) {
     for (std::size_t part = 0; part < written_[gone].parts.size(); ++part)
@@ -140,7 +142,7 @@ void RuleRunner::apply_configuration() {
   targets_ = std::move(targets);
   elsewhere_ = std::move(next->elsewhere);
   health_ = nullptr;
-  parts_.metrics.set_groups(groups);
+  parts_.metrics.groups = std::move(groups);
   const auto all = std::max(next->history, rules::keep_history(parts_.store, engine_));
   if (engine_.rules() == 0) {
     parts_.store.set_retention(all, kMostSeriesWithoutRules);
@@ -366,12 +368,14 @@ Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_
   auto output = std::make_shared<const rules::ActiveGroup::Output>(group.finish());
   co_await data_.breathe();
   co_await publish_series(group, *output, started);
-  parts_.metrics.evaluated(name_of(group), {.at = parts_.clock.wall(),
-                                            .took = parts_.clock.steady() - started,
-                                            .evaluations = group.size(),
-                                            .failures = output->failures,
-                                            .template_failures = output->template_failures,
-                                            .missed = missed});
+  auto& totals = parts_.metrics.groups[name_of(group)];
+  totals.last_evaluation = parts_.clock.wall();
+  totals.last_duration = parts_.clock.steady() - started;
+  ++totals.iterations;
+  totals.missed += missed;
+  totals.evaluations += group.size();
+  totals.failures += output->failures;
+  parts_.metrics.template_failures += output->template_failures;
   due_[number].took = parts_.clock.steady() - started;
   const auto size = (output->samples.size() + output->ended.size()) * kPointsOfAlert;
   throw_away(std::move(output), size);
@@ -451,7 +455,9 @@ Task<void> RuleRunner::publish_alerts(bool at_once) {
     data_.rested();
   }
   counts_ = counts;
-  parts_.metrics.set_alerts(counts.pending, counts.firing, counts.unknown);
+  parts_.metrics.pending = counts.pending;
+  parts_.metrics.firing = counts.firing;
+  parts_.metrics.unknown = counts.unknown;
   parts_.publish(std::make_shared<const std::vector<AlertPtr>>(std::move(alerts)));
 }
 

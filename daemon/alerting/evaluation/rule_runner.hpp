@@ -36,7 +36,7 @@ class RuleRunner {
     Nanoseconds line;
     async::WorkerPool& pool;  ///< used by nothing else; a rule fails after the pool's timeout
     async::WorkerPool& disk;
-    exporting::RuleMetrics& metrics;
+    RuleMetrics& metrics;
     std::function<void(AlertsPtr)> publish;
     /// After each change of an alert; `restored`: they are those of an earlier run. Reads only. Null: nobody
     /// wants to know.

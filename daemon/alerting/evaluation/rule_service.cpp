@@ -83,7 +83,6 @@ RuleService::RuleService(const Parts& parts)
     : clock_(parts.clock),
       line_(parts.clock.wall().time_since_epoch() - parts.clock.steady().time_since_epoch()),
       index_(parts.store),
-      metrics_(parts.registry),
       runner_({.executor = parts.executor,
                .clock = parts.clock,
                .store = parts.store,

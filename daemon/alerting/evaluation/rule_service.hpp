@@ -28,7 +28,6 @@ class RuleService {
     async::WorkerPool& pool;  ///< as RuleRunner's
     async::WorkerPool& disk;
     async::WorkerPool& http;
-    prometheus::Registry& registry;
     async::TaskGroup::OnBug on_bug;
     std::function<void(AlertsPtr)> publish;
     /// As RuleRunner's.
@@ -60,6 +59,7 @@ class RuleService {
   rules::SavedState alerts_of(const TargetId& target) const;
   /// What the service manager is told about.
   const RuleRunner& runner() const { return runner_; }
+  const RuleMetrics& metrics() const { return metrics_; }
 
   /// What it evaluates.
   std::vector<rules::RuleGroup> groups() const;
@@ -89,7 +89,7 @@ class RuleService {
   const Clock& clock_;
   Nanoseconds line_;  ///< wall minus steady time at the start
   promql::StoreIndex index_;
-  exporting::RuleMetrics metrics_;
+  RuleMetrics metrics_;
   RuleRunner runner_;
   promql::Options promql_;
   std::vector<std::string> disabled_;  ///< names of alerts that rules.overrides disables

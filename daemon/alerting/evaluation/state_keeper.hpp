@@ -16,7 +16,7 @@ class StateKeeper {
   struct Parts {
     const Clock& clock;
     async::WorkerPool& disk;
-    exporting::RuleMetrics& metrics;
+    RuleMetrics& metrics;
     std::function<rules::Millis()> now;        ///< on the time line of the rules
     std::function<rules::AlertView()> alerts;  ///< the state to save
   };

@@ -12,18 +12,11 @@
 
 #include "config/config.hpp"
 #include "daemon/alerting/causes/cause_series.hpp"
-#include "daemon/alerting/evaluation/rule_metrics.hpp"
 #include "daemon/app/commands/system_pages.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/targets/target_plan.hpp"
-#include "daemon/web/metrics/journal_metrics.hpp"
-#include "daemon/web/metrics/member_metrics.hpp"
-#include "daemon/web/metrics/notification_metrics.hpp"
-#include "daemon/web/metrics/placement_metrics.hpp"
-#include "daemon/web/metrics/reflector_metrics.hpp"
 #include "daemon/web/metrics/self_metrics.hpp"
-#include "daemon/web/metrics/start_metrics.hpp"
 #include "probes/probe.hpp"
 #include "probes/signals/clock/clock_profiles.hpp"
 #include "probes/target.hpp"
@@ -149,23 +142,10 @@ std::string label_values() {
       statuses);
 }
 
-std::vector<MetricFamily> own_families() {
-  auto own = exporting::SelfMetrics::families();
-  for (const auto& family : exporting::NotificationMetrics::families()) own.push_back(family);
-  for (const auto& family : exporting::RuleMetrics::families()) own.push_back(family);
-  for (const auto& family : exporting::ReflectorMetrics::families()) own.push_back(family);
-  for (const auto& family : exporting::JournalMetrics::families()) own.push_back(family);
-  for (const auto& family : exporting::MemberMetrics::families()) own.push_back(family);
-  for (const auto& family : exporting::PlacementMetrics::families()) own.push_back(family);
-  for (const auto& family : exporting::start_families()) own.push_back(family);
-  std::ranges::sort(own, {}, &MetricFamily::name);
-  return own;
-}
-
 }  // namespace
 
 std::vector<MetricFamily> all_families() {
-  auto out = own_families();
+  auto out = exporting::SelfMetrics::families();
   const auto add = [&out](std::span<const MetricFamily* const> families) {
     for (const auto* family : families) out.push_back(*family);
   };
@@ -196,7 +176,7 @@ std::string print_metrics() {
                  values(kind->metrics));
   }
   out += table("The daemon itself", "These metrics have no `system` or `target` label unless listed.",
-               own_families());
+               exporting::SelfMetrics::families());
   return out + label_values();
 }
 

@@ -29,23 +29,6 @@ constexpr MetricFamily kStart{"process_start_time_seconds", MetricType::gauge,
                               "Start time of the process in seconds since the Unix epoch.", ""};
 constexpr std::array kFamilies{kCpu, kMaxFds, kOpenFds, kResident, kStart, kVirtual};
 
-void add(std::vector<prometheus::MetricFamily>& out, const MetricFamily& family,
-         std::optional<double> value) {
-  if (!value) return;
-  prometheus::MetricFamily one;
-  one.name = family.name;
-  one.help = family.help;
-  one.metric.emplace_back();
-  if (family.type == MetricType::counter) {
-    one.type = prometheus::MetricType::Counter;
-    one.metric.back().counter.value = *value;
-  } else {
-    one.type = prometheus::MetricType::Gauge;
-    one.metric.back().gauge.value = *value;
-  }
-  out.push_back(std::move(one));
-}
-
 double seconds_of(const timeval& time) {
   return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
 }
@@ -106,20 +89,18 @@ double process_start_time(const Clock& clock) {
   return seconds(clock.wall()) - age;
 }
 
-std::vector<prometheus::MetricFamily> collect_process_metrics(double start_time) {
-  std::vector<prometheus::MetricFamily> out;
+void collect_process_metrics(double start_time, FamilyList& out) {
   rusage usage{};
   if (::getrusage(RUSAGE_SELF, &usage) == 0)
-    add(out, kCpu, seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime));
+    out.add(kCpu, seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime));
   const auto pages = read_proc("/proc/self/statm");
   const auto page = static_cast<double>(::sysconf(_SC_PAGESIZE));
-  add(out, kResident, proc_field(pages, 1, page));
-  add(out, kVirtual, proc_field(pages, 0, page));
-  add(out, kOpenFds, open_descriptors());
+  out.add(kResident, proc_field(pages, 1, page));
+  out.add(kVirtual, proc_field(pages, 0, page));
+  out.add(kOpenFds, open_descriptors());
   rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) add(out, kMaxFds, static_cast<double>(limit.rlim_cur));
-  if (start_time > 0) add(out, kStart, start_time);
-  return out;
+  if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) out.add(kMaxFds, static_cast<double>(limit.rlim_cur));
+  if (start_time > 0) out.add(kStart, start_time);
 }
 
 }  // namespace qw::exporting

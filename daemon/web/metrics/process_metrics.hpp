@@ -1,11 +1,9 @@
 #pragma once
-#include <prometheus/metric_family.h>
 
 #include <span>
-#include <vector>
 
 #include "daemon/core/base/time.hpp"
-#include "daemon/core/model/metric.hpp"
+#include "daemon/web/metrics/family_list.hpp"
 
 namespace qw::exporting {
 
@@ -16,6 +14,6 @@ std::span<const MetricFamily> process_families();
 double process_start_time(const Clock& clock);
 
 /// Read from the system now. What cannot be read is left out, not 0.
-std::vector<prometheus::MetricFamily> collect_process_metrics(double start_time);
+void collect_process_metrics(double start_time, FamilyList& out);
 
 }  // namespace qw::exporting

@@ -9,10 +9,13 @@
 #include <mutex>
 #include <utility>
 
+#include <prometheus/counter.h>
+#include <prometheus/gauge.h>
+#include <prometheus/registry.h>
 #include "daemon/core/base/version.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/probe_counters.hpp"
-#include "daemon/web/metrics/own_registry.hpp"
+#include "daemon/web/metrics/daemon_snapshot.hpp"
 #include "daemon/web/metrics/process_metrics.hpp"
 
 namespace qw::exporting {
@@ -30,30 +33,9 @@ constexpr MetricFamily kConfigTimestamp{"quorumwatch_config_last_reload_success_
                                         "Unix time of the last successful configuration load.", ""};
 constexpr MetricFamily kTaskFailures{"quorumwatch_coroutine_failures_total", counter,
                                      "Tasks terminated by an unhandled exception. Each one is a bug.", ""};
-constexpr MetricFamily kDnsCacheAge{
-    "quorumwatch_dns_cache_age_seconds", gauge,
-    "Age of the oldest DNS answer that is still in use. Absent if none is in use.", ""};
-constexpr MetricFamily kDnsInFlight{"quorumwatch_dns_in_flight", gauge, "DNS lookups in progress.", ""};
 constexpr MetricFamily kLoopLag{
     "quorumwatch_event_loop_lag_seconds", histogram,
     "Delay of an event loop timer, which shows how long the event loop was blocked.", ""};
-constexpr MetricFamily kLiveCoroutines{
-    "quorumwatch_live_coroutines", gauge,
-    "Number of running tasks: one per connection, one per probe round, and the daemon's background tasks.",
-    ""};
-constexpr MetricFamily kHttpAcceptFailures{
-    "quorumwatch_http_accept_failures_total", counter,
-    "HTTP connections not accepted because no file descriptors were available.", ""};
-constexpr MetricFamily kHttpConnections{"quorumwatch_http_connections", gauge,
-                                        "Number of open HTTP client connections.", ""};
-constexpr MetricFamily kHttpEvicted{"quorumwatch_http_evicted_total", counter,
-                                    "HTTP connections closed or refused because of the connection limit.",
-                                    ""};
-constexpr MetricFamily kHttpTimeouts{"quorumwatch_http_timeouts_total", counter,
-                                     "HTTP connections closed because the client sent or read too slowly.",
-                                     ""};
-constexpr MetricFamily kLogDropped{"quorumwatch_log_dropped_total", counter,
-                                   "Log lines dropped because the log reader was too slow.", ""};
 constexpr MetricFamily kDuration{"quorumwatch_probe_duration_seconds", gauge,
                                  "Duration of the last probe round.", "system target"};
 constexpr MetricFamily kLastSuccess{
@@ -66,38 +48,43 @@ constexpr MetricFamily kMissed{"quorumwatch_probe_rounds_missed_total", counter,
                                "system target"};
 constexpr MetricFamily kLateness{"quorumwatch_probe_start_lateness_seconds", histogram,
                                  "Delay between the scheduled and actual start of a probe round.", ""};
-constexpr MetricFamily kInFlight{"quorumwatch_probes_in_flight", gauge, "Probe rounds in progress.", ""};
-constexpr MetricFamily kSeries{"quorumwatch_series", gauge, "Number of time series across all targets.", ""};
-constexpr MetricFamily kSeriesDropped{"quorumwatch_series_dropped_total", counter,
-                                      "Samples dropped because the series limit was reached.", ""};
-constexpr MetricFamily kTargets{"quorumwatch_targets", gauge, "Number of monitored targets.", ""};
 constexpr MetricFamily kLastJump{
     "quorumwatch_wall_clock_last_jump_seconds", gauge,
     "Size of the last step of the local wall clock. Absent before the first step.", ""};
 constexpr MetricFamily kJumps{"quorumwatch_wall_clock_jumps_total", counter,
                               "Steps of the local wall clock relative to the monotonic clock.", ""};
-constexpr MetricFamily kRecordingDropped{
-    "quorumwatch_recording_rounds_dropped_total", counter,
-    "Probe rounds not recorded because the queue was full, or the write failed or timed out.", ""};
-constexpr MetricFamily kOldestJob{"quorumwatch_worker_oldest_job_seconds", gauge,
-                                  "Age of the oldest queued or running job of a worker pool (disk, rules, "
-                                  "probes or http). 0 if the pool is idle.",
-                                  "kind"};
 
-constexpr std::array kFamilies{kBuildInfo,          kConfigSuccessful,
-                               kConfigTimestamp,    kTaskFailures,
-                               kDnsInFlight,        kLoopLag,
-                               kHttpAcceptFailures, kHttpConnections,
-                               kHttpEvicted,        kHttpTimeouts,
-                               kLogDropped,         kDuration,
-                               kLastSuccess,        kProbeMembersUnanswered,
-                               kProbeRoundFailures, kMissed,
-                               kProbeRounds,        kLateness,
-                               kInFlight,           kDnsCacheAge,
-                               kLiveCoroutines,     kSeries,
-                               kSeriesDropped,      kTargets,
-                               kLastJump,           kJumps,
-                               kRecordingDropped,   kOldestJob};
+constexpr std::array kFamilies{kBuildInfo,
+                               kConfigSuccessful,
+                               kConfigTimestamp,
+                               kTaskFailures,
+                               kLoopLag,
+                               kDuration,
+                               kLastSuccess,
+                               kMissed,
+                               kLateness,
+                               kLastJump,
+                               kJumps,
+                               kProbeMembersUnanswered,
+                               kProbeRoundFailures,
+                               kProbeRounds};
+
+using GaugeFamily = prometheus::Family<prometheus::Gauge>;
+using CounterFamily = prometheus::Family<prometheus::Counter>;
+
+GaugeFamily& add_gauge(prometheus::Registry& registry, const MetricFamily& family) {
+  return prometheus::BuildGauge()
+      .Name(std::string(family.name))
+      .Help(std::string(family.help))
+      .Register(registry);
+}
+
+CounterFamily& add_counter(prometheus::Registry& registry, const MetricFamily& family) {
+  return prometheus::BuildCounter()
+      .Name(std::string(family.name))
+      .Help(std::string(family.help))
+      .Register(registry);
+}
 
 /// From 100 us, what a quiet machine shows, to 10 s, after which the watchdog has ended us.
 prometheus::Histogram& add_lateness(prometheus::Registry& registry, const MetricFamily& family) {
@@ -190,23 +177,9 @@ struct SelfMetrics::Impl {
   prometheus::Counter& task_failures = add_counter(registry, kTaskFailures).Add({});
   GaugeFamily& config_successful = add_gauge(registry, kConfigSuccessful);
   GaugeFamily& config_timestamp = add_gauge(registry, kConfigTimestamp);
-  prometheus::Gauge& targets = add_gauge(registry, kTargets).Add({});
-  prometheus::Gauge& in_flight = add_gauge(registry, kInFlight).Add({});
-  prometheus::Gauge& http_connections = add_gauge(registry, kHttpConnections).Add({});
-  prometheus::Counter& http_evicted = add_counter(registry, kHttpEvicted).Add({});
-  prometheus::Counter& http_accept_failures = add_counter(registry, kHttpAcceptFailures).Add({});
-  prometheus::Counter& http_timeouts = add_counter(registry, kHttpTimeouts).Add({});
-  prometheus::Gauge& series = add_gauge(registry, kSeries).Add({});
-  prometheus::Counter& series_dropped = add_counter(registry, kSeriesDropped).Add({});
-  prometheus::Gauge& dns_in_flight = add_gauge(registry, kDnsInFlight).Add({});
-  prometheus::Family<prometheus::Gauge>& dns_cache_age = add_gauge(registry, kDnsCacheAge);
-  prometheus::Gauge* dns_cache_age_now = nullptr;  ///< of the family before
-  prometheus::Gauge& live_coroutines = add_gauge(registry, kLiveCoroutines).Add({});
-  prometheus::Counter& log_dropped = add_counter(registry, kLogDropped).Add({});
-  prometheus::Counter& recording_dropped = add_counter(registry, kRecordingDropped).Add({});
-  GaugeFamily& oldest_jobs = add_gauge(registry, kOldestJob);
   std::map<TargetId, Target> targets_by_id;
-  std::mutex labels_mutex;
+  std::mutex shared_mutex;  ///< guards the next two
+  std::shared_ptr<const DaemonSnapshot> snapshot = std::make_shared<DaemonSnapshot>();
   std::shared_ptr<const std::map<TargetId, Labels>> target_labels;  ///< null if no target has labels
   std::mutex left_mutex;
   std::optional<Collected> left;
@@ -254,7 +227,7 @@ void SelfMetrics::target_removed(const TargetId& id) {
 
 void SelfMetrics::set_target_labels(std::map<TargetId, Labels> labels) {
   auto shared = labels.empty() ? nullptr : std::make_shared<const decltype(labels)>(std::move(labels));
-  const std::lock_guard lock(impl_->labels_mutex);
+  const std::lock_guard lock(impl_->shared_mutex);
   impl_->target_labels = std::move(shared);
 }
 
@@ -276,64 +249,28 @@ void SelfMetrics::config_reloaded(bool successful, WallTime at) {
   if (successful) impl_->config_timestamp.Add({}).Set(seconds(at));
 }
 
-void SelfMetrics::set_targets(std::size_t targets, std::size_t in_flight) {
-  impl_->targets.Set(static_cast<double>(targets));
-  impl_->in_flight.Set(static_cast<double>(in_flight));
-}
-
-void SelfMetrics::set_http(std::size_t connections, std::uint64_t evicted, std::uint64_t accept_failures,
-                           std::uint64_t timeouts) {
-  impl_->http_connections.Set(static_cast<double>(connections));
-  raise_to(impl_->http_evicted, evicted);
-  raise_to(impl_->http_accept_failures, accept_failures);
-  raise_to(impl_->http_timeouts, timeouts);
-}
-
-void SelfMetrics::set_series(std::size_t series, std::uint64_t dropped) {
-  impl_->series.Set(static_cast<double>(series));
-  raise_to(impl_->series_dropped, dropped);
-}
-
-void SelfMetrics::set_dns(std::size_t lookups, std::optional<Nanoseconds> cache_age) {
-  impl_->dns_in_flight.Set(static_cast<double>(lookups));
-  auto& gauge = impl_->dns_cache_age_now;
-  if (cache_age) {
-    gauge = &impl_->dns_cache_age.Add({});
-    gauge->Set(seconds(*cache_age));
-  } else if (gauge) {
-    impl_->dns_cache_age.Remove(std::exchange(gauge, nullptr));
-  }
-}
-
-void SelfMetrics::set_live_coroutines(std::size_t tasks) {
-  impl_->live_coroutines.Set(static_cast<double>(tasks));
-}
-
-void SelfMetrics::set_log_dropped(std::uint64_t lines) {
-  raise_to(impl_->log_dropped, lines);
-}
-
-void SelfMetrics::set_recording_dropped(std::uint64_t rounds) {
-  raise_to(impl_->recording_dropped, rounds);
-}
-
-void SelfMetrics::set_oldest_job(std::string_view pool, Nanoseconds age) {
-  const prometheus::Labels labels{{"kind", std::string(pool)}};
-  impl_->oldest_jobs.Add(labels).Set(seconds(age));
+void SelfMetrics::set_snapshot(DaemonSnapshot snapshot) {
+  auto shared = std::make_shared<const DaemonSnapshot>(std::move(snapshot));
+  const std::lock_guard lock(impl_->shared_mutex);
+  impl_->snapshot.swap(shared);
 }
 
 std::vector<prometheus::MetricFamily> SelfMetrics::collect() const {
   auto families = impl_->registry.Collect();
-  std::unique_lock lock(impl_->labels_mutex);
+  std::unique_lock lock(impl_->shared_mutex);
   const auto labels = impl_->target_labels;
+  const auto snapshot = impl_->snapshot;
   lock.unlock();
+
+  FamilyList current;
+  collect_snapshot(*snapshot, current);
+  collect_process_metrics(impl_->start_time, current);
+  current.move_to(families);
   if (labels) {
     for (auto& family : families) {
       for (auto& metric : family.metric) add_target_labels(*labels, metric);
     }
   }
-  auto process = collect_process_metrics(impl_->start_time);
-  std::ranges::move(process, std::back_inserter(families));
   return families;
 }
 
@@ -351,14 +288,10 @@ SelfMetrics::Collected SelfMetrics::collect_since(SteadyTime after, SteadyTime n
   return {.at = now, .families = collect()};
 }
 
-prometheus::Registry& SelfMetrics::registry() {
-  return impl_->registry;
-}
-
 std::vector<MetricFamily> SelfMetrics::families() {
   std::vector<MetricFamily> all(kFamilies.begin(), kFamilies.end());
-  const auto process = process_families();
-  all.insert(all.end(), process.begin(), process.end());
+  for (const auto more : {process_families(), snapshot_families()})
+    all.insert(all.end(), more.begin(), more.end());
   std::ranges::sort(all, {}, &MetricFamily::name);
   return all;
 }

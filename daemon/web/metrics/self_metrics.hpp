@@ -1,5 +1,5 @@
 #pragma once
-#include <prometheus/registry.h>
+#include <prometheus/metric_family.h>
 
 #include <map>
 #include <memory>
@@ -13,7 +13,9 @@
 
 namespace qw::exporting {
 
-/// What the daemon says of itself, kept in a prometheus-cpp Registry.
+struct DaemonSnapshot;
+
+/// The daemon's own metrics: events, counted in a prometheus-cpp Registry, and a snapshot of its components.
 /// The loop calls the setters; collect() may run on a worker.
 class SelfMetrics {
  public:
@@ -34,15 +36,8 @@ class SelfMetrics {
   void config_reloaded(
       bool successful,
       WallTime at);  ///< quorumwatch_config_last_reload_{successful,success_timestamp_seconds}
-  void set_targets(std::size_t targets, std::size_t in_flight);
-  void set_http(std::size_t connections, std::uint64_t evicted, std::uint64_t accept_failures,
-                std::uint64_t timeouts);
-  void set_series(std::size_t series, std::uint64_t dropped);
-  void set_dns(std::size_t lookups, std::optional<Nanoseconds> cache_age);
-  void set_live_coroutines(std::size_t tasks);
-  void set_log_dropped(std::uint64_t lines);
-  void set_recording_dropped(std::uint64_t rounds);
-  void set_oldest_job(std::string_view pool, Nanoseconds age);
+  /// The statistics of the other components; collect() uses the latest.
+  void set_snapshot(DaemonSnapshot snapshot);
 
   /// All families, process_* and build_info included, read from the system at the time of the call.
   std::vector<prometheus::MetricFamily> collect() const;
@@ -54,7 +49,6 @@ class SelfMetrics {
   void leave(Collected collected);
   /// What a scrape has left, if that is newer than `after`; otherwise what collect() gives at `now`.
   Collected collect_since(SteadyTime after, SteadyTime now);
-  prometheus::Registry& registry();
   /// name, type and help of each family, for the metric reference.
   static std::vector<MetricFamily> families();
 

@@ -112,8 +112,7 @@ class World {
   async::TaskGroup::OnBug on_bug = [](std::string_view, const std::string& what) { ADD_FAILURE() << what; };
   store::Store store{store::Store::Options()};
   promql::StoreIndex index{store};
-  prometheus::Registry registry;
-  exporting::RuleMetrics metrics{registry};
+  RuleMetrics metrics;
   async::WorkerPool pool{2};
   notify::Notifier notifier{net, clock, on_bug};
   int published = 0;

@@ -1,7 +1,6 @@
 #include "daemon/alerting/evaluation/rule_runner.hpp"
 
 #include <gtest/gtest.h>
-#include <prometheus/registry.h>
 
 #include <boost/asio/io_context.hpp>
 #include <cstdlib>
@@ -70,8 +69,7 @@ class RuleRunnerRestart : public testing::Test {
   store::Store store_{store::Store::Options()};
   promql::StoreIndex index_{store_};
   async::WorkerPool pool_{1};
-  prometheus::Registry registry_;
-  exporting::RuleMetrics metrics_{registry_};
+  RuleMetrics metrics_;
   bool restored_ = false;
   RuleRunner runner_{
       {.executor = io_.get_executor(),

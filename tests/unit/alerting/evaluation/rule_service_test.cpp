@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
-#include <prometheus/registry.h>
 
 #include <boost/asio/io_context.hpp>
 
@@ -25,7 +24,6 @@ class RuleServiceTest : public testing::Test {
         .pool = rule_pool,
         .disk = disk_,
         .http = http_,
-        .registry = registry_,
         .on_bug = on_bug_,
         .publish = [this](const AlertsPtr& alerts) { published_ = alerts->size(); },
         .on_alerts = nullptr,
@@ -66,7 +64,6 @@ class RuleServiceTest : public testing::Test {
   asio::io_context io_{1};
   SystemClock clock_;
   store::Store store_{store::Store::Options()};
-  prometheus::Registry registry_;
   async::TaskGroup::OnBug on_bug_ = [](std::string_view, const std::string& what) { ADD_FAILURE() << what; };
   async::WorkerPool disk_{1, std::chrono::milliseconds(50)};
   async::WorkerPool http_{1, std::chrono::milliseconds(50)};

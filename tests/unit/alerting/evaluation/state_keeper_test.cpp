@@ -1,7 +1,6 @@
 #include "daemon/alerting/evaluation/state_keeper.hpp"
 
 #include <gtest/gtest.h>
-#include <prometheus/registry.h>
 
 #include <boost/asio/io_context.hpp>
 #include <cstdlib>
@@ -46,20 +45,13 @@ class StateKeeperTest : public testing::Test {
     if (!loaded || !loaded->state) return std::nullopt;
     return loaded->state->at;
   }
-  double save_errors() const {
-    for (const auto& family : registry_.Collect()) {
-      if (family.name == "quorumwatch_alert_state_save_errors_total")
-        return family.metric.at(0).counter.value;
-    }
-    return -1;
-  }
+  double save_errors() const { return static_cast<double>(metrics_.save_errors); }
 
   std::string directory_;
   asio::io_context io_{1};
   test::AheadClock clock_;
   async::WorkerPool pool_{1};
-  prometheus::Registry registry_;
-  exporting::RuleMetrics metrics_{registry_};
+  RuleMetrics metrics_;
   rules::RuleEngine engine_;
   async::TaskGroup tasks_{io_.get_executor(),
                           [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};

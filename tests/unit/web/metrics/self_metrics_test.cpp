@@ -8,6 +8,7 @@
 #include <set>
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/web/metrics/daemon_snapshot.hpp"
 #include "daemon/web/metrics/own_samples.hpp"
 #include "daemon/web/metrics/page.hpp"
 #include "tests/unit/web/metrics/exposition.hpp"
@@ -18,6 +19,7 @@ namespace {
 class SelfMetricsTest : public testing::Test {
  protected:
   Exposition read() {
+    self_.set_snapshot(daemon_);
     return read_exposition(write_page({}, OwnSamples().read_for_page(self_.collect()), PageFormat::text),
                            false);
   }
@@ -34,6 +36,7 @@ class SelfMetricsTest : public testing::Test {
     return round;
   }
 
+  DaemonSnapshot daemon_;
   SystemClock clock_;
   SelfMetrics self_{clock_};
 };
@@ -94,15 +97,17 @@ TEST_F(SelfMetricsTest, ATargetThatIsRemovedTakesItsSeriesAlong) {
 }
 
 TEST_F(SelfMetricsTest, TotalsThatOthersCountAreShownAsTheyAre) {
-  self_.set_http(5, 10, 20, 30);
-  self_.set_http(4, 12, 20, 31);
-  self_.set_series(100, 7);
-  self_.set_log_dropped(9);
-  self_.set_recording_dropped(6);
-  self_.set_oldest_job("disk", std::chrono::seconds(40));
-  self_.set_dns(2, std::chrono::seconds(30));
-  self_.set_live_coroutines(17);
-  self_.set_targets(11, 3);
+  daemon_.http = {.connections = 4, .evicted = 12, .accept_failures = 20, .timeouts = 31};
+  daemon_.series = 100;
+  daemon_.series_dropped = 7;
+  daemon_.log_dropped = 9;
+  daemon_.recording_dropped = 6;
+  daemon_.oldest_jobs["disk"] = std::chrono::seconds(40);
+  daemon_.dns_in_flight = 2;
+  daemon_.dns_cache_age = std::chrono::seconds(30);
+  daemon_.live_coroutines = 17;
+  daemon_.targets = 11;
+  daemon_.rounds_in_flight = 3;
   auto page = read();
   EXPECT_EQ(page.value("quorumwatch_http_connections", {}), 4);
   EXPECT_EQ(page.value("quorumwatch_http_evicted_total", {}), 12);
@@ -121,9 +126,73 @@ TEST_F(SelfMetricsTest, TotalsThatOthersCountAreShownAsTheyAre) {
   EXPECT_TRUE(page.problems.empty()) << page.problems.front();
 }
 
+TEST_F(SelfMetricsTest, JournalMetricsExistFromTheStart) {
+  const auto value = [this](const std::string& suffix) {
+    return read().value("quorumwatch_journal_" + suffix, {});
+  };
+  EXPECT_TRUE(has(read(), "quorumwatch_journal_events_written_total"));
+  EXPECT_EQ(value("events_written_total"), 0);
+
+  daemon_.journal = {.written = 6, .dropped = 1, .skipped = 3, .errors = 2, .bytes = 500, .last_error = ""};
+  daemon_.journal_left_out = 4;
+  EXPECT_EQ(value("events_written_total"), 6);
+  EXPECT_EQ(value("events_dropped_total"), 1);
+  EXPECT_EQ(value("write_errors_total"), 2);
+  EXPECT_EQ(value("lines_skipped_total"), 3);
+  EXPECT_EQ(value("events_left_out_total"), 4);
+  EXPECT_EQ(value("bytes"), 500);
+}
+
+TEST_F(SelfMetricsTest, NotificationMetricsFollowTheConfiguredAlertmanagers) {
+  const std::string prefix = "quorumwatch_notifications_";
+  const std::map<std::string, std::string> first{{"alertmanager", "http://a"}};
+  daemon_.deliveries.push_back(
+      {.alertmanager = "http://a", .sent = 5, .errors = 2, .dropped = 1, .waiting = 3, .last_success = {}});
+  daemon_.is_shadowing = true;
+  EXPECT_EQ(read().value(prefix + "sent_total", first), 5);
+  EXPECT_EQ(read().value(prefix + "queue_length", first), 3);
+  EXPECT_EQ(read().value(prefix + "alertmanagers_discovered", {}), 1);
+  EXPECT_EQ(read().value(prefix + "silent", {}), 1);
+  EXPECT_FALSE(has(read(), prefix + "last_success_timestamp_seconds"));
+
+  daemon_.deliveries[0].sent = 7;
+  daemon_.deliveries[0].last_success = WallTime(std::chrono::seconds(100));
+  EXPECT_EQ(read().value(prefix + "sent_total", first), 7);
+  EXPECT_EQ(read().value(prefix + "last_success_timestamp_seconds", first), 100);
+
+  daemon_.deliveries[0].alertmanager = "http://b";
+  auto page = read();
+  EXPECT_EQ(std::ranges::count(page.samples, first, &ReadSample::labels), 0);
+  EXPECT_EQ(page.value(prefix + "errors_total", {{"alertmanager", "http://b"}}), 2);
+}
+
+TEST_F(SelfMetricsTest, ReflectorMetricsExistOnlyWithAReflector) {
+  EXPECT_FALSE(has(read(), "quorumwatch_reflector_reflected_total"));
+
+  probes::Reflector::Stats stats{.reflected = 12, .sessions = 4};
+  stats.refused.at(static_cast<std::size_t>(probes::Refusal::malformed)) = 2;
+  daemon_.reflector = stats;
+  auto page = read();
+  EXPECT_EQ(page.value("quorumwatch_reflector_reflected_total", {}), 12);
+  EXPECT_EQ(page.value("quorumwatch_reflector_refused_total", {{"reason", "malformed"}}), 2);
+  EXPECT_EQ(page.value("quorumwatch_reflector_sessions", {}), 4);
+}
+
+TEST_F(SelfMetricsTest, SnapshotSeriesAreUniqueAndHaveTheLabelsOfTheirTarget) {
+  daemon_.discovery.assign(2, {.id = {"etcd", "a"}, .found = 3});
+  daemon_.deliveries.assign(2, {.alertmanager = "http://a", .last_success = {}});
+  self_.set_target_labels({{TargetId{"etcd", "a"}, Labels{{"team", "db"}}}});
+
+  auto page = read();
+  EXPECT_EQ(page.value("quorumwatch_members_found", {{"system", "etcd"}, {"target", "a"}, {"team", "db"}}),
+            3);
+  EXPECT_TRUE(page.problems.empty()) << page.problems.front();
+}
+
 TEST_F(SelfMetricsTest, TheAgeOfNoNameIsAbsent) {
-  self_.set_dns(0, std::chrono::seconds(30));
-  self_.set_dns(0, std::nullopt);
+  daemon_.dns_cache_age = std::chrono::seconds(30);
+  EXPECT_TRUE(has(read(), "quorumwatch_dns_cache_age_seconds"));
+  daemon_.dns_cache_age.reset();
   EXPECT_FALSE(has(read(), "quorumwatch_dns_cache_age_seconds"));
 }
 
@@ -174,8 +243,14 @@ TEST_F(SelfMetricsTest, EveryFamilyIsDescribedOnceAndAsItIsExported) {
   self_.round_finished(*RoundBuilder("etcd", "a").build());
   self_.config_reloaded(true, clock_.wall());
   self_.wall_clock_jumped(std::chrono::seconds(1));
-  self_.set_dns(0, std::chrono::seconds(1));
-  self_.set_oldest_job("disk", {});
+  daemon_.dns_cache_age = std::chrono::seconds(1);
+  daemon_.oldest_jobs["disk"] = {};
+  daemon_.started_after_failure = false;
+  daemon_.reflector = probes::Reflector::Stats();
+  daemon_.discovery.push_back({.id = {"etcd", "a"}, .failed = true, .reasons = {"dns"}});
+  daemon_.placement[{"etcd", "a"}].decided = true;
+  daemon_.rules.groups["file;group"].rules = 1;
+  daemon_.deliveries.push_back({.alertmanager = "http://a", .last_success = clock_.wall()});
   const auto page = read();
   std::set<std::string> described;
   for (const auto& family : SelfMetrics::families()) {
