@@ -5,6 +5,7 @@ foreach(source ${bench_sources})
   add_executable(${name} ${source})
   target_link_libraries(${name} PRIVATE qw_app benchmark::benchmark)
 endforeach()
+target_sources(exposition_bench PRIVATE ../unit/web/metrics/collectable.cpp)
 # The Kafka round is measured against the scripted brokers of the unit tests.
 target_sources(kafka_round_bench PRIVATE ../unit/systems/kafka/scripted_kafka.cpp ../unit/systems/kafka/scripted_kafka_answers.cpp)
 target_link_libraries(kafka_round_bench PRIVATE GTest::gtest)

@@ -11,6 +11,7 @@
 
 #include "daemon/core/base/gzip.hpp"
 #include "daemon/web/metrics/page.hpp"
+#include "tests/unit/web/metrics/collectable.hpp"
 #include "tests/unit/web/metrics/exposition.hpp"
 
 namespace qw::exporting {

@@ -1,10 +1,7 @@
 #pragma once
-#include <prometheus/collectable.h>
 
-#include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "daemon/core/series/store.hpp"
 
@@ -20,16 +17,5 @@ std::string_view content_type(PageFormat format);
 /// The whole page: the samples of the store and the daemon's own, sorted by name, each family once.
 /// Pure and safe on a worker; `own` must not contain a family of the store.
 std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format);
-
-/// The store seen through prometheus-cpp, sample by sample; the slow twin that tests hold write_page()
-/// against.
-class StoreCollectable final : public prometheus::Collectable {
- public:
-  explicit StoreCollectable(store::SnapshotPtr snapshot) : snapshot_(std::move(snapshot)) {}
-  std::vector<prometheus::MetricFamily> Collect() const override;
-
- private:
-  store::SnapshotPtr snapshot_;
-};
 
 }  // namespace qw::exporting

@@ -12,6 +12,7 @@
 
 #include "daemon/web/metrics/own_samples.hpp"
 #include "daemon/web/metrics/self_metrics.hpp"
+#include "tests/unit/web/metrics/collectable.hpp"
 #include "tests/unit/web/metrics/exposition.hpp"
 
 namespace qw::exporting {

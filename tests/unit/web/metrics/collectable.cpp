@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <map>
 
-#include "daemon/web/metrics/page.hpp"
+#include "tests/unit/web/metrics/collectable.hpp"
 
 namespace qw::exporting {
 namespace {
