@@ -95,6 +95,11 @@ struct App::Impl {
   async::TaskGroup::OnBug bug_sink() {
     return [this](std::string_view task, const std::string& what) { bug(task, what); };
   }
+  qw::rules::Suppression suppression_of(const Labels& labels) const {
+    using enum qw::rules::Suppression;
+    if (notifier.is_dropped(labels)) return dropped;
+    return notifier.is_silenced(labels) ? silenced : none;
+  }
   probes::LastHeard last_heard() {
     return [this](const asio::ip::address& from) {
       const auto* const reflector = configuration.reflector();
@@ -120,6 +125,8 @@ struct App::Impl {
       {.figures = [this] { return figures(); }, .progress = [this] { return progress(); }}};
   Chronicle chronicle;
   RuleService rules;
+  exporting::AlertHandlers alert_handlers{rules, clock, workers.http,
+                                          [this](const Labels& labels) { return suppression_of(labels); }};
   recording::Recorder recorder;
   Replays replays;
   WatchedTargets targets;
@@ -165,21 +172,14 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
              .store = store,
              .pool = workers.rules,
              .disk = workers.disk,
-             .http = workers.http,
              .on_bug = bug_sink(),
              .publish = [this](AlertsPtr alerts) { publish(std::move(alerts)); },
              .on_alerts = [this](const rules::RuleEngine& engine,
                                  bool restored) { chronicle.on_alerts(engine, restored); },
              .own_metrics =
-                 [this](SteadyTime after) {
+                 [this](SteadyTime after, const std::string& host) {
                    refresh();
-                   return self.collect_since(after, clock.steady());
-                 },
-             .suppression =
-                 [this](const Labels& labels) {
-                   if (notifier.is_dropped(labels)) return rules::Suppression::dropped;
-                   return notifier.is_silenced(labels) ? rules::Suppression::silenced
-                                                       : rules::Suppression::none;
+                   return own_samples.read_for_rules(self.collect_since(after, clock.steady()), host);
                  },
              .folder = state_folder(options.storage_path)}),
       recorder({.clock = clock,
@@ -234,6 +234,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                  .configuration = configuration,
                  .site = site,
                  .rules = rules,
+                 .alerts = alert_handlers,
                  .targets = targets,
                  .chronicle = chronicle,
                  .replays = replays,
@@ -467,7 +468,7 @@ Progress App::Impl::progress() const {
 /// What the status page shows besides the store.
 status::View App::Impl::view() const {
   status::View out;
-  out.alerts = rules.alerts();
+  out.alerts = alert_handlers.alerts();
   out.conditions = chronicle.watch().conditions();
   out.events = chronicle.journal().recent();
   out.placement = targets.placement();

@@ -14,6 +14,7 @@
 #include "daemon/app/server_plan.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/targets/target_plan.hpp"
+#include "daemon/web/server/alert_handlers.hpp"
 
 namespace qw {
 namespace {
@@ -151,7 +152,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   config_ = std::move(next.config);
   web_ = std::move(next.web);
   parts_.rules.configure(config_, parts_.targets.asked_here(config_), std::move(next.rules), url());
-  parts_.site.queries().configure(parts_.rules.queries());
+  parts_.site.queries().configure(exporting::query_settings(parts_.rules));
   parts_.chronicle.configure(config_);
   parts_.recorder.set_limit(config_.recording.max_bytes);
   parts_.targets.adopt(config_, std::move(found));

@@ -12,6 +12,7 @@
 #include "daemon/history/chronicle.hpp"
 #include "daemon/peers/state_copies.hpp"
 #include "daemon/web/replay/replays.hpp"
+#include "daemon/web/server/alert_handlers.hpp"
 #include "daemon/web/server/site.hpp"
 
 namespace qw {
@@ -23,6 +24,7 @@ struct Responders {
   const Configuration& configuration;
   exporting::Site& site;
   RuleService& rules;
+  exporting::AlertHandlers& alerts;
   WatchedTargets& targets;
   Chronicle& chronicle;
   Replays& replays;

@@ -6,35 +6,27 @@
 
 #include "config/config.hpp"
 #include "daemon/alerting/evaluation/rule_runner.hpp"
-#include "daemon/core/async/slots.hpp"
-#include "daemon/core/net/http_server.hpp"
-#include "daemon/web/api/query_api.hpp"
-#include "daemon/web/metrics/own_samples.hpp"
-#include "daemon/web/metrics/self_metrics.hpp"
-#include "daemon/web/pages/alert_view.hpp"
 
 namespace qw {
 
-/// The rules as a part of the daemon: the runner with all that it needs, and what is asked about it over
-/// HTTP.
+/// The rules as a part of the daemon: the runner with all that it needs.
 class RuleService {
  public:
-  /// The daemon's own metrics as of some time after this one.
-  using OwnMetrics = std::function<exporting::SelfMetrics::Collected(SteadyTime)>;
+  /// The daemon's own samples as of some time after `after`, which is in `finished`. `host` is their label,
+  /// if not empty.
+  using OwnMetrics = std::function<Round(SteadyTime after, const std::string& host)>;
   struct Parts {
     asio::any_io_executor executor;
     const Clock& clock;
     store::Store& store;
     async::WorkerPool& pool;  ///< as RuleRunner's
     async::WorkerPool& disk;
-    async::WorkerPool& http;
     async::TaskGroup::OnBug on_bug;
     std::function<void(AlertsPtr)> publish;
     /// As RuleRunner's.
     std::function<void(const rules::RuleEngine&, bool restored)> on_alerts;
     /// The daemon's own metrics, which rules see as they see those of targets.
     OwnMetrics own_metrics;
-    rules::SuppressionOf suppression;
     std::string folder;  ///< of the state; empty: none is kept
   };
   explicit RuleService(const Parts& parts);
@@ -66,24 +58,12 @@ class RuleService {
 
   /// What finds the series that the rules see, and how queries have the same answers as rules.
   promql::StoreIndex& index() { return index_; }
-  exporting::QuerySettings queries() const;
-
-  /// /api/v1/rules and /api/v1/alerts, as Prometheus answers them.
-  Task<net::ServerReply> all_rules(std::string query) const;
-  Task<net::ServerReply> active_alerts() const;
-  /// Why an alert fires or not: /api/v1/explain, and the same as a page at /alert/NAME.
-  Task<net::ServerReply> explain(std::string query);
-  Task<net::ServerReply> alert_page(std::string alert);
-  /// /graph: where the links of Prometheus' templates lead.
-  net::ServerReply graph(std::string_view query) const;
-  /// For the status page; `name`: of the alerts that are wanted, empty for all.
-  status::AlertViews alerts(std::string_view name = "") const;
+  const promql::Options& promql_options() const { return promql_; }
+  Nanoseconds line() const { return line_; }
+  const std::string& url() const { return own_url_; }
+  const std::vector<std::string>& disabled() const { return disabled_; }
 
  private:
-  Task<Result<std::string>> explanation(std::string alert);
-  /// Users may leave out the prefix of the shipped alerts.
-  std::string full_name(const std::string& alert) const;
-  std::string not_known(std::string_view alert) const;
   Task<void> remember_own_metrics();
 
   const Clock& clock_;
@@ -95,11 +75,7 @@ class RuleService {
   std::vector<std::string> disabled_;  ///< names of alerts that rules.overrides disables
   std::string own_url_;                ///< as alerts carry it
   store::Store& store_;
-  async::WorkerPool& http_;
-  std::shared_ptr<async::Slots> explaining_ = std::make_shared<async::Slots>(1);  ///< at a time
   OwnMetrics own_metrics_;
-  rules::SuppressionOf suppression_;
-  exporting::OwnSamples own_samples_;
   std::string own_host_;  ///< added to the daemon's own metrics for the rules; empty: nothing is
   Nanoseconds interval_ = std::chrono::seconds(5);
   async::TaskGroup tasks_;

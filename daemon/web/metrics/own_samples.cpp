@@ -77,6 +77,16 @@ struct OwnLine {
   }
 };
 
+/// Without it, the alerts of all daemons about themselves are one alert that names no node.
+void add_host_label(std::vector<prometheus::MetricFamily>& families, const std::string& host) {
+  for (auto& family : families) {
+    for (auto& metric : family.metric) {
+      if (std::ranges::none_of(metric.label, [](const auto& label) { return label.name == "target"; }))
+        metric.label.push_back({.name = "host", .value = host});
+    }
+  }
+}
+
 }  // namespace
 
 OwnSamples::Known& OwnSamples::find_or_make(const prometheus::MetricFamily& family) {
@@ -120,6 +130,14 @@ std::vector<Sample> OwnSamples::read(std::span<const prometheus::MetricFamily> f
     known.lines.resize(place);
   }
   return out;
+}
+
+Round OwnSamples::read_for_rules(SelfMetrics::Collected collected, const std::string& host) {
+  if (!host.empty()) add_host_label(collected.families, host);
+  Round round;
+  round.finished = collected.at;
+  round.samples = read(collected.families);
+  return round;
 }
 
 Round OwnSamples::read_for_page(std::span<const prometheus::MetricFamily> families) {

@@ -9,6 +9,7 @@
 
 #include "daemon/core/model/round.hpp"
 #include "daemon/web/metrics/page.hpp"
+#include "daemon/web/metrics/self_metrics.hpp"
 
 namespace qw::exporting {
 
@@ -23,6 +24,8 @@ class OwnSamples {
   std::vector<Sample> read(std::span<const prometheus::MetricFamily> families);
   /// The same with its layout, for write_page().
   Round read_for_page(std::span<const prometheus::MetricFamily> families);
+  /// As RuleService::OwnMetrics.
+  Round read_for_rules(SelfMetrics::Collected collected, const std::string& host);
 
  private:
   struct Family;

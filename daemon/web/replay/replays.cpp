@@ -6,7 +6,6 @@
 #include "daemon/core/async/spare_memory.hpp"
 #include "daemon/history/chronicle.hpp"
 #include "daemon/history/recording/files.hpp"
-#include "daemon/web/pages/page.hpp"
 #include "daemon/web/server/site.hpp"
 
 namespace qw {
@@ -107,10 +106,7 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
     const auto now = parts_.clock.steady();
     pages_[alert] = {.html = std::move(*page_html), .fresh_until = now + (now - began) * kCacheFactor};
   }
-  auto reply = net::reply(200, "text/html; charset=utf-8", pages_.at(alert).html);
-  reply.headers.emplace_back("Cache-Control", "no-store");
-  reply.headers.emplace_back("Content-Security-Policy", status::kPolicy);
-  co_return reply;
+  co_return exporting::page_reply(200, pages_.at(alert).html);
 }
 
 }  // namespace qw

@@ -277,6 +277,12 @@ void Site::hurry_page() {
   impl_->live.hurry();
 }
 
+ServerReply page_reply(unsigned code, std::string html) {
+  auto reply = net::reply(code, "text/html; charset=utf-8", std::move(html));
+  reply.headers.emplace_back("Cache-Control", "no-store");
+  return with_header(std::move(reply), "Content-Security-Policy", std::string(status::kPolicy));
+}
+
 ServerReply timeout_reply(const Error& error) {
   return net::text_reply(503, "the response timed out: " + error.message() + "\n");
 }

@@ -26,7 +26,7 @@ struct BasicAuthUser {
 class Site {
  public:
   struct Sources {
-    /// Called before each page, to bring gauges up to date. Null: there are none.
+    /// Called before each page, to renew the daemon's snapshot. May be null.
     std::function<void()> refresh = nullptr;
     /// What the status page shows besides the store. Null: nothing.
     std::function<status::View()> view = nullptr;
@@ -70,6 +70,9 @@ class Site {
 
 /// What belongs to the status page and is asked for under an address that changes with it.
 net::ServerReply asset(std::string_view text, std::string_view type);
+
+/// An HTML page that browsers must not cache.
+net::ServerReply page_reply(unsigned code, std::string html);
 
 /// 503, for a request whose job on a worker has timed out.
 net::ServerReply timeout_reply(const Error& error);

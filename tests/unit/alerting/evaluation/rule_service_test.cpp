@@ -5,6 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "daemon/web/server/alert_handlers.hpp"
 #include "tests/unit/history/journal/blocked_lane.hpp"
 #include "tests/unit/history/journal/scratch.hpp"
 
@@ -17,22 +18,22 @@ class RuleServiceTest : public testing::Test {
   static constexpr std::size_t kAlertCount = 40;
 
   void start(async::WorkerPool& rule_pool, const std::string& directory) {
-    service_ = std::make_unique<RuleService>(RuleService::Parts{
-        .executor = io_.get_executor(),
-        .clock = clock_,
-        .store = store_,
-        .pool = rule_pool,
-        .disk = disk_,
-        .http = http_,
-        .on_bug = on_bug_,
-        .publish = [this](const AlertsPtr& alerts) { published_ = alerts->size(); },
-        .on_alerts = nullptr,
-        .own_metrics =
-            [this](SteadyTime) {
-              return exporting::SelfMetrics::Collected{.at = clock_.steady(), .families = {}};
-            },
-        .suppression = [](const Labels&) { return rules::Suppression::none; },
-        .folder = directory});
+    service_ = std::make_unique<RuleService>(
+        RuleService::Parts{.executor = io_.get_executor(),
+                           .clock = clock_,
+                           .store = store_,
+                           .pool = rule_pool,
+                           .disk = disk_,
+                           .on_bug = on_bug_,
+                           .publish = [this](const AlertsPtr& alerts) { published_ = alerts->size(); },
+                           .on_alerts = nullptr,
+                           .own_metrics =
+                               [this](SteadyTime, const std::string&) {
+                                 Round round;
+                                 round.finished = clock_.steady();
+                                 return round;
+                               },
+                           .folder = directory});
     std::string expression;
     for (std::size_t i = 0; i < kAlertCount; ++i)
       expression += fmt::format(R"({}label_replace(vector(1), "n", "{}", "", ""))", i == 0 ? "" : " or ", i);
@@ -78,11 +79,13 @@ TEST_F(RuleServiceTest, AlertsFireWhileTheDiskAndHttpWorkersAreBlocked) {
   ASSERT_NO_FATAL_FAILURE(start(rule_pool, scratch_.path("")));
   EXPECT_TRUE(run_until([this] { return published_ == kAlertCount; })) << published_;
 
+  exporting::AlertHandlers handlers(*service_, clock_, http_,
+                                    [](const Labels&) { return rules::Suppression::none; });
   unsigned status = 0;
-  finish(status_of(service_->active_alerts(), status));
+  finish(status_of(handlers.active_alerts(), status));
   EXPECT_EQ(status, 503U);
   status = 0;
-  finish(status_of(service_->alert_page("Many"), status));
+  finish(status_of(handlers.alert_page("Many"), status));
   EXPECT_EQ(status, 503U);
   finish(service_->stop());
 }
