@@ -130,8 +130,8 @@ struct App::Impl {
   recording::Recorder recorder;
   Replays replays;
   WatchedTargets targets;
-  PeerDaemons peers{net, clock, [this] { return targets.placing().peer_api(); }};
-  StateCopies state_copies{{.clock = &clock, .pool = &workers.http, .peers = &peers, .rules = &rules}};
+  StateCopies state_copies{
+      {.clock = &clock, .pool = &workers.http, .peers = &targets.placing().daemons(), .rules = &rules}};
   exporting::Site site;
   WeekKeeper week;
   net::HttpServer http;
@@ -239,7 +239,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                  .chronicle = chronicle,
                  .replays = replays,
                  .reloads = reloads,
-                 .peers = peers,
+                 .peers = targets.placing().daemons(),
                  .state_copies = state_copies,
                  .ready = [this] { return ready(); }},
       tasks(io.get_executor(), bug_sink()),

@@ -8,7 +8,6 @@
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/targets/target_plan.hpp"
 #include "daemon/web/api/api_causes.hpp"
 #include "daemon/web/api/api_incidents.hpp"
 #include "daemon/web/api/api_journal.hpp"
@@ -16,6 +15,7 @@
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/runbooks/runbook_now.hpp"
 #include "daemon/web/runbooks/runbooks.hpp"
+#include "daemon/web/server/form.hpp"
 
 namespace qw {
 namespace {
@@ -91,6 +91,14 @@ Reply incident(Responders& by, ServerRequest request) {
   co_return reply;
 }
 
+Reply placed_alerts(Responders& by, ServerRequest request) {
+  const exporting::Form form(request.query, "");
+  auto alerts = by.targets.placing().alerts_of(
+      {.system = std::string(form.get("system")), .name = std::string(form.get("target"))});
+  if (alerts) co_return state_reply(std::make_shared<const std::string>(std::move(*alerts)));
+  co_return net::json_reply(404, exporting::error_json("not_found", "this daemon does not probe the target"));
+}
+
 constexpr Route kRoutes[] = {
     {"/", kGet,
      "Status page: causes, current problems, hosts, the last 30 minutes, alerts and recent events. "
@@ -135,7 +143,7 @@ constexpr Route kRoutes[] = {
        const auto& configuration = by.configuration;
        return by.replays.page(std::string(name_in(request, rules::kReplayPages)), by.rules.groups(),
                               settings_of(configuration.config(), configuration.url()),
-                              tunings_of(configuration.config()));
+                              replay::tunings_of(configuration.config()));
      }},
     {"/runbooks/NAME", kGet,
      "The alert's runbook for one system, with its variables filled in. Labels such as `system`, `target` "
@@ -170,13 +178,13 @@ constexpr Route kRoutes[] = {
      "Alert state of a target that this daemon probes. Peers copy it for failover. "
      "Parameters: "
      "`system`, `target`.",
-     [](Responders& by, ServerRequest request) {
-       return at_once(by.targets.placing().alerts_reply(request.query));
-     }},
+     placed_alerts},
     {"/api/v1/state", kGet,
      "This daemon's node name and alert state, which its peers copy. With `node`, the copy of that node's "
      "state, or an empty body. Returns 503 without `QUORUMWATCH_NODE`.",
-     [](Responders& by, ServerRequest request) { return by.state_copies.reply(std::move(request.query)); }},
+     [](Responders& by, ServerRequest request) {
+       return by.state_copies.reply(std::string(exporting::Form(request.query, "").get("node")));
+     }},
     {"/api/v1/local/SYSTEM", kGet,
      "For other daemons: the current `pacemaker` status on this host, or the names of the `nodes` in the "
      "mesh.",

@@ -65,7 +65,7 @@ probes::ProbeContext WatchedTargets::context() {
               },
           .storage = parts_.storage,
           .disk = &parts_.disk,
-          .peer_api = [this] { return placement_.peer_api(); }};
+          .peer_api = [this] { return placement_.daemons().api(); }};
 }
 
 Task<net::ServerReply> WatchedTargets::local_reply(std::string system) {

@@ -77,7 +77,7 @@ class WatchedTargets final : public schedule::Observer {
   /// /api/v1/observations
   net::ServerReply observations_reply();
   /// What other daemons ask about the placement.
-  const PlacementService& placing() const { return placement_; }
+  PlacementService& placing() { return placement_; }
 
  private:
   probes::ProbeContext context();

@@ -5,28 +5,19 @@
 #include <algorithm>
 
 #include "daemon/alerting/evaluation/state_store.hpp"
-#include "daemon/app/peer_api.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/random.hpp"
-#include "daemon/core/base/text.hpp"
 #include "daemon/targets/target_plan.hpp"
-#include "daemon/web/api/query_json.hpp"
-#include "daemon/web/server/form.hpp"
-#include "probes/probe.hpp"
 
 namespace qw {
 namespace {
 
 using std::chrono::seconds;
 
-/// Names are looked up within this time; what the resolver knows is there at once.
-constexpr Nanoseconds kFindWithin = seconds(2);
 /// One look. A peer that is merely slow is asked twice: moving for a hiccup would be harmless, and a
 /// nuisance.
 constexpr Nanoseconds kLookWithin = seconds(1);
 constexpr unsigned kTries = 2;
-/// Questions under way at a time.
-constexpr std::size_t kAtATime = 64;
 /// Of a target's alerts; thousands with long texts.
 constexpr std::size_t kMostAlerts = 4U << 20U;
 /// An address that led to us may lead to somebody else by and by.
@@ -50,44 +41,25 @@ Result<rules::SavedState> read_alerts(std::string_view body) {
 }  // namespace
 
 struct PlacementService::Peer {
-  Peer(const Parts& parts, const Options& options, const probes::Peer& found_, const net::HostPort& to)
-      : found(found_), client(parts.net, parts.clock, to, options.api->tls, [] {
-          net::HttpClient::Options limits;
-          limits.max_body = kMostAlerts;
-          return limits;
-        }()) {}
+  Peer(const Parts& parts, const probes::PeerDirectory& directory, const probes::Peer& found_)
+      : found(found_),
+        client(parts.net, parts.clock, directory.api, directory.address_of(found_), kMostAlerts) {}
 
   probes::Peer found;
-  net::HttpClient client;
+  probes::PeerClient client;
 };
 
 PlacementService::PlacementService(Parts parts) : parts_(std::move(parts)), identity_(random_name()) {}
 PlacementService::~PlacementService() = default;
 
-Result<PlacementService::Options> PlacementService::read(const config::PlacementOptions& from) {
-  Options out;
-  for (const auto& text : from.peers) {
-    auto entry = probes::PeerEntry::parse(text);
-    if (!entry) return std::unexpected(entry.error().within("placement.peers: '" + sanitize(text, 80) + "'"));
-    out.peers.push_back(std::move(*entry));
-  }
-  out.self = from.self;
-  out.interval = from.interval;
-  auto api = make_peer_api(from);
-  if (!api) return std::unexpected(api.error());
-  out.api = std::move(*api);
-  return out;
-}
-
 Result<void> PlacementService::configure(const config::Config& config) {
-  auto options = read(config.placement);
-  if (!options) return std::unexpected(options.error());
-  options_ = std::move(*options);
+  if (auto set = daemons_.configure(config.placement); !set) return set;
+  interval_ = config.placement.interval;
   peers_.clear();  // their connections are made with the options before
   std::vector<placement::PlacedTarget> targets;
   for (const auto& target : config.targets) {
     // Without peers there is nobody to share with.
-    if (!target.common.one_node || options_.peers.empty()) continue;
+    if (!target.common.one_node || !daemons_.is_configured()) continue;
     targets.push_back({.id = id_of(target), .interval = target.common.interval + target.common.timeout});
   }
   placement_.set_targets(targets);
@@ -104,7 +76,7 @@ Task<void> PlacementService::run() {
     const auto began = parts_.clock.steady();
     if (!placement_.standings().empty()) co_await pass();
     if (changed_) continue;
-    const auto next = placement_.standings().empty() ? SteadyTime::max() : began + options_.interval;
+    const auto next = placement_.standings().empty() ? SteadyTime::max() : began + interval_;
     const bool going_on = co_await wake_.wait_until(next);
     if (!going_on) co_return;
   }
@@ -112,31 +84,20 @@ Task<void> PlacementService::run() {
 
 /// Who the peers are, and which of them we are.
 Task<void> PlacementService::find() {
-  auto entries = options_.peers;
-  auto found =
-      co_await probes::find_peers(parts_.net, std::move(entries), parts_.clock.steady() + kFindWithin);
+  const auto directory = co_await daemons_.directory();
+  if (changed_) co_return;
+  const auto& found = directory.peers;
   const auto own = probes::own_addresses();
-  const auto self = probes::find_self(found, options_.self, own);
-  self_ = self ? found[*self].name : options_.self;
+  const auto self = probes::find_self(found, daemons_.self(), own);
+  self_ = self ? found[*self].name : daemons_.self();
   own_ = {self_};
   std::map<std::string, std::shared_ptr<Peer>> peers;
   for (const auto& one : found) {
     // Who says which one it is may share its machine, and so its addresses, with others.
-    if (options_.self.empty() && probes::is_own(one, own)) own_.insert(one.name);
+    if (daemons_.self().empty() && probes::is_own(one, own)) own_.insert(one.name);
     auto known = peers_.extract(one.name);
     const bool same = known && known.mapped()->found.addresses == one.addresses;
-    if (same) {
-      peers.insert(std::move(known));
-      continue;
-    }
-    const auto port = one.port == 0 ? options_.api->port : one.port;
-    // A certificate is of a name; without one a second look-up would only cost time.
-    auto named = net::HostPort::parse(one.name, port);
-    const bool by_name = options_.api->tls || one.addresses.empty();
-    const auto host = by_name && named        ? named->host
-                      : one.addresses.empty() ? one.name
-                                              : one.addresses.front().to_string();
-    peers[one.name] = std::make_shared<Peer>(parts_, options_, one, net::HostPort(host, port));
+    peers[one.name] = same ? known.mapped() : std::make_shared<Peer>(parts_, directory, one);
   }
   peers_ = std::move(peers);
   const auto now = parts_.clock.steady();
@@ -169,8 +130,8 @@ Task<void> PlacementService::look(std::vector<std::string> names) {
   // The list may be another when a look is over.
   std::vector<std::shared_ptr<Peer>> peers;
   for (const auto& name : names) peers.push_back(peers_.at(name));
-  for (std::size_t from = 0; from < peers.size(); from += kAtATime) {
-    const auto count = std::min(kAtATime, peers.size() - from);
+  for (std::size_t from = 0; from < peers.size(); from += PeerDaemons::kMaxRequests) {
+    const auto count = std::min(PeerDaemons::kMaxRequests, peers.size() - from);
     std::vector<Task<placement::Look>> looks;
     for (std::size_t i = 0; i < count; ++i) looks.push_back(look_at(peers[from + i]));
     auto seen = co_await async::all(std::move(looks));
@@ -204,9 +165,7 @@ Task<placement::Look> PlacementService::look_at(std::shared_ptr<Peer> peer) {
 
 Task<Result<std::string>> PlacementService::get(std::shared_ptr<Peer> peer, std::string path,
                                                 SteadyTime deadline) {
-  net::HttpRequest request("GET", std::move(path));
-  request.headers = options_.api->headers;
-  auto reply = co_await peer->client.exchange(std::move(request), deadline);
+  auto reply = co_await peer->client.get(path, deadline);
   if (!reply) co_return std::unexpected(reply.error());
   if (reply->status != 200)
     co_return fail(ErrorKind::rejected, fmt::format("returned HTTP status {}", reply->status));
@@ -284,15 +243,8 @@ net::ServerReply PlacementService::claims_reply() const {
   return net::json_reply(200, placement::print_claims(self_, placement_.standings(), claims(), identity_));
 }
 
-net::ServerReply PlacementService::alerts_reply(std::string_view query) const {
-  const exporting::Form form(query, "");
-  const TargetId target{.system = std::string(form.get("system")), .name = std::string(form.get("target"))};
-  if (rounds_.contains(target)) {
-    auto reply = net::reply(200, "application/octet-stream", parts_.alerts_of(target));
-    reply.headers.emplace_back("Cache-Control", "no-store");
-    return reply;
-  }
-  return net::json_reply(404, exporting::error_json("not_found", "this daemon does not probe the target"));
+std::optional<std::string> PlacementService::alerts_of(const TargetId& target) const {
+  return rounds_.contains(target) ? std::optional(parts_.alerts_of(target)) : std::nullopt;
 }
 
 }  // namespace qw

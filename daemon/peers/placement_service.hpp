@@ -12,12 +12,10 @@
 #include "daemon/alerting/rules/state_file.hpp"
 #include "daemon/core/async/condition_variable.hpp"
 #include "daemon/core/async/task.hpp"
-#include "daemon/core/net/http_client.hpp"
 #include "daemon/core/net/http_server.hpp"
+#include "daemon/peers/peer_daemons.hpp"
 #include "daemon/peers/placement/claims.hpp"
 #include "daemon/peers/placement/placement.hpp"
-#include "probes/network/nodes/peers.hpp"
-#include "probes/peer_api.hpp"
 
 namespace qw {
 
@@ -50,12 +48,12 @@ class PlacementService {
   bool is_placed(const TargetId& target) const { return placement_.standings().contains(target); }
   const placement::Placement& placement() const { return placement_; }
   void on_round(const TargetId& target);
-  const probes::PeerApiPtr& peer_api() const { return options_.api; }
+  PeerDaemons& daemons() { return daemons_; }
 
   /// /api/v1/placement: what is asked here, and why.
   net::ServerReply claims_reply() const;
-  /// /api/v1/placement/alerts: those of one target.
-  net::ServerReply alerts_reply(std::string_view query) const;
+  /// /api/v1/placement/alerts: those of one target; nothing if this daemon does not probe it.
+  std::optional<std::string> alerts_of(const TargetId& target) const;
 
  private:
   /// A daemon as it was found, and the connection to it.
@@ -70,13 +68,6 @@ class PlacementService {
     SteadyTime at;
     rules::SavedState alerts;
   };
-  struct Options {
-    std::vector<probes::PeerEntry> peers;
-    std::string self;
-    Nanoseconds interval{};
-    probes::PeerApiPtr api;
-  };
-  static Result<Options> read(const config::PlacementOptions& options);
 
   Task<void> find();
   Task<void> pass();
@@ -90,7 +81,8 @@ class PlacementService {
   placement::Claims claims() const;
 
   Parts parts_;
-  Options options_;
+  PeerDaemons daemons_{parts_.net, parts_.clock};
+  Nanoseconds interval_{};
   placement::Placement placement_;
   const std::string identity_;  ///< drawn anew at each start
   std::string self_;            ///< our name among the peers; empty: we are none of them

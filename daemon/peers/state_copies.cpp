@@ -8,8 +8,6 @@
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/node_name.hpp"
 #include "daemon/peers/api_rules_reader.hpp"
-#include "daemon/web/server/form.hpp"
-#include "daemon/web/server/site.hpp"
 
 namespace qw {
 namespace {
@@ -21,14 +19,9 @@ constexpr std::size_t kStateKeepers = 3;
 /// DNS lists the other new Pods of a rollout up to 30 s late. Alertmanager keeps an alert for longer.
 constexpr Nanoseconds kStateSoughtFor = std::chrono::seconds(60);
 constexpr Nanoseconds kStateCopyKept = std::chrono::minutes(15);
+/// An older copy may be left from an earlier ring, and another daemon may have a newer copy.
+constexpr Nanoseconds kRecentStateCopy = std::chrono::seconds(30);
 constexpr std::size_t kMaxStateCopies = 16;
-
-net::ServerReply state_reply(std::shared_ptr<const std::string> body) {
-  auto out = net::reply(200, "application/octet-stream", "");
-  if (body) out.body = std::move(body);
-  out.headers.emplace_back("Cache-Control", "no-store");
-  return out;
-}
 
 /// Copies of one node's state have the same clock, so the latest was saved last.
 std::optional<rules::SavedState> latest_state_in(const PeerDaemons::Replies& replies) {
@@ -39,6 +32,11 @@ std::optional<rules::SavedState> latest_state_in(const PeerDaemons::Replies& rep
     if (state && (!latest || state->at > latest->at)) latest = std::move(*state);
   }
   return latest;
+}
+
+bool is_recent_copy(const rules::SavedState& state) {
+  return state.boot_id == boot_id() &&
+         std::chrono::milliseconds(boot_time() - state.boot_time) <= kRecentStateCopy;
 }
 
 /// Whether this daemon would raise the alert too, although another daemon did.
@@ -85,30 +83,54 @@ Task<void> StateCopies::run() {
 
 Task<void> StateCopies::recover() {
   const bool is_last_attempt = parts_.clock->steady() >= recovery_ends_;
-  auto state = co_await find_own_state();
+  auto state = co_await find_own_state(is_last_attempt);
   has_recovered_ = state || is_last_attempt;
   if (!state) co_return;
   log::info("took over the alert state from a peer");
   parts_.rules->inherit(std::move(*state));
 }
 
-Task<std::optional<rules::SavedState>> StateCopies::find_own_state() {
-  const auto daemons = co_await parts_.peers->find();
+Task<void> StateCopies::search(std::vector<net::HostPort> daemons, Found* found) {
   auto replies = co_await parts_.peers->get_all(daemons, std::string(kStatePath) + "?node=" + node_name());
-  const auto older = std::ranges::find_if(replies, [](const auto& one) { return one && one->status == 404; });
-  const auto older_index = static_cast<std::size_t>(older - replies.begin());
-  const auto any = std::ranges::find_if(replies, [](const auto& one) { return one && one->status == 200; });
-  const auto any_index = static_cast<std::size_t>(any - replies.begin());
+  for (std::size_t i = 0; i < daemons.size(); ++i) {
+    const auto& reply = replies[i];
+    if (reply && reply->status == 404) found->older_release = daemons[i];
+    if (!reply || reply->status != 200) continue;
+    found->reachable = daemons[i];
+    if (reply->body.empty()) without_copy_.insert(daemons[i]);
+  }
+
   auto decoding = async::run(parts_.pool, [all = std::move(replies)] { return latest_state_in(all); });
-  auto state = co_await std::move(decoding);
-  if (state && *state) co_return std::move(*state);
-  if (older_index < daemons.size()) {
-    auto alerts = co_await alerts_of_peer(daemons[older_index]);
+  auto decoded = co_await std::move(decoding);
+  auto state = std::move(decoded).value_or(std::nullopt);
+  if (state && (!found->state || state->at > found->state->at)) found->state = std::move(state);
+}
+
+Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_attempt) {
+  // The daemons before this one in the ring keep its state, unless its address has changed.
+  auto others = co_await parts_.peers->ring();
+  const auto first_keeper =
+      others.end() - static_cast<std::ptrdiff_t>(std::min(kStateKeepers, others.size()));
+  std::vector<net::HostPort> keepers(first_keeper, others.end());
+  others.erase(first_keeper, others.end());
+
+  Found found;
+  co_await search(std::move(keepers), &found);
+  if (!found.state || !is_recent_copy(*found.state)) {
+    if (!is_last_attempt)
+      std::erase_if(others, [this](const auto& peer) { return without_copy_.contains(peer); });
+    co_await search(std::move(others), &found);
+  }
+  if (found.state) co_return std::move(found.state);
+
+  if (found.older_release) {
+    auto alerts = co_await alerts_of_peer(*found.older_release);
     co_return alerts;
   }
-  if (any_index >= daemons.size() || parts_.clock->steady() < recovery_ends_) co_return std::nullopt;
+  if (!found.reachable || !is_last_attempt) co_return std::nullopt;
+
   // A new node has no copy, and neither has the last Pod of an upgrade from 0.2.0.
-  auto alerts = co_await alerts_of_peer(daemons[any_index]);
+  auto alerts = co_await alerts_of_peer(*found.reachable);
   if (!alerts) co_return std::nullopt;
   const auto& runner = parts_.rules->runner();
   auto filtering =
@@ -122,9 +144,7 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state() {
 
 /// Without a copy, which release 0.2.0 does not keep, most of a peer's alerts are also this daemon's.
 Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort daemon) {
-  std::vector<net::HostPort> one{std::move(daemon)};
-  auto replies = co_await parts_.peers->get_all(std::move(one), "/api/v1/rules?type=alert");
-  auto& reply = replies.front();
+  auto reply = co_await parts_.peers->get(std::move(daemon), "/api/v1/rules?type=alert");
   if (!reply || reply->status != 200) co_return std::nullopt;
   auto reading = async::run(parts_.pool, [body = std::move(reply->body), now = parts_.clock->wall()] {
     return exporting::read_alerts_of_rules(body, now);
@@ -136,7 +156,7 @@ Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort
 }
 
 Task<void> StateCopies::copy_from_peers() {
-  auto daemons = co_await parts_.peers->find();
+  auto daemons = co_await parts_.peers->ring();
   if (daemons.size() > kStateKeepers) daemons.resize(kStateKeepers);
   auto replies = co_await parts_.peers->get_all(std::move(daemons), std::string(kStatePath));
   const auto now = parts_.clock->steady();
@@ -153,9 +173,15 @@ Task<void> StateCopies::copy_from_peers() {
     copies_.erase(std::ranges::min_element(copies_, {}, [](const auto& one) { return one.second.fetched; }));
 }
 
-Task<net::ServerReply> StateCopies::reply(std::string query) {
-  const exporting::Form form(query, "");
-  if (const auto node = form.get("node"); !node.empty()) {
+net::ServerReply state_reply(std::shared_ptr<const std::string> body) {
+  auto out = net::reply(200, "application/octet-stream", "");
+  if (body) out.body = std::move(body);
+  out.headers.emplace_back("Cache-Control", "no-store");
+  return out;
+}
+
+Task<net::ServerReply> StateCopies::reply(std::string node) {
+  if (!node.empty()) {
     const auto found = copies_.find(node);
     co_return state_reply(found == copies_.end() ? nullptr : found->second.state);
   }
@@ -170,7 +196,7 @@ Task<net::ServerReply> StateCopies::reply(std::string query) {
         return node_name() + '\n' + rules::encode_state(state);
       });
   auto body = co_await std::move(writing);
-  if (!body) co_return exporting::timeout_reply(body.error());
+  if (!body) co_return net::text_reply(503, "the response timed out: " + body.error().message() + "\n");
   co_return state_reply(std::make_shared<const std::string>(std::move(*body)));
 }
 

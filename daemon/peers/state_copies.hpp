@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include <set>
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/core/net/http_server.hpp"
 #include "daemon/peers/peer_daemons.hpp"
@@ -24,17 +25,22 @@ class StateCopies {
 
   /// Runs until it is cancelled. Does nothing on a machine without a node name.
   Task<void> run();
-  /// /api/v1/state
-  Task<net::ServerReply> reply(std::string query);
+  /// /api/v1/state: the copy of the node's state, or this daemon's state if `node` is empty.
+  Task<net::ServerReply> reply(std::string node);
 
  private:
   struct Copy {
     SteadyTime fetched;
     std::shared_ptr<const std::string> state;
   };
+  struct Found {
+    std::optional<rules::SavedState> state;  ///< the latest copy
+    std::optional<net::HostPort> older_release, reachable;
+  };
   Task<void> copy_from_peers();
   Task<void> recover();
-  Task<std::optional<rules::SavedState>> find_own_state();
+  Task<std::optional<rules::SavedState>> find_own_state(bool is_last_attempt);
+  Task<void> search(std::vector<net::HostPort> daemons, Found* found);
   Task<std::optional<rules::SavedState>> alerts_of_peer(net::HostPort daemon);
 
   Parts parts_;
@@ -42,6 +48,11 @@ class StateCopies {
   /// Until then the daemon serves no state, which would replace the copy that it is looking for.
   bool has_recovered_ = false;
   SteadyTime recovery_ends_;
+  /// Peers that have no copy for this node. They cannot get one during the recovery.
+  std::set<net::HostPort> without_copy_;
 };
+
+/// An encoded alert state, or an empty body for null.
+net::ServerReply state_reply(std::shared_ptr<const std::string> body);
 
 }  // namespace qw

@@ -13,12 +13,12 @@
 #include "daemon/app/commands/find_members.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/round_table.hpp"
-#include "daemon/app/peer_api.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/history/journal/event.hpp"
 #include "daemon/history/journal/watch.hpp"
+#include "daemon/peers/peer_daemons.hpp"
 #include "daemon/targets/target_plan.hpp"
 #include "daemon/web/server/site.hpp"
 

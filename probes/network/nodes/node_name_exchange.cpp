@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/core/net/http_client.hpp"
-#include "probes/network/nodes/daemon_addresses.hpp"
+#include "probes/network/nodes/peer_client.hpp"
+#include "probes/network/nodes/peer_directory.hpp"
 
 namespace qw::probes {
 namespace {
@@ -25,12 +25,8 @@ NodeNameExchange::NodeNameExchange(const ProbeContext& context, std::string own)
 
 Task<bool> NodeNameExchange::fetch_from(NodeNames::Address address, net::HostPort daemon, PeerApiPtr api,
                                         SteadyTime deadline) {
-  net::HttpClient::Options limits;
-  limits.max_body = wire::kMaxNodeListBytes;
-  net::HttpClient client(*net_, *clock_, std::move(daemon), api->tls, limits);
-  net::HttpRequest get("GET", "/api/v1/local/nodes");
-  get.headers = api->headers;
-  const auto reply = co_await client.exchange(std::move(get), deadline);
+  PeerClient client(*net_, *clock_, std::move(api), std::move(daemon), wire::kMaxNodeListBytes);
+  const auto reply = co_await client.get("/api/v1/local/nodes", deadline);
   if (!reply || reply->status != 200) co_return false;
   const auto list = wire::parse_node_list(reply->body);
   if (list) names_->learn(address, *list, clock_->steady());
@@ -43,12 +39,12 @@ Task<void> NodeNameExchange::fetch(std::vector<Peer> probed, SteadyTime deadline
   const auto api = api_();
   const auto due = names_->take_due(probed, clock_->steady());
   if (!api || due.empty()) co_return;
-  const auto listed = co_await find_listed_daemons(net_, api, deadline);
+
+  const auto directory = co_await PeerDirectory::find(net_, api, deadline);
   std::vector<Task<bool>> fetches;
   for (const auto& address : due) {
     // With TLS, only `placement.peers` has the name to verify once the member is named after its node.
-    if (api->tls && !listed.contains(address)) continue;
-    if (auto daemon = daemon_at(address, "", *api, listed))
+    if (auto daemon = directory.daemon_at(address, ""))
       fetches.push_back(fetch_from(address, std::move(*daemon), api, deadline));
   }
   co_await async::all(std::move(fetches));

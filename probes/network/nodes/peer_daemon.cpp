@@ -17,25 +17,14 @@ namespace {
 constexpr unsigned kPeerFailuresBeforePause = 6;
 constexpr Nanoseconds kPeerFetchPause = std::chrono::minutes(1);
 
-net::HttpClient::Options peer_reply_limits() {
-  net::HttpClient::Options limits;
-  limits.max_body = kMaxSharedBytes;
-  return limits;
-}
-
 }  // namespace
 
 PeerDaemon::PeerDaemon(net::Net& net, const Clock& clock, std::string member, const net::HostPort& to,
                        PeerApiPtr api)
-    : clock_(&clock),
-      member_(std::move(member)),
-      api_(std::move(api)),
-      client_(net, clock, to, api_->tls, peer_reply_limits()) {}
+    : clock_(&clock), member_(std::move(member)), client_(net, clock, std::move(api), to, kMaxSharedBytes) {}
 
 Task<Result<Observations>> PeerDaemon::request(SteadyTime deadline) {
-  net::HttpRequest get("GET", std::string(kObservationsPath));
-  get.headers = api_->headers;
-  const auto reply = co_await client_.exchange(std::move(get), deadline);
+  const auto reply = co_await client_.get(kObservationsPath, deadline);
   is_rejected_ = reply && (reply->status == 401 || reply->status == 403);
   if (!reply) co_return std::unexpected(reply.error());
   if (reply->status != 200) {
@@ -64,7 +53,7 @@ Task<bool> PeerDaemon::fetch(Facts* into, SteadyTime deadline) {
   }
   if (is_rejected_) {
     into->warnings.push_back(hint(
-        api_->headers.empty()
+        !client_.has_login()
             ? "the daemon on this node requires a login to share its observations: set peers, username and "
               "password_file in placement, or set peer_observations to false"
             : "the daemon on this node rejected the login for its observations: check placement.username "

@@ -1,10 +1,8 @@
 #pragma once
-#include <memory>
 #include <string>
 
 #include "daemon/core/model/facts.hpp"
-#include "daemon/core/net/http_client.hpp"
-#include "probes/peer_api.hpp"
+#include "probes/network/nodes/peer_client.hpp"
 
 namespace qw::probes {
 
@@ -16,15 +14,14 @@ class PeerDaemon {
 
   /// Returns whether the peer's observations were added.
   Task<bool> fetch(Facts* into, SteadyTime deadline);
-  const PeerApiPtr& api() const { return api_; }
+  const PeerClient& client() const { return client_; }
 
  private:
   Task<Result<Observations>> request(SteadyTime deadline);
 
   const Clock* clock_;
   std::string member_;
-  PeerApiPtr api_;
-  net::HttpClient client_;
+  PeerClient client_;
   unsigned failures_ = 0;  ///< in a row
   bool is_rejected_ = false;
   bool has_shared_ = false;

@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "probes/network/nodes/daemon_addresses.hpp"
+#include "probes/network/nodes/peer_directory.hpp"
 
 namespace qw::probes {
 namespace {
@@ -24,20 +24,11 @@ Task<bool> add_large_packet_check(LargePackets* packets, Facts* into, SteadyTime
 ReflectorChecks::ReflectorChecks(const ProbeContext& context, bool fetches_observations)
     : net_(&context.net), clock_(&context.clock), api_(fetches_observations ? context.peer_api : nullptr) {}
 
-void ReflectorChecks::connect(const std::string& member, const net::HostPort& to, const PeerApiPtr& api,
-                              Checked& checked) const {
-  if (checked.daemon && checked.daemon->api() == api && checked.daemon_address == to) return;
-  checked.daemon = std::make_unique<PeerDaemon>(*net_, *clock_, member, to, api);
-  checked.daemon_address = to;
-}
-
 Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* into, SteadyTime deadline) {
   const auto start = clock_->steady();
   deadline = std::min(deadline, start + kReflectorChecksWithin);
-  const auto api = api_ ? api_() : nullptr;
-  ListedDaemons listed;
-  if (api && !reflectors.empty())
-    listed = co_await find_listed_daemons(net_, api, start + (deadline - start) / 4);
+  const auto api = api_ && !reflectors.empty() ? api_() : nullptr;
+  const auto directory = co_await PeerDirectory::find(net_, api, start + (deadline - start) / 4);
 
   auto before = std::exchange(peers_, {});
   std::set<std::string_view> fetched;
@@ -48,10 +39,11 @@ Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* i
     auto& checked =
         peers_.try_emplace(key, LargePackets(net_->executor(), reflector.member, reflector.to)).first->second;
     tasks.push_back(add_large_packet_check(&checked.large, into, deadline));
-    const auto daemon =
-        api ? daemon_at(reflector.to.address(), reflector.member, *api, listed) : std::nullopt;
+
+    const auto daemon = directory.daemon_at(reflector.to.address(), reflector.member);
     if (!daemon || !fetched.insert(reflector.member).second) continue;
-    connect(reflector.member, *daemon, api, checked);
+    if (!checked.daemon || !checked.daemon->client().is_for(api, *daemon))
+      checked.daemon = std::make_unique<PeerDaemon>(*net_, *clock_, reflector.member, *daemon, api);
     tasks.push_back(checked.daemon->fetch(into, deadline));
   }
   const auto results = co_await async::all(std::move(tasks));

@@ -26,10 +26,7 @@ class ReflectorChecks {
   struct Checked {
     LargePackets large;
     std::unique_ptr<PeerDaemon> daemon = nullptr;
-    net::HostPort daemon_address = {};
   };
-  void connect(const std::string& member, const net::HostPort& to, const PeerApiPtr& api,
-               Checked& checked) const;
 
   net::Net* net_;
   const Clock* clock_;

@@ -214,8 +214,8 @@ TEST_F(PlacementServiceTest, ItsOwnPagesTellWhatItAsks) {
   const auto claims = placement::read_claims(*service.claims_reply().body);
   ASSERT_TRUE(claims);
   EXPECT_EQ(claims->claims.at(kShop).rounds, 1U);
-  EXPECT_EQ(*service.alerts_reply("system=redis&target=shop").body, alerts());
-  EXPECT_EQ(service.alerts_reply("system=redis&target=another").status, 404U);
+  EXPECT_EQ(service.alerts_of(kShop), alerts());
+  EXPECT_FALSE(service.alerts_of({.system = "redis", .name = "another"}));
 }
 
 }  // namespace
