@@ -1,5 +1,4 @@
-# One folder is one library. It links only what the layer table of daemon/README.md allows; tests/lint/includes holds
-# the #include lines to the same table.
+# A library has the sources of one or two folders, and links only what tests/lint/includes allows them to include.
 
 # Headers of others, parsed once for the libraries after it in CMakeLists.txt, or for all test programs, whose flags differ.
 option(QW_PRECOMPILED_HEADERS "Parse the headers that most files include once" ON)
@@ -124,10 +123,14 @@ function(qw_sources out folder)
   set(${out} ${sources} PARENT_SCOPE)
 endfunction()
 
-# qw_library(NAME FOLDER [EXCEPT subfolders...] [LINK targets...] [PRIVATE_LINK targets...])
+# qw_library(NAME FOLDER [ALSO folders...] [EXCEPT subfolders...] [LINK targets...] [PRIVATE_LINK targets...])
 function(qw_library name folder)
-  cmake_parse_arguments(ARG "" "" "EXCEPT;LINK;PRIVATE_LINK" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "ALSO;EXCEPT;LINK;PRIVATE_LINK" ${ARGN})
   qw_sources(sources ${folder})
+  foreach(other IN LISTS ARG_ALSO)
+    qw_sources(more ${other})
+    list(APPEND sources ${more})
+  endforeach()
   foreach(other IN LISTS ARG_EXCEPT)
     list(FILTER sources EXCLUDE REGEX "/${folder}/${other}/")
   endforeach()

@@ -52,10 +52,11 @@ function(qw_list_tests file)
   file(CONFIGURE OUTPUT ${file} CONTENT "${text}")
 endfunction()
 
-# qw_tests(DIRECTORY [EXCEPT subdirectories...] [OPTIMISED] [TIMEOUT seconds] [LINK targets...] [NEEDS targets...]): all sources below tests/DIRECTORY in one
+# qw_tests(DIRECTORY [ALSO directories...] [EXCEPT subdirectories...] [OPTIMISED] [TIMEOUT seconds] [LINK targets...] [NEEDS targets...]): all sources below tests/DIRECTORY in one
 # program. OPTIMISED is for what measures: of a template that both use, the linker takes the copy of the test.
+# ALSO adds directories that are too small for a program of their own, without their subdirectories.
 function(qw_tests directory)
-  cmake_parse_arguments(ARG "OPTIMISED" "TIMEOUT" "EXCEPT;LINK;NEEDS" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMISED" "TIMEOUT" "ALSO;EXCEPT;LINK;NEEDS" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 300)
   endif()
@@ -63,6 +64,10 @@ function(qw_tests directory)
   string(REPLACE / . name ${directory})
   string(REGEX MATCH "^[^/]+" label ${directory})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${directory}/*.cpp)
+  foreach(other IN LISTS ARG_ALSO)
+    file(GLOB more CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${other}/*.cpp)
+    list(APPEND sources ${more})
+  endforeach()
   foreach(other IN LISTS ARG_EXCEPT)
     list(FILTER sources EXCLUDE REGEX "/${directory}/${other}/")
   endforeach()

@@ -72,16 +72,6 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
   return made;
 }
 
-notify::Names alert_names(const std::vector<rules::RuleGroup>& groups) {
-  auto names = std::make_shared<std::set<std::string, std::less<>>>();
-  for (const auto& group : groups) {
-    for (const auto& rule : group.rules) {
-      if (rule->alerting) names->insert(rule->name);
-    }
-  }
-  return names;
-}
-
 std::string host_name() {
   std::array<char, 256> name{};
   if (gethostname(name.data(), name.size() - 1) != 0) return "unknown";

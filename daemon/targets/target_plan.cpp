@@ -3,7 +3,6 @@
 #include <any>
 #include <memory>
 
-#include "config/target_template.hpp"
 #include "daemon/core/base/node_name.hpp"
 #include "probes/common/connections/name_lookups.hpp"
 #include "probes/common/service/remembered_histories.hpp"
@@ -66,33 +65,6 @@ Result<void> check_target(const config::TargetConfig& target, net::Net& net, con
   const auto probe = make_probe(target.plan, target.pods, id_of(target), {.net = net, .clock = clock}, {});
   if (!probe) return std::unexpected(probe.error());
   return {};
-}
-
-replay::Tunings tunings_of(const config::Config& config) {
-  replay::Tunings out{.by_target = {}, .others = config.default_tuning, .explain = config.causes.explain};
-  for (const auto& target : config.targets) out.by_target.emplace(id_of(target), target.common.tuning);
-  return out;
-}
-
-replay::Tunings tunings_without_discovery(const config::Config& config) {
-  auto out = tunings_of(config);
-  if (config.templates.empty()) return out;
-  out.of_discovered = std::make_shared<const replay::Tunings::Lookup>(
-      [templates = config.templates](const TargetId& id) -> std::optional<TuningPtr> {
-        // "shop-orders" fits both `shop-$(group)` and a name without a placeholder; the former says more.
-        const config::TargetConfig* best = nullptr;
-        std::string value;
-        for (const auto& one : templates) {
-          const auto group =
-              one.common.system == id.system ? config::group_named(one, id.name) : std::nullopt;
-          if (!group || (best != nullptr && group->size() >= value.size())) continue;
-          best = &one;
-          value = *group;
-        }
-        const auto target = best != nullptr ? config::read_group(*best, value).target : std::nullopt;
-        return target ? std::optional(target->common.tuning) : std::nullopt;
-      });
-  return out;
 }
 
 probes::PortSystems port_systems(const config::Config& config) {

@@ -3,7 +3,6 @@
 #include <vector>
 
 #include "config/config.hpp"
-#include "daemon/history/replay/tunings.hpp"
 #include "daemon/targets/schedule/scheduler.hpp"
 #include "probes/probe.hpp"
 
@@ -23,10 +22,6 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
 
 /// Whether a probe can be made for the target.
 Result<void> check_target(const config::TargetConfig& target, net::Net& net, const Clock& clock);
-
-replay::Tunings tunings_of(const config::Config& config);
-/// For a replay without the API server: a recorded target gets the values of the template that fits its name.
-replay::Tunings tunings_without_discovery(const config::Config& config);
 
 /// Which system is asked at which TCP port; where two share one, the first in the file has it.
 probes::PortSystems port_systems(const config::Config& config);

@@ -12,7 +12,6 @@
 #include "config/files.hpp"
 #include "daemon/alerting/loading/builtin_rules.hpp"
 #include "daemon/alerting/loading/rule_overrides.hpp"
-#include "daemon/app/notify_plan.hpp"
 
 namespace qw {
 namespace {
@@ -122,6 +121,16 @@ std::vector<config::Problem> rule_warnings(const config::Config& config,
                            "send an alert; set rules.builtin: true"});
   }
   return out;
+}
+
+notify::Names alert_names(const std::vector<rules::RuleGroup>& groups) {
+  auto names = std::make_shared<std::set<std::string, std::less<>>>();
+  for (const auto& group : groups) {
+    for (const auto& rule : group.rules) {
+      if (rule->alerting) names->insert(rule->name);
+    }
+  }
+  return names;
 }
 
 std::size_t count_rules(const std::vector<rules::RuleGroup>& groups) {

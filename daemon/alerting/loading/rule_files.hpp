@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "config/config.hpp"
+#include "daemon/alerting/notify/outbox.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 
 namespace qw {
@@ -24,6 +25,9 @@ LoadedRules load_rules(const config::Config& config);
 /// Valid but probably unintended: Alertmanagers without any alerting rule, and duplicate rules.
 std::vector<config::Problem> rule_warnings(const config::Config& config,
                                            const std::vector<rules::RuleGroup>& groups);
+
+/// The names of the alerts that the rules raise.
+notify::Names alert_names(const std::vector<rules::RuleGroup>& groups);
 
 std::size_t count_rules(const std::vector<rules::RuleGroup>& groups);
 

@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "config/problems.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
+#include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
-#include "daemon/app/notify_plan.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw {

@@ -10,6 +10,7 @@
 
 #include "config/document.hpp"
 #include "config/standard_target.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/app/server_plan.hpp"
 #include "daemon/core/base/letters.hpp"

@@ -209,10 +209,11 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   const auto play = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {
     return replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round);
   };
-  if (flags.suggest) return print_suggestions(play, tunings_without_discovery(inputs.config), out, err);
+  if (flags.suggest)
+    return print_suggestions(play, replay::tunings_without_discovery(inputs.config), out, err);
   journal::Watch watch;
   std::vector<journal::Event> events;
-  const auto played = play(tunings_without_discovery(inputs.config), [&](const Round& round) {
+  const auto played = play(replay::tunings_without_discovery(inputs.config), [&](const Round& round) {
     if (events.size() < kMaxReplayedEvents)
       std::ranges::move(watch.on_round(round), std::back_inserter(events));
   });

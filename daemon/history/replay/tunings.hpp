@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 
+#include "config/config.hpp"
 #include "daemon/core/model/round.hpp"
 
 namespace qw::replay {
@@ -25,5 +26,9 @@ struct Tunings {
   }
   bool operator==(const Tunings&) const = default;
 };
+
+Tunings tunings_of(const config::Config& config);
+/// For a replay without the API server: a recorded target gets the values of the template that fits its name.
+Tunings tunings_without_discovery(const config::Config& config);
 
 }  // namespace qw::replay

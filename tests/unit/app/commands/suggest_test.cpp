@@ -60,7 +60,7 @@ std::string suggestions_for(const std::string& recording, const std::string& key
   const auto replayer = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {
     return replay::play(read, WallTime(), {groups}, settings, {}, tunings, on_round);
   };
-  return suggest_thresholds(replayer, tunings_of(loaded.config)).value_or("failed");
+  return suggest_thresholds(replayer, replay::tunings_of(loaded.config)).value_or("failed");
 }
 
 std::int64_t no_lag(int /*minute*/) {
