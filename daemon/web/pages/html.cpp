@@ -74,6 +74,10 @@ void Html::text(std::string_view text) {
   append_text(out_, text, kMaxText);
 }
 
+void Html::verbatim(std::string_view text) {
+  append_html(out_, text);
+}
+
 void Html::doctype() {
   out_ += "<!DOCTYPE html>";
 }

@@ -52,6 +52,8 @@ class Html {
   /// An element without content and without end: meta, link, br.
   void lone(Literal tag, Attributes attributes = {});
   void text(std::string_view text);
+  /// Escaped, but never shortened, and with its line breaks: for commands.
+  void verbatim(std::string_view text);
   /// What another one has written.
   void append(const Html& other) { out_ += other.out_; }
   /// "<!DOCTYPE html>".
