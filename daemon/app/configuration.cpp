@@ -65,8 +65,9 @@ std::string page_url(const config::Config& config, std::string own) {
 /// names the file stays as it was, and does not keep the others from their new secrets.
 void keep_unreadable(config::Loaded& next, const config::Config& before) {
   const auto is_unreadable = [&next](const std::string& file, const std::string& path) {
-    return std::ranges::any_of(
-        next.problems, [&](const auto& one) { return one.file == file && one.path.starts_with(path); });
+    return std::ranges::any_of(next.problems, [&](const auto& problem) {
+      return problem.file == file && problem.path.starts_with(path);
+    });
   };
   const auto keep = [&](const std::string& path, auto& part, const auto& old) {
     if (is_unreadable(before.file, path)) part = old;
@@ -77,6 +78,7 @@ void keep_unreadable(config::Loaded& next, const config::Config& before) {
       if (is_unreadable(targets[i].definition->file, targets[i].definition->path)) targets[i] = old.at(i);
     }
   };
+
   auto& config = next.config;
   keep_targets(config.targets, before.targets);
   keep_targets(config.templates, before.templates);
@@ -101,7 +103,8 @@ Task<Result<void>> Configuration::reload() {
 
 Task<Result<void>> Configuration::take(Inputs inputs) {
   if (!inputs.problems.empty())
-    co_return fail(ErrorKind::config, join(inputs.problems, [](const auto& one) { return one.print(); }));
+    co_return fail(ErrorKind::config,
+                   join(inputs.problems, [](const auto& problem) { return problem.print(); }));
   auto found = co_await parts_.targets.find_members(inputs.config);
   co_return put_in_place(std::move(inputs), std::move(found));
 }
@@ -113,6 +116,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     return fail(ErrorKind::config, "TLS cannot be turned on or off without a restart");
   auto notify = notify_options(next.config.alerting, host_name());
   if (!notify) return std::unexpected(notify.error());
+
   Undo undo;
   if (next.web.tls && (first || next.web.fingerprint != web_.fingerprint)) {
     const auto set = parts_.http.set_tls(server_tls(next.web));
@@ -131,7 +135,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     if (!reflecting) log::error("cannot start the reflector", {{"reason", reflecting.error().message()}});
   }
   if (const auto errors = parts_.targets.replace(next.config); !errors.empty())
-    return fail(ErrorKind::config, join(errors, [](const auto& one) { return one.message(); }));
+    return fail(ErrorKind::config, join(errors, [](const auto& error) { return error.message(); }));
   undo.never();
 
   for (const auto& warning : config::web_warnings(next.web))
@@ -142,6 +146,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     log::warning("problem with the loaded rules", {{"reason", warning.print()}});
   for (const auto& pattern : next.config.unmatched_target_files)
     log::warning("a pattern in target_files matches no file", {{"pattern", pattern}});
+
   notify->alert_names = alert_names(next.rules);
   notify->url = page_url(next.config, own_url(listening_, next.web.tls));
   parts_.notifier.configure(std::move(*notify));
@@ -149,6 +154,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   const bool in_prometheus =
       !next.config.rules.scrape_labels.empty() || !next.config.alerting.prometheus.url.empty();
   parts_.site.show_alerts(!in_prometheus);
+
   config_ = std::move(next.config);
   web_ = std::move(next.web);
   parts_.rules.configure(config_, parts_.targets.asked_here(config_), std::move(next.rules), url());
@@ -170,6 +176,7 @@ Task<void> Configuration::renew_secrets() {
     const bool slept = co_await async::sleep_until(next_tick(parts_.clock.steady(), kSecretPollInterval));
     if (!slept) co_return;
     if (config_.secrets.empty() && web_.secrets.empty()) continue;
+
     const auto before = taken_;
     auto job = [files, web_files, text = config_.text, file = config_.file,
                 target_files = config_.target_files, secrets = config_.secrets, web_secrets = web_.secrets] {
@@ -177,8 +184,8 @@ Task<void> Configuration::renew_secrets() {
       if (text && out.files.are_renewed(secrets))
         out.loaded = config::load_again(*text, file, target_files, config_kinds());
       if (!out.web_files.are_renewed(web_secrets)) return out;
-      for (const auto& one : web_secrets)
-        out.web.push_back({.path = one.path, .stamp = config::stamp_of(one.path)});
+      for (const auto& secret : web_secrets)
+        out.web.push_back({.path = secret.path, .stamp = config::stamp_of(secret.path)});
       return out;
     };
     auto polling =
@@ -188,6 +195,7 @@ Task<void> Configuration::renew_secrets() {
       log::warning("cannot check for renewed secrets", {{"reason", polled.error().message()}});
     timed_out = !polled;
     if (timed_out) continue;
+
     files = std::move(polled->files);
     web_files = std::move(polled->web_files);
     Result<void> taken;
@@ -198,6 +206,7 @@ Task<void> Configuration::renew_secrets() {
       if (before != taken_) continue;  // that reload has read the secrets too
       taken = take_secrets(std::move(*polled->loaded), std::move(found));
     }
+
     const bool for_page = !polled->web.empty() && before == taken_;
     if (for_page) {
       if (const auto set = parts_.http.set_tls(server_tls(web_)); set) {
@@ -206,6 +215,7 @@ Task<void> Configuration::renew_secrets() {
         taken = set;
       }
     }
+
     if (!polled->loaded && !for_page) continue;
     if (taken) {
       log::info("renewed secrets are in use");
@@ -226,7 +236,7 @@ Result<void> Configuration::take_secrets(config::Loaded next, std::shared_ptr<me
   }
   if (const auto taken = take_targets(std::move(next.config), std::move(found)); !taken) return taken;
   if (!next.problems.empty())
-    return fail(ErrorKind::config, join(next.problems, [](const auto& one) { return one.print(); }));
+    return fail(ErrorKind::config, join(next.problems, [](const auto& problem) { return problem.print(); }));
   if (!notify) return std::unexpected(notify.error());
   return {};
 }

@@ -79,6 +79,7 @@ Reply incident(Responders& by, ServerRequest request) {
   view.now = by.clock.steady();
   const std::string id(name_in(request, rules::kIncidentPages));
   auto reply = co_await exporting::incident_reply(by.chronicle.journal(), by.pool, id, std::move(view));
+
   // Behind a Service, the link in an alert leads to any of the daemons.
   if (reply.status != 404 || request.query == kOnlyLocal || !by.peers.is_configured()) co_return reply;
   const auto turn = co_await by.peer_searches->acquire();
@@ -248,6 +249,7 @@ bool fits(std::string_view pattern, std::string_view path) {
     const auto end = pattern.find_first_not_of(kCapitals, word);
     if (end == std::string_view::npos) return true;
     pattern.remove_prefix(end);
+
     // A placeholder ends at the next fixed part. The last fixed part must match the end of the path.
     const bool last = pattern.find_first_of(kCapitals) == std::string_view::npos;
     const auto next =

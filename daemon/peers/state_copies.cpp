@@ -132,6 +132,7 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_
   // A new node has no copy, and neither has the last Pod of an upgrade from 0.2.0.
   auto alerts = co_await alerts_of_peer(*found.reachable);
   if (!alerts) co_return std::nullopt;
+
   const auto& runner = parts_.rules->runner();
   auto filtering =
       async::run(parts_.pool, [all = std::move(*alerts), view = runner.engine().view(), at = runner.now()] {
@@ -146,6 +147,7 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_
 Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort daemon) {
   auto reply = co_await parts_.peers->get(std::move(daemon), "/api/v1/rules?type=alert");
   if (!reply || reply->status != 200) co_return std::nullopt;
+
   auto reading = async::run(parts_.pool, [body = std::move(reply->body), now = parts_.clock->wall()] {
     return exporting::read_alerts_of_rules(body, now);
   });
@@ -159,8 +161,9 @@ Task<void> StateCopies::copy_from_peers() {
   auto daemons = co_await parts_.peers->ring();
   if (daemons.size() > kStateKeepers) daemons.resize(kStateKeepers);
   auto replies = co_await parts_.peers->get_all(std::move(daemons), std::string(kStatePath));
+
   const auto now = parts_.clock->steady();
-  std::erase_if(copies_, [now](const auto& one) { return now - one.second.fetched > kStateCopyKept; });
+  std::erase_if(copies_, [now](const auto& copy) { return now - copy.second.fetched > kStateCopyKept; });
   for (auto& reply : replies) {
     if (!reply || reply->status != 200) continue;
     const auto end = reply->body.find('\n');
@@ -169,8 +172,10 @@ Task<void> StateCopies::copy_from_peers() {
     reply->body.erase(0, end + 1);
     copies_[node] = {.fetched = now, .state = std::make_shared<const std::string>(std::move(reply->body))};
   }
+
   while (copies_.size() > kMaxStateCopies)
-    copies_.erase(std::ranges::min_element(copies_, {}, [](const auto& one) { return one.second.fetched; }));
+    copies_.erase(
+        std::ranges::min_element(copies_, {}, [](const auto& copy) { return copy.second.fetched; }));
 }
 
 net::ServerReply state_reply(std::shared_ptr<const std::string> body) {
@@ -185,8 +190,10 @@ Task<net::ServerReply> StateCopies::reply(std::string node) {
     const auto found = copies_.find(node);
     co_return state_reply(found == copies_.end() ? nullptr : found->second.state);
   }
+
   if (node_name().empty()) co_return net::text_reply(503, "QUORUMWATCH_NODE is not set\n");
   if (!has_recovered_) co_return net::text_reply(503, "the daemon is still looking for its earlier state\n");
+
   const auto& runner = parts_.rules->runner();
   auto writing =
       async::run(parts_.pool, [view = runner.engine().view(), at = runner.now(), time = boot_time()] {

@@ -35,7 +35,7 @@ std::string times(std::size_t count) {
 /// How often and how long, in words.
 std::string sum_of(const std::vector<Fired>& fired, const ReplayedWeek& week) {
   Nanoseconds all{};
-  for (const auto& one : fired) all += one.lasted(week.outcome.span.to);
+  for (const auto& firing : fired) all += firing.lasted(week.outcome.span.to);
   return times(fired.size()) + ", for " + spoken_duration(seconds(all)) + " in total";
 }
 

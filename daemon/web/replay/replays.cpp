@@ -45,6 +45,7 @@ Result<ReplayedWeek> play_week(const WeekReplay& job) {
   if (!played && played.error().kind() == ErrorKind::too_large)
     return ReplayedWeek{.made = job.now, .outcome = {}, .then = {}, .too_large = true};
   if (!played) return std::unexpected(played.error());
+
   ReplayedWeek week{.made = job.now, .outcome = std::move(*played), .then = {}};
   if (!week.outcome.span.from) return week;
   auto then = replay::raised_then(journal_folder(job.directory), week.outcome.span, job.alert);
@@ -79,7 +80,8 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
         group.rules, [&](const rules::RulePtr& rule) { return rule->alerting && rule->name == alert; });
   });
   if (!known) co_return net::text_reply(404, "no rule defines an alert with this name\n");
-  const auto held = co_await one_->acquire();
+
+  const auto held = co_await replaying_->acquire();
   if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
   forget_stale(groups, tunings);
   if (!pages_.contains(alert)) {
@@ -99,6 +101,7 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
                                   return html;
                                 },
                                 {.lane = "replay", .timeout = kReplayTimeout});
+
     auto page_html = co_await std::move(replaying);
     if (!page_html && page_html.error().kind() == ErrorKind::timeout)
       co_return exporting::timeout_reply(page_html.error());

@@ -39,8 +39,8 @@ class Replays {
 
   Parts parts_;
   std::stop_source stop_;
-  std::shared_ptr<async::Slots> one_ = std::make_shared<async::Slots>(1);  ///< one replay at a time
-  std::map<std::string, Page> pages_;                                      ///< by alert
+  std::shared_ptr<async::Slots> replaying_ = std::make_shared<async::Slots>(1);  ///< one replay at a time
+  std::map<std::string, Page> pages_;                                            ///< by alert
   std::vector<std::uint64_t> fingerprints_;  ///< of the rules that the cached pages used
   replay::Tunings tunings_;                  ///< that the cached pages used
 };

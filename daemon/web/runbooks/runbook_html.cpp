@@ -31,9 +31,10 @@ bool is_item_of_other_systems(std::string_view item, std::string_view system) {
   if (colon == kNoTag || item[colon] != ':') return false;
   const auto prefix = item.substr(0, colon);
   const auto systems = runbook_systems();
-  return std::ranges::any_of(systems, [&](const auto& one) { return prefix.starts_with(one.title); }) &&
-         std::ranges::none_of(
-             systems, [&](const auto& one) { return one.name == system && prefix.contains(one.title); });
+  return std::ranges::any_of(systems, [&](const auto& known) { return prefix.starts_with(known.title); }) &&
+         std::ranges::none_of(systems, [&](const auto& known) {
+           return known.name == system && prefix.contains(known.title);
+         });
 }
 
 std::string without_other_items(std::string html, std::string_view system) {

@@ -32,7 +32,7 @@ constexpr std::string_view kSubjectLabels[] = {"host",  "member", "peer", "scope
 
 std::vector<config::WrittenTarget> read_runbook_targets(const RunbookRequest& request) {
   std::vector<config::WrittenTarget> out;
-  for (const auto& one : request.discovered) out.push_back(config::written_target(*one));
+  for (const auto& definition : request.discovered) out.push_back(config::written_target(*definition));
   for (const auto& file : request.files)
     std::ranges::move(config::written_targets(*file.text, file.path, config_kinds()),
                       std::back_inserter(out));
@@ -141,6 +141,7 @@ void write_other_runbook_alerts(status::Html& html, const status::AlertViews& al
               fmt::format("{} {}{}", alert.target.system, alert.target.name,
                           describe_runbook_labels(alert.labels)));
   }
+
   if (shown == others) return;
   const auto item = html.in("li");
   html.leaf("a", {{"href", "../"}}, fmt::format("{} more on the status page", others - shown));
@@ -234,21 +235,24 @@ RunbookChoice choose_runbook_subject(const RunbookRequest& request,
   RunbookChoice out;
   const auto& wanted = request.wanted;
   if (wanted.get("system") == kAllSystems) return out;
+
   const auto& active = request.alerts.shown;
   const auto alert =
-      std::ranges::find_if(active, [&](const auto& one) { return is_wanted_alert(one, wanted); });
+      std::ranges::find_if(active, [&](const auto& candidate) { return is_wanted_alert(candidate, wanted); });
   if (alert != active.end()) out.alert = &*alert;
   out.target = out.alert != nullptr ? alert->target
                                     : TargetId{.system = std::string(wanted.get("system")),
                                                .name = std::string(wanted.get("target"))};
-  const auto written = std::ranges::find_if(targets, [&out](const auto& one) {
-    return one.system == out.target.system && one.name == out.target.name;
+
+  const auto written = std::ranges::find_if(targets, [&out](const auto& target) {
+    return target.system == out.target.system && target.name == out.target.name;
   });
   if (written != targets.end()) {
     out.subject.keys = &written->keys;
   } else if (out.alert == nullptr) {
     out.target.name.clear();
   }
+
   out.subject.round = find_runbook_round(request, out.target);
   if (const auto pods = request.pods.find(out.target); pods != request.pods.end())
     out.subject.pods = pods->second;
@@ -272,6 +276,7 @@ std::string describe_runbook_choice(const RunbookChoice& choice, const RunbookRe
     html.leaf("p", alerts.any_rules ? "This alert is not firing on this daemon."
                                     : "This daemon has no rule for this alert.");
   }
+
   write_runbook_leaders(html, choice.subject);
   write_other_runbook_alerts(html, alerts, choice.alert);
   if (choice.alert == nullptr && choice.target.name.empty()) write_runbook_target_links(html, request);
@@ -294,6 +299,7 @@ RunbookRequest runbook_request(const config::Config& config, std::string_view qu
   take("system");
   take("target");
   std::ranges::for_each(kSubjectLabels, take);
+
   out.config_file = config.file;
   if (config.text) out.files.push_back({.path = config.file, .text = config.text});
   out.files.insert(out.files.end(), config.target_files.begin(), config.target_files.end());
@@ -343,12 +349,14 @@ std::string runbook_now(std::string_view whole, const RunbookRequest& request) {
   const bool needs_targets = !request.alerts.shown.empty() || !request.wanted.get("target").empty();
   const auto targets = needs_targets ? read_runbook_targets(request) : std::vector<config::WrittenTarget>();
   const auto choice = choose_runbook_subject(request, targets);
+
   const auto kinds = probes::probe_kinds();
   const bool has_system =
       std::ranges::find(kinds, choice.target.system, &probes::ProbeKind::system) != kinds.end();
   auto page = has_system ? exporting::runbook_for_system(whole, choice.target.system) : std::string(whole);
   auto now = describe_runbook_choice(choice, request, page != whole);
   link_status_page(page, choice.target);
+
   const auto setup = runbook_setup(page, choice.target, choice.subject, request);
   const bool has_subject = choice.alert != nullptr || !choice.target.name.empty();
   now += print_runbook_setup(has_subject ? std::string_view(page) : "", setup);

@@ -13,13 +13,14 @@ constexpr Nanoseconds kListedAfterwards = std::chrono::seconds(40);
 
 void DepartedPeers::leave_out_gone(Facts& facts, std::span<const Peer> peers, SteadyTime now) {
   std::map<std::string, SteadyTime> unreachable;
-  std::erase_if(facts.unanswered, [&](const Unanswered& one) {
-    const auto before = since_.find(one.member);
+  std::erase_if(facts.unanswered, [&](const Unanswered& failure) {
+    const auto before = since_.find(failure.member);
     const auto since = before == since_.end() ? now : before->second;
-    unreachable.emplace(one.member, since);
-    const auto peer = std::ranges::find(peers, one.member, &Peer::name);
+    unreachable.emplace(failure.member, since);
+    const auto peer = std::ranges::find(peers, failure.member, &Peer::name);
     if (peer == peers.end() || !peer->listed || peer->error || now - since >= kListedAfterwards) return false;
-    std::erase_if(facts.trains, [&one](const PacketTrain& train) { return train.member == one.member; });
+    std::erase_if(facts.trains,
+                  [&failure](const PacketTrain& train) { return train.member == failure.member; });
     return true;
   });
   since_ = std::move(unreachable);

@@ -20,18 +20,21 @@ bool has_only_ipv6(const Peer& peer) {
 
 std::vector<Peer> NodeNames::update(std::vector<Peer> peers, const std::set<Address>& own, SteadyTime now) {
   const auto lists_own = [&](bool ipv6) {
-    return std::ranges::any_of(
-        peers, [&](const Peer& one) { return one.listed && has_only_ipv6(one) == ipv6 && is_own(one, own); });
+    return std::ranges::any_of(peers, [&](const Peer& peer) {
+      return peer.listed && has_only_ipv6(peer) == ipv6 && is_own(peer, own);
+    });
   };
-  const auto is_own_ipv4 = [](const Address& one) { return one.is_v4(); };
+  const auto is_own_ipv4 = [](const Address& address) { return address.is_v4(); };
   // A new Pod is not in DNS yet, so there its own addresses show that the cluster has both families.
   const bool is_dual_stack = lists_own(false) == lists_own(true) && std::ranges::any_of(own, is_own_ipv4) &&
                              !std::ranges::all_of(own, is_own_ipv4) &&
-                             std::ranges::any_of(peers, [](const Peer& one) {
-                               return one.listed && !one.addresses.empty() && !has_only_ipv6(one);
+                             std::ranges::any_of(peers, [](const Peer& peer) {
+                               return peer.listed && !peer.addresses.empty() && !has_only_ipv6(peer);
                              });
+
   // A failed lookup must not make the daemon forget the name of a node that is down.
-  const bool is_complete = std::ranges::none_of(peers, [](const Peer& one) { return one.error.has_value(); });
+  const bool is_complete =
+      std::ranges::none_of(peers, [](const Peer& peer) { return peer.error.has_value(); });
   auto before = is_complete ? std::exchange(listed_, {}) : listed_;
   for (const auto& peer : peers) {
     if (!peer.listed) continue;
@@ -71,6 +74,7 @@ void NodeNames::learn(const Address& from, const wire::NodeList& list, SteadyTim
     if (invalid || known == listed_.end()) continue;
     if (known->second.node.empty()) known->second.node = node;
   }
+
   const auto sender = listed_.find(from);
   if (sender == listed_.end()) return;
   sender->second.node = list.sender;
@@ -84,9 +88,9 @@ void NodeNames::learn(const Address& from, const wire::NodeList& list, SteadyTim
 
 void NodeNames::add_second_family(Peer& peer) const {
   const std::pair<const Address, Listed>* newest = nullptr;
-  for (const auto& one : listed_) {
-    if (!one.second.is_second_family || one.second.node != peer.name) continue;
-    if (newest == nullptr || one.second.since > newest->second.since) newest = &one;
+  for (const auto& entry : listed_) {
+    if (!entry.second.is_second_family || entry.second.node != peer.name) continue;
+    if (newest == nullptr || entry.second.since > newest->second.since) newest = &entry;
   }
   if (newest != nullptr) peer.addresses.push_back(newest->first);
 }
@@ -100,6 +104,7 @@ std::vector<Peer> NodeNames::named(std::vector<Peer> probed, SteadyTime now) con
     auto& best = current[entry->node];
     if (best == nullptr || entry->confirmed > best->confirmed) best = entry;
   }
+
   std::vector<Peer> out;
   for (auto& peer : probed) {
     const auto* const entry = find(peer);
