@@ -1,0 +1,3 @@
+#include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/web/server/form.hpp"  // BAD
+#include "daemon/app/routes.hpp"  // BAD
