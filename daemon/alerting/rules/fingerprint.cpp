@@ -17,9 +17,9 @@ std::uint64_t fingerprint_of(const RuleGroup& group) {
     add(fmt::format("{} {}", rule->hold, rule->keep_firing));
     for (const auto* templates : {&rule->labels, &rule->annotations}) {
       add(std::to_string(templates->size()));
-      for (const auto& one : *templates) {
-        add(one.name);
-        add(one.text.text());
+      for (const auto& named : *templates) {
+        add(named.name);
+        add(named.text.text());
       }
     }
   }

@@ -49,8 +49,8 @@ std::string yaml_duration(Millis duration) {
 void write_templates(std::string_view key, const std::vector<NamedTemplate>& templates, std::string& out) {
   if (templates.empty()) return;
   out += fmt::format("        {}:\n", key);
-  for (const auto& one : templates)
-    out += fmt::format("          {}: {}\n", one.name, yaml_string(one.text.text()));
+  for (const auto& named : templates)
+    out += fmt::format("          {}: {}\n", named.name, yaml_string(named.text.text()));
 }
 
 void write_rule(const Rule& rule, std::string& out) {

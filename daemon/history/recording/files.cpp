@@ -90,10 +90,11 @@ Result<void> read_file(const std::string& path, Reader& into) {
 Result<void> read_directory(const std::string& directory, WallTime since, Reader& into) {
   const auto files = storage::list_files(directory, kSuffix);
   if (!files) return std::unexpected(files.error());
-  for (const auto& one : *files) {
-    if (one.changed < since) continue;
+  for (const auto& listed : *files) {
+    if (listed.changed < since) continue;
     File file(into);
-    if (auto read = storage::read_file(one.path, [&file](std::string_view block) { file.add(block); }); !read)
+    if (auto read = storage::read_file(listed.path, [&file](std::string_view block) { file.add(block); });
+        !read)
       return read;
     file.end();
   }

@@ -52,11 +52,11 @@ class RenamedFields {
  private:
   template <class T>
   void go_into(std::vector<T>& list) {
-    for (auto& one : list) go_into(one);
+    for (auto& element : list) go_into(element);
   }
   template <class T>
-  void go_into(std::optional<T>& one) {
-    if (one) go_into(*one);
+  void go_into(std::optional<T>& value) {
+    if (value) go_into(*value);
   }
   template <class T>
   void go_into(T& value) {

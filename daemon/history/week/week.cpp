@@ -81,7 +81,7 @@ void drop_old_slots(Week& week, std::uint32_t newest) {
     }
     if (runs <= Week::kMaxRuns || kept == kSixHours) break;
   }
-  std::erase_if(week.targets, [](const auto& one) { return one.second.runs.empty(); });
+  std::erase_if(week.targets, [](const auto& entry) { return entry.second.runs.empty(); });
 }
 
 /// When a slot of the history ended.
@@ -126,8 +126,8 @@ std::string_view name_of_leader(const Target& target, History::Leader leader) {
 /// The beginning of the first slot with data.
 std::optional<WallTime> oldest_sample(const History& history, WallTime end) {
   for (std::size_t i = 0; i < History::kSlots; ++i) {
-    const auto has_data = [i](const auto& one) {
-      return one.second.service.at(i) != History::Reach::unknown;
+    const auto has_data = [i](const auto& entry) {
+      return entry.second.service.at(i) != History::Reach::unknown;
     };
     if (std::ranges::any_of(history.targets, has_data)) return end_of_slot(i, end) - History::kSlot;
   }

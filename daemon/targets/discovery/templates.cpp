@@ -89,8 +89,8 @@ Task<void> expand(const Tools& tools, Template& from, const Template* before, co
   const auto name_is_taken = [&](config::GroupTarget& group) {
     if (!group.target) return false;
     const auto& common = group.target->common;
-    const auto other = std::ranges::find_if(targets, [&common](const config::TargetConfig& one) {
-      return one.common.system == common.system && one.common.name == common.name;
+    const auto other = std::ranges::find_if(targets, [&common](const config::TargetConfig& candidate) {
+      return candidate.common.system == common.system && candidate.common.name == common.name;
     });
     if (other == targets.end()) return false;
     group.problem = replaces_group(*other, from)
