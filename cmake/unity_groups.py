@@ -82,7 +82,12 @@ def words(path: str) -> set[str]:
 def headers(path: str) -> set[str]:
     """Those of ours, with what they include."""
     names = re.findall(r'^#include "([^"]+)"', text_of(path), re.MULTILINE)
-    named = {name for one in names for name in (one, os.path.join(os.path.dirname(path), one)) if os.path.exists(name)}
+    named = {
+        name
+        for declared in names
+        for name in (declared, os.path.join(os.path.dirname(path), declared))
+        if os.path.exists(name)
+    }
     return named.union(*map(headers, named))
 
 

@@ -53,7 +53,7 @@ def fetched(program: str, mirror: debian.Mirror) -> list[debian.Package]:
 def given(program: str, directory: str) -> list[debian.Package]:
     """The packages in a directory, which must include all that the program needs."""
     packages = [debian.Package(str(path)) for path in sorted(Path(directory).glob("*.deb"))]
-    names = [one.name for one in packages]
+    names = [package.name for package in packages]
     missing = {*root.needed_packages(program).values(), *root.OTHERS, *root.documents_elsewhere(packages)} - set(names)
     twice = {name for name in names if names.count(name) > 1}
     if missing or twice:

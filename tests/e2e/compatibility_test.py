@@ -62,16 +62,16 @@ class Release:
         """Waits until the new daemon's own measurements confirm every stored alert. Until then a restored alert is only held, as unknown."""
 
         def unconfirmed():
-            confirmed = [one["labels"] for one in self.site.alerts() if not one.get("unknown")]
-            return [one["labels"] for one in self.stored["alerts"] if one["labels"] not in confirmed]
+            confirmed = [alert["labels"] for alert in self.site.alerts() if not alert.get("unknown")]
+            return [alert["labels"] for alert in self.stored["alerts"] if alert["labels"] not in confirmed]
 
         self.site.wait_for(lambda: self.site.rounds() >= 3, "rounds")
         self.site.wait_for(lambda: not unconfirmed(), lambda: f"the confirmation of {unconfirmed()}")
 
     def current_alerts(self):
         """Those of the stored rules. A later release may add rules."""
-        names = {one["labels"]["alertname"] for one in self.stored["alerts"]}
-        return [one for one in self.site.alerts() if one["labels"]["alertname"] in names]
+        names = {alert["labels"]["alertname"] for alert in self.stored["alerts"]}
+        return [alert for alert in self.site.alerts() if alert["labels"]["alertname"] in names]
 
     def stored_events(self):
         return [
@@ -105,7 +105,10 @@ class Release:
     def test_alerts_keep_their_state_and_start_time(self):
         self.assertLessEqual(
             self.alerts,
-            {(one["labels"]["alertname"], one["labels"].get("target"), one["state"]) for one in self.stored["alerts"]},
+            {
+                (alert["labels"]["alertname"], alert["labels"].get("target"), alert["state"])
+                for alert in self.stored["alerts"]
+            },
         )
         earliest = time.time()
         self.start()
@@ -114,12 +117,12 @@ class Release:
         self.settle()
         alerts = self.current_alerts()
         self.assertCountEqual(
-            [(one["labels"], one["state"]) for one in alerts],
-            [(one["labels"], one["state"]) for one in self.stored["alerts"]],
+            [(alert["labels"], alert["state"]) for alert in alerts],
+            [(alert["labels"], alert["state"]) for alert in self.stored["alerts"]],
         )
         for stored in self.stored["alerts"]:
             with self.subTest(labels=stored["labels"]):
-                start = next(seconds(one["activeAt"]) for one in alerts if one["labels"] == stored["labels"])
+                start = next(seconds(alert["activeAt"]) for alert in alerts if alert["labels"] == stored["labels"])
                 refresh = 5 if stored["state"] == "pending" else 0  # kStateRefresh
                 self.assertLess(start, earliest, "the alert started again")
                 self.assertGreater(start, self.expected_start(stored, earliest) - refresh - SLACK)
@@ -128,13 +131,13 @@ class Release:
         self.assertEqual(self.site.stop(), 0, self.site.log())
 
     def test_alertmanager_gets_every_firing_alert_and_no_resolved_one(self):
-        firing = [one["labels"] for one in self.stored["alerts"] if one["state"] == "firing"]
+        firing = [alert["labels"] for alert in self.stored["alerts"] if alert["state"] == "firing"]
         self.site.start_alertmanager()
         self.start()
         self.settle()
 
         def missing():
-            active = [one["labels"] for one in json.loads(request(f"http://{ALERTMANAGER}/api/v2/alerts"))]
+            active = [alert["labels"] for alert in json.loads(request(f"http://{ALERTMANAGER}/api/v2/alerts"))]
             return [labels for labels in firing if labels not in active]
 
         self.site.wait_for(lambda: not missing(), "the alerts to reach Alertmanager")
@@ -157,14 +160,16 @@ class Release:
         for event in fired:
             since = event["at"][:19].replace("T", " ")
             row = rf"\| \*\*{event['system']} {event['target']}\*\* {event['subject']} \| {since} \|.*still firing"
-            self.assertTrue(any(re.match(row, one) for one in rows), f"no row matches {row}:\n" + "\n".join(rows))
+            self.assertTrue(
+                any(re.match(row, candidate) for candidate in rows), f"no row matches {row}:\n" + "\n".join(rows)
+            )
 
     def test_every_journal_event_is_read(self):
         stored = [event for event in self.stored_events() if not is_update(event)]
         self.assertLessEqual({"started", "firing", "pending"}, {event["what"] for event in stored})
         self.start()
         served = json.loads(self.site.get("/api/v1/journal?since=2020-01-01T00:00:00Z&limit=1000"))["data"]["events"]
-        self.assertEqual([event for event in stored if not any(event.items() <= one.items() for one in served)], [])
+        self.assertEqual([event for event in stored if not any(event.items() <= entry.items() for entry in served)], [])
 
 
 class SinceRecordings(Release):
@@ -293,17 +298,21 @@ class Release030(SinceHistory, unittest.TestCase):
 
 
 class Fixtures(unittest.TestCase):
-    releases = [one for one in globals().values() if isinstance(one, type) and issubclass(one, Release) and one.name]
+    releases = [
+        value for value in globals().values() if isinstance(value, type) and issubclass(value, Release) and value.name
+    ]
 
     def test_every_release_is_tested(self):
         self.assertCountEqual(
-            [file.parent.name for file in HERE.glob("*/quorumwatch.yml")], [one.name for one in self.releases]
+            [file.parent.name for file in HERE.glob("*/quorumwatch.yml")], [release.name for release in self.releases]
         )
 
     def test_this_version_has_files(self):
         version = subprocess.run([DAEMON, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
         self.assertIn(
-            version, [one.version for one in self.releases], "see 'Adding a release' in tests/e2e/compat/README.md"
+            version,
+            [release.version for release in self.releases],
+            "see 'Adding a release' in tests/e2e/compat/README.md",
         )
 
 

@@ -48,7 +48,9 @@ class IncidentView(unittest.TestCase):
         return daemon
 
     def incidents(self) -> Any:
-        return [one for one in json.loads(self.get("/api/v1/incidents"))["data"]["incidents"] if one["cause"]]
+        return [
+            incident for incident in json.loads(self.get("/api/v1/incidents"))["data"]["incidents"] if incident["cause"]
+        ]
 
     def causes(self) -> Any:
         return json.loads(self.get("/api/v1/causes"))["data"]["causes"]
@@ -99,7 +101,7 @@ class IncidentView(unittest.TestCase):
         daemon.wait()
         daemon = self.start_daemon()
         until(self.causes, 60, "the cause to be found again")
-        self.assertEqual([(one["incident"], one["episodes"]) for one in self.causes()], [(incident, 1)])
+        self.assertEqual([(cause["incident"], cause["episodes"]) for cause in self.causes()], [(incident, 1)])
 
         primary.send_signal(signal.SIGCONT)
         until(lambda: self.incidents()[0]["ended"], 60, "the end of the episode")
@@ -114,7 +116,7 @@ class IncidentView(unittest.TestCase):
         daemon.wait()
         self.start_daemon()
         self.assertEqual(
-            [(one["id"], one["cause"], one["episodes"]) for one in self.incidents()],
+            [(candidate["id"], candidate["cause"], candidate["episodes"]) for candidate in self.incidents()],
             [(incident, "process_unresponsive", 2)],
         )
         page = self.get(f"/incident/{incident}")

@@ -99,7 +99,7 @@ class LinkedFiles(unittest.TestCase):
             with urllib.request.urlopen(
                 f"https://{server}/api/v1/query?query={query}", context=context, timeout=30
             ) as reply:
-                return [one["value"][1] for one in json.load(reply)["data"]["result"]]
+                return [series["value"][1] for series in json.load(reply)["data"]["result"]]
 
         until(
             lambda: values("quorumwatch_probe_success") == ["1", "1"] and values("linked_rule") == ["1"],

@@ -48,12 +48,14 @@ def examples():
             found[check["alertname"].removeprefix("Quorumwatch")] += [
                 {
                     "labels": {"alertname": check["alertname"]}
-                    | {key: str(value) for key, value in one["exp_labels"].items()},
-                    "annotations": one["exp_annotations"],
+                    | {key: str(value) for key, value in entry["exp_labels"].items()},
+                    "annotations": entry["exp_annotations"],
                 }
-                for one in check.get("exp_alerts") or []
+                for entry in check.get("exp_alerts") or []
             ]
-    return {name: sorted(alerts, key=lambda one: one["labels"]["severity"]) for name, alerts in found.items() if alerts}
+    return {
+        name: sorted(alerts, key=lambda entry: entry["labels"]["severity"]) for name, alerts in found.items() if alerts
+    }
 
 
 EXAMPLES = examples()
@@ -328,9 +330,9 @@ class Notifications(unittest.TestCase):
     @classmethod
     def post(cls, case, raised, labels=None, **fields):
         body = copy.deepcopy(raised)
-        for one in body:
-            one["labels"] |= {"case": case} | (labels or {})
-            one.update(fields)
+        for entry in body:
+            entry["labels"] |= {"case": case} | (labels or {})
+            entry.update(fields)
         cls.request("/api/v2/alerts", json.dumps(body).encode())
 
     def wait(self, condition, what):
@@ -346,7 +348,7 @@ class Notifications(unittest.TestCase):
 
         def notifications():
             return [
-                (body["receiver"], *sorted(name_of(one["labels"]) for one in body["alerts"]))
+                (body["receiver"], *sorted(name_of(entry["labels"]) for entry in body["alerts"]))
                 for body in self.webhooks(case)
             ]
 
@@ -363,8 +365,8 @@ class Notifications(unittest.TestCase):
         case_of, read = FORMATS[receiver]
 
         def found():
-            messages = (read(one) for one in self.receivers.messages(receiver) if case_of(one) == case)
-            return next((one for one in messages if one.title.startswith("Resolved") == resolved), None)
+            messages = (read(message) for message in self.receivers.messages(receiver) if case_of(message) == case)
+            return next((message for message in messages if message.title.startswith("Resolved") == resolved), None)
 
         return self.wait(found, lambda: f"no {receiver} message for {case}")
 
@@ -380,8 +382,8 @@ class Notifications(unittest.TestCase):
         for case, names in REAL_FAULTS.items():
             with self.subTest(case):
                 expected = collections.defaultdict(list)
-                for one in alerts(*names):
-                    labels = one["labels"]
+                for alert in alerts(*names):
+                    labels = alert["labels"]
                     receiver = "pager" if labels["severity"] == "critical" else "tickets"
                     expected[receiver, labels.get("target") or labels.get("host")].append(name_of(labels))
                 self.assertCountEqual(
@@ -403,7 +405,9 @@ class Notifications(unittest.TestCase):
         self.post("later", alerts(*later))
         self.delivered("later", later)
         # Pagers derive the key of an incident from the group key.
-        keys = {name_of(one["labels"]): body["groupKey"] for body in self.webhooks("later") for one in body["alerts"]}
+        keys = {
+            name_of(entry["labels"]): body["groupKey"] for body in self.webhooks("later") for entry in body["alerts"]
+        }
         self.assertEqual(keys["NoLeader orders@node-1"], keys["NoLeader orders@node-2"])
         self.assertEqual(len(set(keys.values())), 3)
 
@@ -411,7 +415,7 @@ class Notifications(unittest.TestCase):
         self.post("pause", alerts("RoundsMissed control", "RoundsMissed orders"))
         (body,) = self.wait(lambda: self.webhooks("pause"), lambda: "no notification")
         self.assertEqual(
-            (body["receiver"], sorted(one["labels"]["target"] for one in body["alerts"])),
+            (body["receiver"], sorted(entry["labels"]["target"] for entry in body["alerts"])),
             ("tickets", ["control", "orders"]),
         )
 

@@ -140,7 +140,7 @@ class PastLimits(unittest.TestCase):
             result = json.loads(daemon.get("/api/v1/query?" + urllib.parse.urlencode({"query": text}), PATIENCE))[
                 "data"
             ]["result"]
-            return {one["metric"]["system"] for one in result}
+            return {series["metric"]["system"] for series in result}
 
         def shows(text, *systems):
             until(lambda: query(text) == set(systems), PATIENCE, lambda: f"{text}: {query(text)}")

@@ -47,9 +47,9 @@ class Recipes(Pasting):
             self.addCleanup(server.shutdown)
             addresses[printed] = f"127.0.0.1:{server.server_port}"
         self.configure(recipe, addresses)
-        one = self.once()
-        self.assertEqual(one.clocks(), {}, "a Date would leave each clock unproved for ever")
-        return one
+        result = self.once()
+        self.assertEqual(result.clocks(), {}, "a Date would leave each clock unproved for ever")
+        return result
 
     def test_spring(self):
         leader, other = (
@@ -66,13 +66,13 @@ class Recipes(Pasting):
 
     def test_camunda(self):
         leader, follower = {"role": "LEADER", "exportedPosition": 52}, {"role": "FOLLOWER", "exportedPosition": None}
-        one = self.ask(
+        result = self.ask(
             "camunda",
             "/actuator/partitions",
             {"1": leader, "2": follower, "3": follower},
             {"1": follower, "2": follower, "3": leader},
         )
-        self.assertEqual([one.values("leaders", scope=scope) for scope in "123"], [[1], [0], [1]])
+        self.assertEqual([result.values("leaders", scope=scope) for scope in "123"], [[1], [0], [1]])
 
     def test_patroni(self):
         replica = recorded("patroni-replica")
@@ -103,8 +103,8 @@ class Recipes(Pasting):
 
     def test_vault(self):
         def probe(*states):
-            one = self.ask("vault", "/v1/sys/health", *(recorded(f"vault-{state}") for state in states))
-            return one.values("leaders"), sorted(one.values("member_serving"))
+            result = self.ask("vault", "/v1/sys/health", *(recorded(f"vault-{state}") for state in states))
+            return result.values("leaders"), sorted(result.values("member_serving"))
 
         self.assertEqual(probe("active", "standby"), ([1], [1, 1]))
         self.assertEqual(probe("standalone", "sealed"), ([1], [0, 1]))
@@ -121,7 +121,7 @@ class Recipes(Pasting):
         }
         self.paste("client-go")
         self.configure("client-go", {"10.0.8.1:10259": nodes["scheduler-1"]["address"] + ":10259"})
-        self.until(lambda one: one.values("leaders") == [1], "the scheduler to lead")
+        self.until(lambda result: result.values("leaders") == [1], "the scheduler to lead")
 
         self.paste("kubernetes")
         self.configure(
@@ -129,8 +129,8 @@ class Recipes(Pasting):
             {"10.0.7.1:6443": api["address"]},
             lambda text: text.replace("leases: [", "leases: [kube-system/other, "),
         )
-        one = self.until(lambda one: one.values("lock_held") == [1], "the Lease")
-        self.assertTrue(one.warned("kube-system/other: the account lacks a Role"))
+        result = self.until(lambda result: result.values("lock_held") == [1], "the Lease")
+        self.assertTrue(result.warned("kube-system/other: the account lacks a Role"))
 
         self.lab("kill", "scheduler-1")
         self.shell(
@@ -152,7 +152,7 @@ class Recipes(Pasting):
             f'mount -t tmpfs none /var/run; mkdir -p {account}; cp ca.crt {account}; cp kubernetes.token {account}/token; exec "$@"',
             "sh",
         ]
-        removed = self.until(lambda one: one.values("lock_in_use") == [0], "the Lease to be out of use", in_a_pod)
+        removed = self.until(lambda result: result.values("lock_in_use") == [0], "the Lease to be out of use", in_a_pod)
         self.assertEqual(removed.values("leader_absent_seconds"), [])
 
 

@@ -100,7 +100,7 @@ class ReplacedPods(Watching):
         """Waits until the alert is older than the Pod. The series shows that only in the evaluation after the state has arrived."""
         # The series is rounded down, so an alert of this Pod can appear to be up to a second older than the Pod.
         return until(
-            lambda: [one for one in self.since(node, name) if one < self.began(node) - 1],
+            lambda: [since for since in self.since(node, name) if since < self.began(node) - 1],
             PATIENCE,
             lambda: f"{name} on {node}: {self.since(node, name)}\n{self.log(node)}",
         )[0]
@@ -116,9 +116,9 @@ class ReplacedPods(Watching):
         before = {node: self.since(node, "OfNode")[0] for node in nodes}
 
         (incident,) = (
-            one
-            for one in json.loads(self.on("node1").get("/api/v1/incidents"))["data"]["incidents"]
-            if "Linked" in one["subject"]
+            incident
+            for incident in json.loads(self.on("node1").get("/api/v1/incidents"))["data"]["incidents"]
+            if "Linked" in incident["subject"]
         )
         self.assertIn("QuorumwatchLinked host=node1", self.on("node2").get("/incident/" + incident["id"]))
         with self.assertRaisesRegex(urllib.error.HTTPError, "404"):
@@ -157,7 +157,7 @@ class ReplacedPods(Watching):
         )
         self.start("node2")
         until(
-            lambda: [one for one in self.on("node2").values(since) if one < first + 5],
+            lambda: [value for value in self.on("node2").values(since) if value < first + 5],
             60 + PATIENCE,
             lambda: self.log("node2"),
         )

@@ -57,7 +57,7 @@ def first_commands(system):
 def commands_of(block):
     lines = block.text.splitlines()
     together = any(re.match(r" |\w+\(\)|\w+=", line) for line in lines)
-    return [one for one in ([block.text] if together else lines) if not OF_HOSTS.search(one)]
+    return [command for command in ([block.text] if together else lines) if not OF_HOSTS.search(command)]
 
 
 class ServedPage:
@@ -228,9 +228,9 @@ class Secured(unittest.TestCase):
         def link():
             return next(
                 (
-                    one["annotations"]["runbook_url"]
-                    for one in self.daemon.alerts(name)
-                    if one["labels"]["target"] == target
+                    alert["annotations"]["runbook_url"]
+                    for alert in self.daemon.alerts(name)
+                    if alert["labels"]["target"] == target
                 ),
                 None,
             )
@@ -350,8 +350,8 @@ class Secured(unittest.TestCase):
 
         def incident_pages():
             return "".join(
-                self.daemon.get("/incident/" + one)
-                for one in re.findall(r'"id":"([^"]+)"', self.daemon.get("/api/v1/incidents"))
+                self.daemon.get("/incident/" + incident)
+                for incident in re.findall(r'"id":"([^"]+)"', self.daemon.get("/api/v1/incidents"))
             )
 
         until(lambda: f'href="{html.escape(path[1:])}"' in incident_pages(), PATIENCE, "the incident's link")
@@ -398,7 +398,7 @@ class Secured(unittest.TestCase):
         setup = self.page("/runbooks/QuorumwatchSplitBrain?system=postgres&target=v4").setup + as_administrator
         self.paste(setup + f"psql -h {nodes[1]['address']} -Xc 'select pg_promote()'")
         page = self.page(self.page_of_alert("SplitBrain", "v6"))
-        sides = "PG_OLD=::1/{} PG_NEW=::1/{}\n".format(*(one.rpartition(":")[2] for one in addresses["v6"]))
+        sides = "PG_OLD=::1/{} PG_NEW=::1/{}\n".format(*(address.rpartition(":")[2] for address in addresses["v6"]))
         steps = [block for block in page.blocks if "alter system" in block or "pg_dumpall -h" in block]
         self.assertIn("dump complete", self.paste(page.setup + as_administrator + sides + "".join(steps)).stdout)
         read_only = "; ".join(f"psql -h {node['address']} -XAtc 'show default_transaction_read_only'" for node in nodes)

@@ -51,7 +51,7 @@ class TypedForms(unittest.TestCase):
     def test_a_preset_supplies_the_port_and_yields_to_the_keys_of_the_target(self):
         port = free_port()
         probed = self.once(f"{{system: patroni, name: a, members: [127.0.0.1], port: {port}}}")
-        self.assertEqual([one["member"] for one in probed["facts"]["unanswered"]], [f"127.0.0.1:{port}"])
+        self.assertEqual([failure["member"] for failure in probed["facts"]["unanswered"]], [f"127.0.0.1:{port}"])
         twice = self.command("check", "-", text="targets:\n- {system: vault, name: a, members: [db, 'db:8200']}")
         self.assertRegex(twice.stderr, "<stdin>:2:.*db:8200 is listed twice")
 

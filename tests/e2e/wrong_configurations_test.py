@@ -207,7 +207,7 @@ class WrongConfigurations(Folder):
                 self.assertIn(cure, done.stderr)
                 self.assertNotIn(SECRET, done.stdout + done.stderr)
                 if line:
-                    said = [one for one in done.stderr.splitlines() if cure in one]
+                    said = [message for message in done.stderr.splitlines() if cure in message]
                     self.assertRegex(said[0], rf"\.yml:{line}:")
                 # One mistake is one message.
                 self.assertEqual(1, len(done.stderr.strip().splitlines()), done.stderr)

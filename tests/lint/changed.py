@@ -20,7 +20,7 @@ INCLUDE = re.compile(rb'^#include "(?:\w+/)*([\w.]+)"$', re.M)
 def git(*words, root=ROOT):
     """The NUL-separated fields that git prints."""
     done = subprocess.run(["git", "-C", root, *words], capture_output=True, text=True, check=True)
-    return [field for field in (one.strip("\n") for one in done.stdout.split("\0")) if field]
+    return [field for field in (path.strip("\n") for path in done.stdout.split("\0")) if field]
 
 
 def need(commit, root):

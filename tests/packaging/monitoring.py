@@ -18,11 +18,11 @@ def schema(kind):
 def structural(part):
     """A JSON schema in the form that the API server accepts, which refuses unknown fields by itself."""
     if isinstance(part, list):
-        return [structural(one) for one in part]
+        return [structural(item) for item in part]
     if not isinstance(part, dict):
         return part
     part = {
-        name: {key: structural(one) for key, one in value.items()} if name == "properties" else structural(value)
+        name: {key: structural(item) for key, item in value.items()} if name == "properties" else structural(value)
         for name, value in part.items()
         if (name, value) != ("additionalProperties", False)
     }

@@ -45,7 +45,7 @@ def misses(*notifications, outage=range(0), still_firing=(), lost_writes=0, reso
             }
         },
         "still_firing": list(still_firing),
-        "notifications": [{"at": at, "alerts": [one]} for at, one in notifications],
+        "notifications": [{"at": at, "alerts": [notification]} for at, notification in notifications],
     }
     return [miss.partition(":")[0] for miss in judge.judge(record).misses]
 
@@ -94,15 +94,15 @@ class Generator(unittest.TestCase):
 
     def test_the_plans_cover_every_fault_system_and_routine(self):
         plans = [plan.draw(seed) for seed in range(2000)]
-        faults = [fault for one in plans for fault in one.faults]
+        faults = [fault for drawn in plans for fault in drawn.faults]
         self.assertEqual(
             {(fault.resource, fault.mode) for fault in faults},
             {(resource, mode) for resource, modes in plan.MODES.items() for mode in modes},
         )
         self.assertEqual({fault.system for fault in faults}, set(plan.SYSTEMS))
-        self.assertEqual({one.routine for one in plans}, {None, *plan.ROUTINES})
-        self.assertTrue(all(fault.system in one.clusters for one in plans for fault in one.faults))
-        shares = collections.Counter(len(one.faults) for one in plans)
+        self.assertEqual({drawn.routine for drawn in plans}, {None, *plan.ROUTINES})
+        self.assertTrue(all(fault.system in drawn.clusters for drawn in plans for fault in drawn.faults))
+        shares = collections.Counter(len(drawn.faults) for drawn in plans)
         for count in (0, 2):
             self.assertAlmostEqual(shares[count] / len(plans), 0.2, delta=0.03)
 

@@ -114,7 +114,7 @@ class Causes(unittest.TestCase):
             target["labels"] = {"team": "data" if target["system"] in ("redis", "postgres") else "platform"}
         alerts = alerts_in(replay("power-loss", "monitor", targets=targets))
         self.assertEqual(
-            sorted(one["team"] for one in alerts if one["alertname"] == "QuorumwatchHostUnreachable"),
+            sorted(alert["team"] for alert in alerts if alert["alertname"] == "QuorumwatchHostUnreachable"),
             ["data", "platform"],
         )
 

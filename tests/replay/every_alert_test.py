@@ -58,7 +58,7 @@ def continued(recording, seconds):
     last = {head[1]: (head, text) for _, head, text in rounds(recording)}
     for count in range(1, seconds // STEP_SECONDS + 1):
         shift = count * STEP_SECONDS * 10**9
-        for head, text in sorted(last.values(), key=lambda one: int(one[0][3])):
+        for head, text in sorted(last.values(), key=lambda entry: int(entry[0][3])):
             recording += f"round {head[1]} number={int(head[2]) + count} started={int(head[3]) + shift} at={int(head[4]) + shift}{text[head.end() :]}"
     return recording
 
@@ -165,7 +165,7 @@ def excerpts(recording, alert):
     """Parts of a recording that end soon after the alert became pending, smallest first."""
     target = re.search(r"target=([^, ]+)", alert.labels)
     for only in ([f"target={target[1]}"] if target else []) + [""]:
-        own = [one for one in rounds(recording) if one[1][1].endswith(only)]
+        own = [probe_round for probe_round in rounds(recording) if probe_round[1][1].endswith(only)]
         start = sum(int(head[4]) <= (alert.start + 1) * 10**9 for _, head, _ in own)
         for before, after in ((10, 0), (10, -1), (10, 3), (60, 10), (300, 10), (300, 60)):
             text, current = "quorumwatch-recording 1\n", None
@@ -187,7 +187,7 @@ def add(file):
     for alert in raised(continued(recording, STEP_SECONDS), overrides, "1s"):
         if path(alert.name).exists():
             continue
-        if excerpt := next((one for one in excerpts(recording, alert) if fires(alert.name, one)), None):
+        if excerpt := next((excerpt for excerpt in excerpts(recording, alert) if fires(alert.name, excerpt)), None):
             path(alert.name).write_bytes(gzip.compress(excerpt.encode(), mtime=0))
             print(f"added {path(alert.name).name}")
 

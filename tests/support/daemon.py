@@ -40,7 +40,8 @@ class Daemon:
     def values(self, query):
         parameters = urllib.parse.urlencode({"query": re.sub(r"\bq_", "quorumwatch_", query)})
         return sorted(
-            float(one["value"][1]) for one in json.loads(self.get("/api/v1/query?" + parameters))["data"]["result"]
+            float(series["value"][1])
+            for series in json.loads(self.get("/api/v1/query?" + parameters))["data"]["result"]
         )
 
     def page(self):
@@ -64,15 +65,15 @@ class Daemon:
     def alerts(self, name=None):
         """Those that are pending or firing."""
         return [
-            one
-            for one in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
-            if name is None or one["labels"]["alertname"] == "Quorumwatch" + name
+            alert
+            for alert in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
+            if name is None or alert["labels"]["alertname"] == "Quorumwatch" + name
         ]
 
     def expect_alert(self, name, mentioning=""):
         """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
         until(
-            lambda: any(mentioning in one["annotations"]["description"] for one in self.alerts(name)),
+            lambda: any(mentioning in alert["annotations"]["description"] for alert in self.alerts(name)),
             PATIENCE,
             lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
         )
@@ -89,9 +90,9 @@ class Daemon:
                     "it stays pending for two minutes after the member is back, which is less than its `for:` period"
                 )
             return [
-                one["labels"]
-                for one in self.alerts()
-                if one["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored
+                alert["labels"]
+                for alert in self.alerts()
+                if alert["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored
             ]
 
         def stays_quiet():
@@ -111,9 +112,9 @@ class Daemon:
     def fired(self):
         """All that have fired since it started."""
         events = json.loads(self.get("/api/v1/journal?kind=alert&limit=1000"))["data"]["events"]
-        return {re.search(r"Quorumwatch(\w+)", one["subject"])[1] for one in events if one["what"] == "firing"} - set(
-            _ALWAYS_ALLOWED
-        )
+        return {
+            re.search(r"Quorumwatch(\w+)", event["subject"])[1] for event in events if event["what"] == "firing"
+        } - set(_ALWAYS_ALLOWED)
 
     def rounds(self, count):
         query = "min(q_probe_rounds_total)"

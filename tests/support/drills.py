@@ -51,6 +51,7 @@ class Drill(unittest.TestCase):
 
     system = title = ""
     port = 0
+    has_links = True  # the replicas report their links
     administrator = ""  # shell code that logs in
     shell = ("bash",)
 
@@ -76,18 +77,19 @@ class Drill(unittest.TestCase):
     def member(self, server):
         return f"{server}:{self.port}"
 
-    def watch(self, servers, **keys):
+    def watch(self, servers, *other_targets, **keys):
         target = {"system": self.system, "name": "shop", "members": list(map(self.member, servers)), **keys}
         config = {
             "defaults": {"interval": "1s", "timeout": "1s"},
-            "targets": [target],
+            "targets": [target, *other_targets],
             "rules": {"files": [runbook_pages.RULES], "interval": "1s"},
         }
         (self.home / "quorumwatch.yml").write_text(json.dumps(config))
         self.daemon = LocalDaemon(self.home, self.home / "quorumwatch.yml")
         self.addCleanup(self.daemon.stop)
-        self.daemon.expect_values("q_replication_link_up", *[1] * (len(servers) - 1))
-        self.daemon.expect_values("q_leader_claim", 1, *[0] * (len(servers) - 1))
+        if self.has_links:
+            self.daemon.expect_values('q_replication_link_up{target="shop"}', *[1] * (len(servers) - 1))
+        self.daemon.expect_values('q_leader_claim{target="shop"}', 1, *[0] * (len(servers) - 1))
 
     def write(self, server):
         number = next(self.numbers)
@@ -102,7 +104,7 @@ class Drill(unittest.TestCase):
     def replicated(self, *servers):
         expected = set(self.written)
         until(
-            lambda: all(expected <= self.rows(one) for one in servers),
+            lambda: all(expected <= self.rows(server) for server in servers),
             PATIENCE,
             "the rows to be replicated",
             ignoring=AssertionError,
@@ -122,7 +124,7 @@ class Drill(unittest.TestCase):
 
     def first_step(self, alert, text):
         until(
-            lambda: any(text in one["annotations"]["first_step"] for one in self.daemon.alerts(alert)),
+            lambda: any(text in active["annotations"]["first_step"] for active in self.daemon.alerts(alert)),
             PATIENCE,
             lambda: f"the first step of {alert} to say '{text}': {self.daemon.alerts()}",
         )
@@ -152,7 +154,9 @@ class Drill(unittest.TestCase):
         """Runs a block of the open runbook as a terminal would: a line that fails does not stop the next."""
         page = self.pages[alert]
         (text,) = (
-            one.text for one in PAGES["Quorumwatch" + alert].blocks if (one.subsection, one.drill) == (self.title, step)
+            block.text
+            for block in PAGES["Quorumwatch" + alert].blocks
+            if (block.subsection, block.drill) == (self.title, step)
         )
         self.assertIn(text, html.unescape(page))
         setup = html.unescape(re.search(r'(?s)<p id="variables">.*?<code>(export.*?)</code></pre>', page)[1])
@@ -184,7 +188,7 @@ class Drill(unittest.TestCase):
         kept = self.rows(primary)
         self.assertEqual(self.written - kept - saved, set())
         until(
-            lambda: all(self.rows(one) == kept for one in replicas),
+            lambda: all(self.rows(replica) == kept for replica in replicas),
             PATIENCE,
             "the replicas to match the primary",
             ignoring=AssertionError,
@@ -196,5 +200,5 @@ class Drill(unittest.TestCase):
         until(
             lambda: not re.search("First step: .*(Stop|Copy|choose)", self.report()), PATIENCE, self.report, pause=0.5
         )
-        self.open_runbook("SplitBrain", "unset")
+        self.open_runbook("SplitBrain", "not active")
         self.assertNotRegex(self.pages["SplitBrain"], r"export \w+_OLD=")

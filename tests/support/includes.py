@@ -29,8 +29,8 @@ def closure(path):
     """A file with all the project's headers that it includes, directly or not."""
     seen, waiting = set(), [path]
     while waiting:
-        one = waiting.pop()
-        if one not in seen:
-            seen.add(one)
-            waiting += includes(one)
+        current = waiting.pop()
+        if current not in seen:
+            seen.add(current)
+            waiting += includes(current)
     return seen

@@ -37,7 +37,9 @@ def documented(start):
 
 
 def documented_values():
-    (block,) = [one for one in blocks.of(str(_MANUAL), _MANUAL.name) if one.info.endswith("my-values.yaml")]
+    (block,) = [
+        candidate for candidate in blocks.of(str(_MANUAL), _MANUAL.name) if candidate.info.endswith("my-values.yaml")
+    ]
     return yaml.safe_load(block.text)
 
 

@@ -70,7 +70,7 @@ class Etcd(Member):
             "raft_term": "2",
         }
         if path == "/debug/vars":
-            followers = {f"{one:x}": {"match": at, "next": at + 1, "state": "StateReplicate"} for one in ids}
+            followers = {f"{node_id:x}": {"match": at, "next": at + 1, "state": "StateReplicate"} for node_id in ids}
             raft = {
                 "id": f"{ids[self.number]:x}",
                 "term": 2,
@@ -103,8 +103,8 @@ class Etcd(Member):
             return {
                 "header": header,
                 "members": [
-                    {"ID": str(one), "name": f"n{i}", "peerURLs": urls[i], "clientURLs": urls[i]}
-                    for i, one in enumerate(ids)
+                    {"ID": str(node_id), "name": f"n{i}", "peerURLs": urls[i], "clientURLs": urls[i]}
+                    for i, node_id in enumerate(ids)
                 ],
             }
         return None

@@ -52,7 +52,9 @@ class Panels(unittest.TestCase):
         return {item.name: (item.text, item.color) for item in self.items(panel, *result)}
 
     def annotation(self, name, **labels):
-        (annotation,) = (one for one in BOARDS["overview"]["annotations"]["list"] if one["name"] == name)
+        (annotation,) = (
+            annotation for annotation in BOARDS["overview"]["annotations"]["list"] if annotation["name"] == name
+        )
         (item,) = self.display.annotation(annotation, [series(1, **labels)])
         return item.name, item.text
 

@@ -86,8 +86,8 @@ class Teams(Watching):
             def do_POST(self):
                 body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
                 pages.extend(
-                    (body["receiver"], one["labels"]["alertname"], one["labels"]["consumer_group"])
-                    for one in body["alerts"]
+                    (body["receiver"], alert["labels"]["alertname"], alert["labels"]["consumer_group"])
+                    for alert in body["alerts"]
                 )
                 self.send_response(200)
                 self.end_headers()
@@ -134,13 +134,15 @@ class Teams(Watching):
     def alerts(self, server, state):
         found = json.loads(self.get(server, "/api/v1/alerts"))["data"]["alerts"]
         return sorted(
-            (one["labels"] for one in found if one["state"] == state), key=lambda labels: labels["consumer_group"]
+            (alert["labels"] for alert in found if alert["state"] == state), key=lambda labels: labels["consumer_group"]
         )
 
     def both_fire_for(self, *groups):
         for server in ("daemon", "prometheus"):
             until(
-                lambda server=server: [one["consumer_group"] for one in self.alerts(server, "firing")] == list(groups),
+                lambda server=server: (
+                    [alert["consumer_group"] for alert in self.alerts(server, "firing")] == list(groups)
+                ),
                 PATIENCE,
                 lambda server=server: f"{server} fires {self.alerts(server, 'firing')}, not for {groups}",
             )
@@ -179,7 +181,7 @@ class Teams(Watching):
 
         self.both_fire_for("billing", "nightly-archive")
         until(lambda: len(pages) >= 2, PATIENCE, lambda: f"pages: {pages}")
-        self.assertNotIn("nightly-export", [one["consumer_group"] for one in self.alerts("daemon", "pending")])
+        self.assertNotIn("nightly-export", [alert["consumer_group"] for alert in self.alerts("daemon", "pending")])
         eventually(lambda: self.assertIn("lag exceeds the threshold of 2 min", self.get("daemon", "/")))
         self.assertEqual(
             [

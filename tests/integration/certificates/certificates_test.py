@@ -51,7 +51,8 @@ class Certificates(Watching):
     def issue(self, name, issuer, days=(-1, 89), host="api.example", key="ec -pkeyopt ec_paramgen_curve:prime256v1"):
         """Writes NAME.crt, NAME.key and NAME.pem, which has the key and then the certificate. Without `host` it is a CA."""
         start, end = (
-            f"{datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=one):%Y%m%d%H%M%SZ}" for one in days
+            f"{datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=remaining):%Y%m%d%H%M%SZ}"
+            for remaining in days
         )
         extension = f"subjectAltName=DNS:{host}" if host else "basicConstraints=critical,CA:true"
         signer = f"-cert {issuer}.crt -keyfile {issuer}.key" if issuer else f"-selfsign -keyfile {name}.key"
@@ -118,7 +119,7 @@ class Certificates(Watching):
                     labels["alertname"],
                     labels.get("reason") or labels["part"],
                 )
-                for labels in (one["labels"] for one in daemon.alerts())
+                for labels in (alert["labels"] for alert in daemon.alerts())
                 if "Certificate" in labels["alertname"]
             ],
             [
@@ -171,7 +172,7 @@ class Certificates(Watching):
         # A third of the lead time is the margin.
         daemon.expect_values('q_certificate_renewal_seconds{target="stated",part="leaf"}', 7 * 86400 * 2 / 3)
         daemon.expect_alert("CertificateOverdue", "guessed")
-        self.assertEqual([one["labels"]["target"] for one in daemon.alerts("CertificateOverdue")], ["guessed"])
+        self.assertEqual([alert["labels"]["target"] for alert in daemon.alerts("CertificateOverdue")], ["guessed"])
 
     def test_the_stated_renewal_also_applies_to_a_ca_with_the_same_lifetime(self):
         self.issue("operator", None, (-75, 15), host=None)
@@ -216,7 +217,7 @@ class Certificates(Watching):
             ("mysql", 25, "not a MySQL server"),
         ):
             check(protocol, f"{at}:{port}")
-            self.until(lambda one, reason=reason: reason in one.reasons, reason)
+            self.until(lambda result, reason=reason: reason in result.reasons, reason)
 
         (primary,) = self.servers("postgres", "--tls", "--standbys", "0")
         for ca_file, untrusted in (("lab/certs/ca.crt", 0), ("root.crt", 1)):

@@ -67,7 +67,9 @@ class Search(Watching):
 
         def master():
             return until(
-                lambda: [one for one in addresses if daemon.values(f'q_leader_claim{{member="{one}:9200"}} == 1')],
+                lambda: [
+                    address for address in addresses if daemon.values(f'q_leader_claim{{member="{address}:9200"}} == 1')
+                ],
                 PATIENCE,
                 "a master",
             )[0]
@@ -95,9 +97,9 @@ class Search(Watching):
             for shard in request(addresses[0], "GET", "/_cat/shards/logs?format=json")
             if shard["prirep"] == "p"
         )
-        writer = next(one for one in addresses if names[one] == primary)
+        writer = next(address for address in addresses if names[address] == primary)
         request(writer, "POST", "/logs/_doc", {"text": "creates the mapping"})
-        replica = next(one for one in addresses if one not in (writer, master()))
+        replica = next(address for address in addresses if address not in (writer, master()))
         self.lab("cut", names[replica])
         with self.assertRaises(ask.NotReady):
             ask.exchange(
@@ -140,7 +142,10 @@ class Search(Watching):
         until(lambda: "QuorumLost" in daemon.fired(), PATIENCE, "QuorumLost to fire")
 
     def run_runbook_commands(self, addresses):
-        self.variables = {"CURL": "curl -sS -m 10", "ES_NODES": " ".join(f"http://{one}:9200" for one in addresses)}
+        self.variables = {
+            "CURL": "curl -sS -m 10",
+            "ES_NODES": " ".join(f"http://{address}:9200" for address in addresses),
+        }
         blocks = {
             block.text
             for page in runbook_pages.pages().values()

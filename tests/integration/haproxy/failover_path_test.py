@@ -186,7 +186,7 @@ class FailoverPath(Watching):
         daemon.expect_alert("BackendDown", "backend discovered")
         daemon.expect_text("service discovery returns no address")
         self.assertEqual(
-            sorted(one["labels"]["backend"] for one in daemon.alerts() if "backend" in one["labels"]),
+            sorted(alert["labels"]["backend"] for alert in daemon.alerts() if "backend" in alert["labels"]),
             ["broken", "discovered", "sorry"],
         )
 
@@ -237,9 +237,9 @@ class FailoverPath(Watching):
         daemon.expect_values('q_dns_ttl_seconds{target="managed"}', 5)
         self.assertEqual(
             sorted(
-                one["labels"]["target"]
-                for one in daemon.alerts()
-                if "Dns" in one["labels"]["alertname"] and one["labels"]["target"] != "stale"
+                alert["labels"]["target"]
+                for alert in daemon.alerts()
+                if "Dns" in alert["labels"]["alertname"] and alert["labels"]["target"] != "stale"
             ),
             ["gone", "moved", "twins"],
         )
@@ -249,8 +249,10 @@ class FailoverPath(Watching):
             "quorumwatch.yml", f"targets: [{{system: dns, name: large, names: [large.example], members: [{resolver}]}}]"
         )
         self.until(
-            lambda one: any(
-                "and 115 more" in reading["detail"] for reading in one.all["facts"]["readings"] if "detail" in reading
+            lambda result: any(
+                "and 115 more" in reading["detail"]
+                for reading in result.all["facts"]["readings"]
+                if "detail" in reading
             ),
             "all addresses",
         )

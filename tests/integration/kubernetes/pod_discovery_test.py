@@ -126,8 +126,8 @@ class PodDiscovery(Watching):
         )
         self.assertEqual(done.returncode, 0, done.stderr)
         for kind in ("Role", "RoleBinding"):
-            (one,) = rendering.of_kind(rendering.objects(done.stdout), kind)
-            self.api.call("POST", f"/apis/rbac.authorization.k8s.io/v1/namespaces/shop/{kind.lower()}s", one)
+            (manifest,) = rendering.of_kind(rendering.objects(done.stdout), kind)
+            self.api.call("POST", f"/apis/rbac.authorization.k8s.io/v1/namespaces/shop/{kind.lower()}s", manifest)
 
     def add_secrets(self, cluster, system="postgres"):
         os.makedirs(self.path(f"secrets/{system}"), exist_ok=True)
@@ -189,7 +189,7 @@ class PodDiscovery(Watching):
         daemon.expect_alert("MembersNotFound", "lacks permission")
         self.assertEqual(
             [("cloudnative-pg", "shop")],
-            [(one["labels"]["target"], one["labels"]["team"]) for one in daemon.alerts("MembersNotFound")],
+            [(alert["labels"]["target"], alert["labels"]["team"]) for alert in daemon.alerts("MembersNotFound")],
         )
         self.grant()
         daemon.expect_values('q_member_up{target="orders"}', 1, 1)
@@ -285,11 +285,11 @@ class PodDiscovery(Watching):
 
     def check_commands(self, daemon):
         self.assertIn("good, 0 targets and 1 entry with group_by", self.command("check").stdout)
-        one = self.command("once", "orders", "--output=json")
+        result = self.command("once", "orders", "--output=json")
         self.assertEqual(
             (0, ["orders"]),
-            (one.returncode, [json.loads(line)["target"] for line in one.stdout.splitlines()]),
-            one.stdout + one.stderr,
+            (result.returncode, [json.loads(line)["target"] for line in result.stdout.splitlines()]),
+            result.stdout + result.stderr,
         )
         self.assertEqual(2, len(self.command("once", "cloudnative-pg", "--output=json").stdout.splitlines()))
         self.assertEqual(2, self.command("once", "odrers").returncode)
@@ -339,7 +339,7 @@ class PodDiscovery(Watching):
             done = self.command("once", "--output=json")
             unanswered = json.loads(done.stdout)["facts"]["unanswered"]
             self.assertEqual(
-                [f"{recipe}:{port}" for port in ports], sorted(one["member"] for one in unanswered), done.stderr
+                [f"{recipe}:{port}" for port in ports], sorted(failure["member"] for failure in unanswered), done.stderr
             )
 
     @unittest.skipUnless(os.environ.get("QW_DEEP"), "takes five minutes; tests/run deep runs it")

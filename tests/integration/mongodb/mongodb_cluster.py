@@ -51,11 +51,13 @@ class MongoCluster(Watching):
         return next(name for name, node in self.lab("show")["nodes"].items() if node["address"] == address)
 
     def primary(self, but=None):
-        return eventually(lambda: mongodb.primaries([one for one in self.addresses if one != but]), "a primary")[0]
+        return eventually(
+            lambda: mongodb.primaries([address for address in self.addresses if address != but]), "a primary"
+        )[0]
 
     def secondaries(self):
         primary = self.primary()
-        return [one for one in self.addresses if one != primary]
+        return [address for address in self.addresses if address != primary]
 
     def await_replication(self, count=3):
         eventually(lambda: mongodb.write(self.primary(), w=count) or True, f"a write to reach {count} members")

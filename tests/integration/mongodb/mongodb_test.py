@@ -54,13 +54,13 @@ class Mongodb(MongoCluster):
         half = self.impostor(
             lambda number, command: message(number, secondary, size=None if "hello" in command else 2**30)
         )
-        one = self.probe(self.target([*self.addresses, *errors, half]))
-        reasons = {entry["member"]: entry["reason"] for entry in one.all["facts"]["unanswered"]}
+        result = self.probe(self.target([*self.addresses, *errors, half]))
+        reasons = {entry["member"]: entry["reason"] for entry in result.all["facts"]["unanswered"]}
         self.assertEqual(set(reasons), set(errors))
         for member, words in errors.items():
             self.assertIn(words, reasons[member])
-        self.assertEqual(one.warned("exceeds the limit of 1 MiB"), {half})
-        self.assertEqual((one.values("leaders"), one.values("quorum_members")), ([1], [3]))
+        self.assertEqual(result.warned("exceeds the limit of 1 MiB"), {half})
+        self.assertEqual((result.values("leaders"), result.values("quorum_members")), ([1], [3]))
 
     def test_primary_secondary_arbiter_with_a_delayed_member(self):
         *_, arbiter, delayed = self.start_set(
@@ -204,7 +204,7 @@ class Mongodb(MongoCluster):
         daemon = self.watch(self.target(), interval="1s")
         daemon.expect_quiet()
         lost = self.secondaries()[0]
-        others = [self.name_of(one) for one in self.addresses if one != lost]
+        others = [self.name_of(address) for address in self.addresses if address != lost]
         # Otherwise it would get their configuration first.
         self.lab("cut", self.name_of(lost), "--from", *others)
         self.restart_empty(lost)
@@ -327,7 +327,7 @@ class Mongodb(MongoCluster):
             "sh",
         ]
         self.write("quorumwatch.yml", "targets:\n" + printed("mongodb-srv", []))
-        self.until(lambda one: "certificate" in one.reasons, "TLS to be implied", with_dns)
+        self.until(lambda result: "certificate" in result.reasons, "TLS to be implied", with_dns)
         self.write(
             "quorumwatch.yml",
             "targets:\n"
@@ -341,7 +341,7 @@ class Mongodb(MongoCluster):
         )
         self.write("quorumwatch.yml", "targets:\n" + printed("mongodb-srv", []).replace("catalog.db", "catalog.other"))
         self.until(
-            lambda one: "outside its domain other.example" in one.stderr and not one.success,
+            lambda result: "outside its domain other.example" in result.stderr and not result.success,
             "the foreign host to be rejected",
             with_dns,
         )

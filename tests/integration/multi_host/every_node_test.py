@@ -23,7 +23,9 @@ class EveryNode(Watching):
         """Returns a function that gives the descriptions of an alert, pending or firing."""
         self.write(
             "prometheus.yml",
-            PROMETHEUS.format(root=ROOT, daemons=json.dumps([one.url.removeprefix("http://") for one in daemons])),
+            PROMETHEUS.format(
+                root=ROOT, daemons=json.dumps([daemon.url.removeprefix("http://") for daemon in daemons])
+            ),
         )
         started = self.lab(
             "run",
@@ -42,9 +44,9 @@ class EveryNode(Watching):
             except OSError:
                 return []
             return [
-                one["annotations"]["description"]
-                for one in alerts
-                if one["labels"]["alertname"] == "Quorumwatch" + name
+                alert["annotations"]["description"]
+                for alert in alerts
+                if alert["labels"]["alertname"] == "Quorumwatch" + name
             ]
 
         return descriptions

@@ -108,11 +108,11 @@ class Harmless(Watching):
             self.write("quorumwatch.yml", "targets:\n" + target(address, keys=keys))
 
         configure("tls: {ca_file: ca.crt, server_name: other.example}")
-        self.until(lambda one: "not valid for the name other.example" in one.reasons, "the reason")
+        self.until(lambda result: "not valid for the name other.example" in result.reasons, "the reason")
         configure("sslmode: verify-ca, tls: {ca_file: ca.crt, server_name: other.example}")
         self.all_answered()
         configure("sslmode: verify-ca, tls: {ca_file: lab/certs/other-ca.crt}")
-        self.until(lambda one: "TLS/SSL error" in one.reasons, "another CA to be rejected")
+        self.until(lambda result: "TLS/SSL error" in result.reasons, "another CA to be rejected")
 
     def test_a_galera_node_that_a_backup_pauses_is_a_donor(self):
         first, second = self.mariadb("--galera", "--members", "2")
@@ -120,7 +120,7 @@ class Harmless(Watching):
         self.all_answered()
         sql(second, "SET GLOBAL wsrep_sync_wait = 1")
         self.mariadb_session(second).write("FLUSH TABLES WITH READ LOCK;\n")
-        self.until(lambda one: "donor" in one.labels("galera_state", "state"), "the node to pause")
+        self.until(lambda result: "donor" in result.labels("galera_state", "state"), "the node to pause")
         sql(first, "INSERT INTO lab.t VALUES ()")
         self.assertEqual(self.all_answered().labels("galera_state", "state"), {"donor", "synced"})
 

@@ -73,16 +73,16 @@ class Mariadb(MysqlCluster):
         sql(third, "STOP REPLICA")
         sql(first, WRITE * 4)
         seen = self.until(
-            lambda one: (
-                sorted(one.values("replication_lag_entries")) == [0, 4]
-                and len(one.values("certificate_expiry_seconds")) == 6
+            lambda result: (
+                sorted(result.values("replication_lag_entries")) == [0, 4]
+                and len(result.values("certificate_expiry_seconds")) == 6
             ),
             "the lag",
         )
         self.assertEqual((seen.values("leaders"), len(seen.warned("REPLICA MONITOR"))), ([1], 3))
         for wrong in ("ca_file: lab/certs/other-ca.crt", "ca_file: lab/certs/ca.crt, server_name: other.example", ""):
             configure(wrong)
-            self.until(lambda one: one.reasons.count("TLS/SSL error") == 3, wrong)
+            self.until(lambda result: result.reasons.count("TLS/SSL error") == 3, wrong)
 
     def test_mariadb_at_a_unix_socket(self):
         (address,) = self.servers("mysql", "--members", "1")

@@ -33,7 +33,7 @@ class MysqlCluster(Watching):
             daemon.expect_values(f'q_split_brain_diverged_transactions{{member="{member}:3306"}}', count)
         # One round cannot tell when these transactions were written, so it reports them and no split brain.
         single = self.until(
-            lambda one: one.values("split_brain_diverged_transactions", member=f"{third}:3306") == [3],
+            lambda result: result.values("split_brain_diverged_transactions", member=f"{third}:3306") == [3],
             "one round to see the writes",
         )
         self.assertEqual(single.values("split_brain", kind="unfenced"), [0])

@@ -38,13 +38,13 @@ class PostgresDrill(drills.Drill):
     def rows(self, server):
         return set(map(int, sql(server, "select * from orders").split()))
 
-    def open_shop(self, servers, username):
+    def open_shop(self, servers, username, *other_targets):
         (self.home / "lab").chmod(0o755)
         sql(servers[0], "create database shop", "postgres")
         sql(servers[0], "create table orders (number int)")
         self.write(servers[0])
         self.replicated(*servers)
-        self.watch(servers, username=username)
+        self.watch(servers, *other_targets, username=username)
         return servers
 
     def saved_rows(self):
@@ -120,13 +120,34 @@ class Manual(PostgresDrill):
         moving.stop()
         self.take("SplitBrain", "stop", PG_OLD=old, PG_NEW=new)
         self.first_step("DivergedWrites", f"Copy the data of {self.member(old)}")
-        self.open_runbook("DivergedWrites", "export PG_OLD")
-        self.take("DivergedWrites", "copy")
+        self.open_runbook("SplitBrain", "export PG_OLD")
+        self.take("SplitBrain", "copy")
         self.rebuild(old, PG_OLD=old, PG_NEW=new)
         self.take("SplitBrain", "copy", PG_OLD=standby)
         self.rebuild(standby, PG_OLD=standby, PG_NEW=new)
         staying.stop()
         self.assert_repaired(new, [old, standby], self.saved_rows(), **drills.LOSS)
+
+    @unittest.skipUnless(os.environ.get("QW_DEEP"), "set QW_DEEP=1")
+    def test_automatic_analyze_is_no_client_write(self):
+        old, new = self.start(1, "--set", "autovacuum_naptime=1", "--set", "log_autovacuum_min_duration=0")
+        sql(old, "create table unanalyzed as select generate_series(1, 1000)")
+        data = Path(sql(old, "show data_directory"))
+        self.write(old)
+        self.replicated(new)
+        self.daemon.rounds(3)
+        sql(new, "select pg_promote()")
+        self.application(new)
+        self.recommends(new)
+
+        with (data / "postgresql.auto.conf").open("a") as settings:
+            settings.write("autovacuum = on\n")
+        os.kill(int((data / "postmaster.pid").read_text().split()[0]), signal.SIGHUP)
+        log = Path(self.lab("show")["nodes"][self.names[old]]["log"])
+        until(lambda: 'analyze of table "shop.public.unanalyzed"' in log.read_text(), PATIENCE, "the ANALYZE")
+        self.daemon.rounds(2)
+        self.daemon.expect_values('q_split_brain_side_info{state="stop",reason=~"has had no writes.*"}', 1)
+        self.assertEqual(self.daemon.alerts("DivergedWrites"), [])
 
     def test_dead_primary(self):
         primary, behind, best = self.start(2, "--slots")
@@ -173,7 +194,7 @@ class WithPatroni(PostgresDrill):
     def pause(self, servers, paused):
         self.request(servers[0], "PATCH", "/config", '{"pause": true}' if paused else '{"pause": null}')
         until(
-            lambda: all(('"pause"' in self.request(one, "GET", "/patroni")) == paused for one in servers),
+            lambda: all(('"pause"' in self.request(server, "GET", "/patroni")) == paused for server in servers),
             PATIENCE,
             "all members to apply the change",
             pause=0.5,
@@ -212,6 +233,33 @@ class WithPatroni(PostgresDrill):
         self.reinitialize(stray)
         application.stop()
         self.assert_repaired(primary, [stray])
+
+    def test_failover_in_which_the_lock_decides(self):
+        """Debian's Patroni does not report the name under which it takes the lock."""
+        store, lock = self.up("etcd", "--members", "1"), "/service/lab/leader"
+        old, new = servers = self.up("patroni", "--version", "4.1.5")
+        patroni = {"system": "patroni", "name": "patroni", "members": servers, "tls": {"ca_file": "lab/certs/ca.crt"}}
+        patroni["lock"] = {"target": "etcd/store", "scope": lock}
+        self.open_shop(
+            servers, "postgres", patroni, {"system": "etcd", "name": "store", "members": store, "locks": [lock]}
+        )
+        self.freeze_patroni(old)
+        self.wait_for_role(new, "f")
+        self.recommends(new)
+        self.first_step("SplitBrain", "holds the leader lock")
+
+        lingering = self.application(old)
+        self.first_step("SplitBrain", "you must choose")
+        lingering.stop()
+        application = self.application(new)
+        self.recommends(new)
+        self.take("SplitBrain", "stop")
+        self.take("SplitBrain", "copy")
+        self.lab("kill", old)
+        self.lab("start", old)
+        self.reinitialize(old)
+        application.stop()
+        self.assert_repaired(new, [old], self.saved_rows(), **drills.LOSS)
 
     def test_failover_with_writes_on_both_sides(self):
         old, new = self.start()

@@ -117,7 +117,7 @@ class Queues(Watching):
             self.client(system, "jobs", "send", "5")
         until(lambda: len(daemon.alerts("ConsumerStopped")) >= 4, PATIENCE, daemon.page)
         self.assertCountEqual(
-            [(one["labels"]["system"], one["labels"]["topic"]) for one in daemon.alerts("ConsumerStopped")],
+            [(alert["labels"]["system"], alert["labels"]["topic"]) for alert in daemon.alerts("ConsumerStopped")],
             [(system, "jobs") for system in self.at],
         )
         daemon.expect_values('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)

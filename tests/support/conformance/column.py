@@ -183,7 +183,7 @@ class Column(Watching):
 
     def accepts_write(self):
         """Whether a client can write through any member."""
-        for name in sorted(self.names, key=lambda one: one != self.written_through):
+        for name in sorted(self.names, key=lambda member: member != self.written_through):
             with contextlib.suppress(ask.NotReady, OSError, subprocess.SubprocessError):
                 self.write_through(name, os.urandom(100_000).hex())
                 self.written_through = name

@@ -138,7 +138,9 @@ SCENARIOS = {
     ),
 }
 # These scenarios run a second time with the write check. Without it, `routine` is covered by the rows above.
-SCENARIOS |= {name + CHECKED: replace(one, checks_writes=True) for name, one in SCENARIOS.items() if one.storage}
+SCENARIOS |= {
+    name + CHECKED: replace(scenario, checks_writes=True) for name, scenario in SCENARIOS.items() if scenario.storage
+}
 del SCENARIOS["routine"]
 # Between a problem in the journal and its alert.
 LONGEST_DELAY_SECONDS = 330
@@ -186,14 +188,14 @@ def _disagreements(replayed):
     return [
         f"the journal has no problem for {alert}"
         for alert in alerts
-        if not any(overlap(alert, one) for one in replayed.problems)
+        if not any(overlap(alert, problem) for problem in replayed.problems)
     ] + [
-        f"no page for the critical problem '{one.text}'"
-        for one in replayed.problems
-        if one.severity == "critical"
-        and not one.text.endswith(" times)")
-        and min(one.end, last) - one.start > LONGEST_DELAY_SECONDS
-        and not any(overlap(alert, one) for alert in pages)
+        f"no page for the critical problem '{problem.text}'"
+        for problem in replayed.problems
+        if problem.severity == "critical"
+        and not problem.text.endswith(" times)")
+        and min(problem.end, last) - problem.start > LONGEST_DELAY_SECONDS
+        and not any(overlap(alert, problem) for alert in pages)
     ]
 
 

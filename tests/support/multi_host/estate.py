@@ -252,8 +252,8 @@ class Estate(Machines):
         with contextlib.suppress(ask.NotReady):
             status = {machine: self._etcd(self.address[machine], "/v3/maintenance/status") for machine in MACHINES}
             target_id = status["node-1"]["header"]["member_id"]
-            for machine, one in status.items():
-                if one.get("leader") == one["header"]["member_id"] != target_id:
+            for machine, state in status.items():
+                if state.get("leader") == state["header"]["member_id"] != target_id:
                     self._etcd(self.address[machine], "/v3/maintenance/transfer-leadership", {"targetID": target_id})
             return status["node-1"].get("leader") == target_id
         return False

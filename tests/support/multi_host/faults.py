@@ -82,9 +82,9 @@ def _pause_and_skew(estate):
     estate.set_clock("node-2", 300)
 
 
-def _drop_between(estate, one, other, match=""):
-    estate.drop([one], [other], match)
-    estate.drop([other], [one], match)
+def _drop_between(estate, first, other, match=""):
+    estate.drop([first], [other], match)
+    estate.drop([other], [first], match)
 
 
 def _unplug_node_2(estate):

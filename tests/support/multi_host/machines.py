@@ -44,20 +44,20 @@ class Machines:
         hosts = shown["hosts"]
         self.address = {name: host["address"] for name, host in hosts.items()} | {"outside": shown["monitor"]}
         self._namespace = {name: host["namespace"] for name, host in hosts.items()}
-        for one in self.machines if self._has_line else ():
-            for other in set(self.machines) - {one}:
+        for machine in self.machines if self._has_line else ():
+            for other in set(self.machines) - {machine}:
                 subprocess.run(
                     [
                         "ip",
                         "-n",
-                        hosts[one]["namespace"],
+                        hosts[machine]["namespace"],
                         "route",
                         "add",
                         self.address[other],
                         "via",
                         hosts[other]["line"],
                         "src",
-                        self.address[one],
+                        self.address[machine],
                     ],
                     check=True,
                 )
@@ -187,7 +187,7 @@ class Machines:
             self._filtering.add((host, table))
 
     def stop_dropping(self, table="fault"):
-        for host, _ in [one for one in self._filtering if one[1] == table]:
+        for host, _ in [machine for machine in self._filtering if machine[1] == table]:
             self._filtering.remove((host, table))
             self._nft(host, f"delete table ip {table}\n")
 

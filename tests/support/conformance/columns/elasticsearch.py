@@ -71,7 +71,7 @@ class Opensearch(Column):
 
     def await_removal(self, name):
         """The cluster shows no fault for 33 s. That phase must not be taken for the steady one, and slowed down."""
-        other = next(self.address(one) for one in self.names if one != name)
+        other = next(self.address(node) for node in self.names if node != name)
         wait(
             lambda: len(opensearch.request(other, "GET", "/_cluster/state/nodes?local=true")["nodes"]) == 2,
             f"the cluster to remove {name}",

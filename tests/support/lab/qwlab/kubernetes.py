@@ -85,20 +85,20 @@ def up(keeper, options):
     access = [*tls, "--authorization-always-allow-paths=/metrics"]
     if options.kubeadm:
         access = [f"--authentication-kubeconfig={config}", f"--authorization-kubeconfig={config}"]
-    for one in schedulers:
-        keeper.network.add_host(one)
+    for scheduler in schedulers:
+        keeper.network.add_host(scheduler)
         _start(
             keeper,
-            one,
+            scheduler,
             "scheduler",
-            one,
+            scheduler,
             [
                 "unshare",
                 "--uts",
                 "sh",
                 "-c",
                 'hostname "$0" && exec "$@"',
-                one,
+                scheduler,
                 os.path.join(options.programs, "kube-scheduler"),
                 *access,
                 f"--kubeconfig={config}",

@@ -68,7 +68,7 @@ def up(keeper, options):
             "node.name": name,
             "http.host": address,
             "transport.host": _loopback(address),
-            "discovery.seed_hosts": [_loopback(addresses[one]) for one in eligible],
+            "discovery.seed_hosts": [_loopback(addresses[node]) for node in eligible],
         }
         if name in eligible:
             settings["cluster.initial_cluster_manager_nodes"] = eligible

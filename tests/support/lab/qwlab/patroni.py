@@ -83,7 +83,8 @@ def up(keeper, options):
         keeper.wait(lambda address=address: has_started(address), f"{name} to run")
     keeper.wait(
         lambda: (
-            sum(one["state"] == "streaming" for one in status(addresses[0]).get("replication", [])) == len(names) - 1
+            sum(replica["state"] == "streaming" for replica in status(addresses[0]).get("replication", []))
+            == len(names) - 1
         ),
         "all replicas to stream",
     )

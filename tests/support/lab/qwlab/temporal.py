@@ -31,7 +31,7 @@ def up(keeper, options):
         str(PORT),
         "--log-level",
         "warn",
-        *(f"--dynamic-config-value={one}" for one in options.set),
+        *(f"--dynamic-config-value={setting}" for setting in options.set),
     ]
     process = keeper.process(name, "temporal", name, command)
     process.facts = {"address": address, "port": PORT}

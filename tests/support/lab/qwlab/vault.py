@@ -60,10 +60,10 @@ def up(keeper, options):
 
     def voters():
         return sum(
-            one["voter"]
-            for one in request(certificates, first, "GET", "storage/raft/configuration", token=token)["data"]["config"][
-                "servers"
-            ]
+            server["voter"]
+            for server in request(certificates, first, "GET", "storage/raft/configuration", token=token)["data"][
+                "config"
+            ]["servers"]
         )
 
     keeper.wait(lambda: voters() == len(names), "all nodes to be voters")

@@ -70,7 +70,7 @@ class Cluster(Column):
 
     def use(self, number):
         """Whether a client can write and read through some member."""
-        for name in sorted(self.names, key=lambda one: one != self.written_through):
+        for name in sorted(self.names, key=lambda member: member != self.written_through):
             with contextlib.suppress(*FAILURES):
                 self.use_through(name)
                 self.written_through = name
@@ -253,7 +253,7 @@ class Consul(consul.Consul, Cluster):
     def is_whole(self):
         return (
             super().is_whole()
-            and sum(one["Voter"] for one in self.request("GET", "operator/raft/configuration")["Servers"]) == 3
+            and sum(server["Voter"] for server in self.request("GET", "operator/raft/configuration")["Servers"]) == 3
         )
 
     def back_up(self):

@@ -165,8 +165,8 @@ def do_routine(run, routine):
     for cluster in run.clusters.values():
         {
             "rolling_restart": restart_in_turn,
-            "switchover": lambda one: one.fail_over(),
-            "backup": lambda one: one.back_up(),
-            "new_member": lambda one: one.replace(one.follower()),
+            "switchover": lambda cluster: cluster.fail_over(),
+            "backup": lambda cluster: cluster.back_up(),
+            "new_member": lambda cluster: cluster.replace(cluster.follower()),
         }[routine](cluster)
         run.await_recovery()

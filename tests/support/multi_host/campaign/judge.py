@@ -70,14 +70,14 @@ class _Judge:
         self._record, self._faults = record, record["faults"]
         self.verdict = Verdict(record["plan"]["seed"], record["plan"]["write_check"])
         self._sent = [
-            (one["at"], alert)
-            for one in record["notifications"]
-            for alert in one["alerts"]
+            (notification["at"], alert)
+            for notification in record["notifications"]
+            for alert in notification["alerts"]
             if alert["status"] == "firing"
         ]
         self._pages = [(at, alert) for at, alert in self._sent if alert["labels"].get("severity") == "critical"]
-        self._lost_data = any(one["lost_writes"] for one in record["clusters"].values()) or any(
-            one["mode"] == "wiped" for one in self._faults
+        self._lost_data = any(cluster["lost_writes"] for cluster in record["clusters"].values()) or any(
+            fault["mode"] == "wiped" for fault in self._faults
         )
 
     def _machines_in(self, text):
@@ -187,14 +187,14 @@ class _Judge:
     def counts(self):
         for name in self._record["clusters"]:
             seen, count = set(), 0
-            for one in self._record["notifications"]:
+            for notification in self._record["notifications"]:
                 new = {
                     alert["fingerprint"]
-                    for alert in one["alerts"]
+                    for alert in notification["alerts"]
                     if alert["status"] == "firing" and self._concerns(alert, name)
                 } - seen
                 seen |= new
-                seen -= {alert["fingerprint"] for alert in one["alerts"] if alert["status"] == "resolved"}
+                seen -= {alert["fingerprint"] for alert in notification["alerts"] if alert["status"] == "resolved"}
                 count += bool(new)
             if count:
                 self.verdict.counts.append(count / max(1, len(self._faults)))
@@ -215,10 +215,17 @@ class _Judge:
 
 
 def judge(record):
-    one = _Judge(record)
-    for score in (one.outages, one.faults, one.false_pages, one.diagnoses, one.counts, one.leftovers):
+    evaluation = _Judge(record)
+    for score in (
+        evaluation.outages,
+        evaluation.faults,
+        evaluation.false_pages,
+        evaluation.diagnoses,
+        evaluation.counts,
+        evaluation.leftovers,
+    ):
         score()
-    return one.verdict
+    return evaluation.verdict
 
 
 def scores(verdicts):
@@ -239,9 +246,9 @@ def scores(verdicts):
     return [
         (
             "Outages and lost writes that paged, with the write check",
-            *share(joined("must_page", lambda one: one.write_check), 1),
+            *share(joined("must_page", lambda result: result.write_check), 1),
         ),
-        ("The same without the write check", *share(joined("must_page", lambda one: not one.write_check), 0)),
+        ("The same without the write check", *share(joined("must_page", lambda result: not result.write_check), 0)),
         ("Lasting faults that raised an alert", *share(joined("alerted"), 1)),
         (
             "Runs that paged although clients were served and nothing was at risk",

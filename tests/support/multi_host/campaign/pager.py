@@ -39,16 +39,16 @@ class Pager:
         """Only the addresses of the receivers differ from the shipped file."""
         shipped = yaml.safe_load(pathlib.Path(ROOT, "deploy/alertmanager.yml").read_text())
         url = "http://{}:{}".format(*self._server.server_address)
-        slack = next(one for one in shipped["receivers"] if one["name"] == "slack")["slack_configs"][0]
+        slack = next(receiver for receiver in shipped["receivers"] if receiver["name"] == "slack")["slack_configs"][0]
         del slack["api_url_file"]
         receivers = [
             {
-                "name": one["name"],
-                "webhook_configs": [{"url": f"{url}/webhook/{one['name']}"}],
-                "slack_configs": [slack | {"api_url": f"{url}/slack/{one['name']}"}],
+                "name": receiver["name"],
+                "webhook_configs": [{"url": f"{url}/webhook/{receiver['name']}"}],
+                "slack_configs": [slack | {"api_url": f"{url}/slack/{receiver['name']}"}],
             }
-            for one in shipped["receivers"]
-            if "webhook_configs" in one
+            for receiver in shipped["receivers"]
+            if "webhook_configs" in receiver
         ]
         path.write_text(
             json.dumps(shipped | {"templates": [f"{ROOT}/deploy/quorumwatch.tmpl"], "receivers": receivers})

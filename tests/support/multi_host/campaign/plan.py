@@ -88,7 +88,7 @@ def _draw_fault(chance, systems, is_first):
         resource,
         mode,
         timing,
-        chance.choice([one for one in systems if one in able]),
+        chance.choice([system for system in systems if system in able]),
         chance.choice(("leader", "follower")),
         peer=chance.randrange(100),
         start=start,

@@ -64,10 +64,13 @@ class Run(Machines):
                 "highest_load": max(self._loads, default=0),
                 "machines": {machine: self.address[machine] for machine in self.machines},
                 "faults": [
-                    dataclasses.asdict(one.fault) | {"machines": one.machines, "began": one.began, "ended": one.ended}
-                    for one in injections
+                    dataclasses.asdict(injection.fault)
+                    | {"machines": injection.machines, "began": injection.began, "ended": injection.ended}
+                    for injection in injections
                 ],
-                "clusters": {one.name: self._experience_of(system, one) for system, one in self.clusters.items()},
+                "clusters": {
+                    cluster.name: self._experience_of(system, cluster) for system, cluster in self.clusters.items()
+                },
                 "still_firing": json.loads(self.get("pager", _ALERTMANAGER_PORT, "/api/v2/alerts")),
                 "notifications": list(pager.notifications),
                 "messages": list(pager.messages),
@@ -92,7 +95,7 @@ class Run(Machines):
     def revive(self, names):
         nodes = self.lab("show")["nodes"]
         for name in (name for name in names if nodes.get(name, {}).get("state") == "dead"):
-            cluster = next((one for one in self.clusters.values() if name in one.names), None)
+            cluster = next((candidate for candidate in self.clusters.values() if name in candidate.names), None)
             with contextlib.suppress(AssertionError):  # Another fault's repair has started it.
                 cluster.start_process(name) if cluster else self.lab("start", name)
 
@@ -202,8 +205,8 @@ class Run(Machines):
                     has_begun.wait(60)
                     time.sleep(20)
                     self._start_daemons(halted=injection.machines if injection.fault.resource == "host" else ())
-            for one in playing:
-                one.result()
+            for task in playing:
+                task.result()
         for host in (host for host in self._daemon_hosts if not (self.directory / host).exists()):
             self.start_daemon(host)
         return injections
