@@ -44,7 +44,7 @@ class LoopbackDemo(unittest.TestCase):
         self.prints("Ctrl-C removes all of it")
         self.shown = json.loads(self.shell("tests/support/lab/lab --dir build/demo show"))
         self.daemon = Daemon(*re.search(r"http://(\S+):(\d+)/ +status page", self.log.read_text()).groups())
-        self.is_healthy()
+        self.expect_healthy()
 
     def shell(self, command, code=0):
         done = subprocess.run([*self.prefix, "sh", "-ec", command], capture_output=True, text=True, check=False)
@@ -58,12 +58,12 @@ class LoopbackDemo(unittest.TestCase):
 
         until(printed, ALERT_DELAY + PATIENCE, lambda: f"{pattern} is not in:\n{self.log.read_text()}", pause=0.5)
 
-    def is_healthy(self):
+    def expect_healthy(self):
         self.daemon.expect_values("q_leaders", 1, 1, 1, 1)
         self.daemon.expect_values('q_replication_link_up{system=~"redis|postgres"}', 1, 1, 1)
         self.daemon.expect_values('q_consumer_status{status="ok"}', 1)
 
-    def notifies_and_recovers(self, faults):
+    def expect_notification_and_recovery(self, faults):
         for fault, alert in faults.items():
             self.assertNotIn(alert, self.log.read_text())
             self.shell(f"deploy/demo/break {fault}")
@@ -72,7 +72,7 @@ class LoopbackDemo(unittest.TestCase):
         self.shell("deploy/demo/heal")
         for alert in faults.values():
             self.prints(f"page: .* RESOLVED .* {alert}")
-        self.is_healthy()
+        self.expect_healthy()
         self.assertEqual(self.shell("deploy/demo/heal"), "nothing was broken\n")
 
     def processes(self):
@@ -126,7 +126,7 @@ class LoopbackDemo(unittest.TestCase):
         self.start(AS_USER)
         self.check_listeners()
         self.check_commands()
-        self.notifies_and_recovers(
+        self.expect_notification_and_recovery(
             {
                 "postgres-lag": "QuorumwatchReplicationLag: postgres",
                 "stream-dead-worker": "QuorumwatchConsumerStopped: redis",
@@ -140,7 +140,7 @@ class LoopbackDemo(unittest.TestCase):
     def test_root_in_a_container_is_notified_and_ctrl_c_leaves_nothing(self):
         self.start(AS_CONTAINER_ROOT)
         self.prints("runs on loopback")
-        self.notifies_and_recovers({"postgres-split": "QuorumwatchSplitBrain: postgres"})
+        self.expect_notification_and_recovery({"postgres-split": "QuorumwatchSplitBrain: postgres"})
         with self.leaving_nothing():
             self.demo.send_signal(signal.SIGINT)
             self.assertEqual(self.demo.wait(PATIENCE), 0)

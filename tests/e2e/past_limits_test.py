@@ -142,13 +142,15 @@ class PastLimits(unittest.TestCase):
             ]["result"]
             return {series["metric"]["system"] for series in result}
 
-        def shows(text, *systems):
+        def expect_systems(text, *systems):
             until(lambda: query(text) == set(systems), PATIENCE, lambda: f"{text}: {query(text)}")
 
         systems = [reply.__name__ for reply in expected]
-        shows('ALERTS{alertname="QuorumwatchMonitoringIncomplete", alertstate="firing", reason="limit"}', *systems)
-        shows("quorumwatch_probe_success == 1", *systems)
-        shows("quorumwatch_leaders == 1", "rabbitmq", "nats", "consul")
+        expect_systems(
+            'ALERTS{alertname="QuorumwatchMonitoringIncomplete", alertstate="firing", reason="limit"}', *systems
+        )
+        expect_systems("quorumwatch_probe_success == 1", *systems)
+        expect_systems("quorumwatch_leaders == 1", "rabbitmq", "nats", "consul")
         with open(daemon.log, encoding="utf-8") as file:
             log = file.read()
         for warning in expected.values():

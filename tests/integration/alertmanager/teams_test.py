@@ -137,7 +137,7 @@ class Teams(Watching):
             (alert["labels"] for alert in found if alert["state"] == state), key=lambda labels: labels["consumer_group"]
         )
 
-    def both_fire_for(self, *groups):
+    def expect_both_to_fire_for(self, *groups):
         for server in ("daemon", "prometheus"):
             until(
                 lambda server=server: (
@@ -179,7 +179,7 @@ class Teams(Watching):
             "daemon", self.daemon, "run", "--config.file=quorumwatch.yml", f"--web.listen-address={self.at['daemon']}"
         )
 
-        self.both_fire_for("billing", "nightly-archive")
+        self.expect_both_to_fire_for("billing", "nightly-archive")
         until(lambda: len(pages) >= 2, PATIENCE, lambda: f"pages: {pages}")
         self.assertNotIn("nightly-export", [alert["consumer_group"] for alert in self.alerts("daemon", "pending")])
         eventually(lambda: self.assertIn("lag exceeds the threshold of 2 min", self.get("daemon", "/")))
@@ -216,7 +216,7 @@ class Teams(Watching):
         before = round_number()
         self.write("quorumwatch.yml", DAEMON.format(critical="1h", **self.at))
         daemon.send_signal(signal.SIGHUP)
-        self.both_fire_for("nightly-archive")
+        self.expect_both_to_fire_for("nightly-archive")
         self.assertGreater(round_number(), before)
 
 
