@@ -90,7 +90,7 @@ class Etcd final : public Probe {
         locks_(context.memory.keep<Locks>({}, context, options.locks)),
         service_(cluster_, context.memory),
         read_check_(context.clock, options.read_check),
-        write_check_(WriteCheck::make(context, options.write_check)) {
+        write_check_(context, options.write_check) {
     // Status 401 only means that the token has expired; log_in() has its own pause.
     const BackoffHttpClient::Rejections rejections{std::bind_front(&Etcd::refusal_in, this)};
     for (auto& member : members) {
@@ -123,8 +123,8 @@ class Etcd final : public Probe {
     if (second_look) co_return facts;
     service_.add_facts(answers, cluster_, facts);
     if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
-    co_await check_reads(answers, facts, write_check_->is_enabled() ? half_way(deadline) : deadline);
-    co_await write_check_->run_on_leader(std::bind_front(&Etcd::write, this), facts, deadline);
+    co_await check_reads(answers, facts, write_check_.is_enabled() ? half_way(deadline) : deadline);
+    co_await check_writes(facts, deadline);
     co_return facts;
   }
 
@@ -167,12 +167,19 @@ class Etcd final : public Probe {
     co_return is_range ? CheckResult::succeeded() : CheckResult::skipped(error.message());
   }
 
-  Task<CheckResult> write(const std::string& leader, SteadyTime deadline) {
-    if (std::exchange(written_to_, leader) != leader) {
-      const auto& address = *std::ranges::find(addresses_, leader, &net::HostPort::print);
-      writer_ = std::make_shared<EtcdWriter>(context_, address, tls_, username_, password_);
+  Task<void> check_writes(Facts& into, SteadyTime deadline) {
+    std::vector<std::string> voters;
+    for (const auto& claim : into.claims) {
+      if (claim.votes) voters.push_back(claim.member);
     }
-    return EtcdWriter::write(writer_, deadline);
+
+    const auto connect = [this](const std::string& member) -> WriteCheck::Write {
+      const auto& address = *std::ranges::find(addresses_, member, &net::HostPort::print);
+      return std::bind_front(
+          &EtcdWriter::write,
+          std::make_shared<EtcdWriter>(context_, address, tls_, username_, password_, write_token_));
+    };
+    return write_check_.run(WriteRoute::leader_or(std::move(voters)), connect, into, deadline);
   }
 
   Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
@@ -397,9 +404,8 @@ class Etcd final : public Probe {
   std::shared_ptr<Locks> locks_;
   EtcdService service_;
   ReadCheck read_check_;
-  std::shared_ptr<WriteCheck> write_check_;
-  std::string written_to_;
-  std::shared_ptr<EtcdWriter> writer_;
+  WriteCheck write_check_;
+  std::shared_ptr<Secret> write_token_ = std::make_shared<Secret>();
   std::vector<std::unique_ptr<BackoffHttpClient>> clients_;
   std::vector<std::unique_ptr<BackoffHttpClient>>
       peers_;  ///< at their peer addresses; empty: not asked there
@@ -438,7 +444,7 @@ ProbeMaker read(config::Fields& fields) {
                         "keys with a lease. Each is a scope. The user needs read permission on them.");
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "a linearizable read");
-  options.write_check = write_check_field(fields, "putting the key `quorumwatch/write-check`");
+  options.write_check = write_check_field(fields, "committing a transaction that changes no key");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto tls = context.tls(options.access.tls);
     if (!tls) return std::unexpected(tls.error());
@@ -479,7 +485,7 @@ const ProbeKind kEtcd{
         "unavailable, GET /health from one member. With `peer_port`, GET /raft/probing for the clock, and "
         "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive. The "
         "read check sends a linearizable /v3/cluster/member/list, or /v3/kv/range "
-        "on 3.4 (no permissions required). The write check sends /v3/kv/put over a second connection.",
+        "on 3.4 (no permissions required). The write check sends /v3/kv/txn over a second connection.",
     .metrics = kFamilies,
     .read = read,
     .runbook_variables = add_etcd_variables,

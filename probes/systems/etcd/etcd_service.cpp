@@ -93,14 +93,15 @@ EtcdRead etcd_linearizable_read(const wire::EtcdStatus& status) {
 }
 
 EtcdWriter::EtcdWriter(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls,
-                       std::string username, Secret password)
+                       std::string username, Secret password, std::shared_ptr<Secret> token)
     : username_(std::move(username)),
       password_(std::move(password)),
+      token_(std::move(token)),
       client_(context.net, context.clock, std::move(to), std::move(tls), {},
               {std::bind_front(&EtcdWriter::refusal_in, this)}) {}
 
 Error EtcdWriter::refusal_in(const net::HttpReply& reply) const {
-  const std::array secrets{password_, token_};
+  const std::array secrets{password_, *token_};
   return wire::read_etcd_refusal(reply.status, mask_secrets(reply.body, secrets, 4096));
 }
 
@@ -108,11 +109,11 @@ Task<Result<std::string>> EtcdWriter::post(std::string path, std::string body, S
   net::HttpRequest request("POST", std::move(path));
   request.body = std::move(body);
   request.headers.emplace_back("Content-Type", "application/json");
-  if (!token_.empty()) request.headers.emplace_back("Authorization", token_.reveal());
+  if (!token_->empty()) request.headers.emplace_back("Authorization", token_->reveal());
   auto reply = co_await client_.exchange(std::move(request), deadline);
   if (!reply) {
     // The cluster may return with a shorter log, and would then hold requests with this token.
-    token_ = Secret();
+    *token_ = Secret();
     co_return std::unexpected(reply.error());
   }
   if (reply->status != 200) co_return std::unexpected(refusal_in(*reply));
@@ -120,18 +121,21 @@ Task<Result<std::string>> EtcdWriter::post(std::string path, std::string body, S
 }
 
 Task<CheckResult> EtcdWriter::write(std::shared_ptr<EtcdWriter> self, SteadyTime deadline) {
-  const auto put = fmt::format(R"({{"key":"{}"}})", net::base64("quorumwatch/write-check"));
-  auto written = co_await self->post("/v3/kv/put", put, deadline);
+  // Without a condition, the failure branch never runs. Its put still makes etcd commit the transaction, and
+  // refuse it when the quota is reached.
+  const auto transaction = fmt::format(R"({{"failure":[{{"request_put":{{"key":"{}"}}}}]}})",
+                                       net::base64("quorumwatch/write-check"));
+  auto written = co_await self->post("/v3/kv/txn", transaction, deadline);
   const auto status = written ? std::nullopt : codes::http_status(written.error());
   // A missing or outdated token.
   if (!self->username_.empty() && (status == 400U || status == 401U)) {
-    self->token_ = Secret();
+    *self->token_ = Secret();
     const auto login = co_await self->post(
         "/v3/auth/authenticate", wire::make_etcd_login(self->username_, self->password_.reveal()), deadline);
     auto token = login ? wire::parse_etcd_token(*login) : login;
     if (!token) co_return etcd_write_failure(token.error());
-    self->token_ = Secret(std::move(*token));
-    written = co_await self->post("/v3/kv/put", put, deadline);
+    *self->token_ = Secret(std::move(*token));
+    written = co_await self->post("/v3/kv/txn", transaction, deadline);
   }
   co_return written ? CheckResult::succeeded() : etcd_write_failure(written.error());
 }

@@ -31,11 +31,12 @@ struct EtcdRead {
 };
 EtcdRead etcd_linearizable_read(const wire::EtcdStatus& status);
 
-/// The write check's connection to one leader. It has its own token, because a login can hang like a write.
+/// The write check's connection to one member. The check logs in by itself, because a login can hang like a
+/// write. Its connections share a token, because each login costs etcd a bcrypt comparison.
 class EtcdWriter {
  public:
   EtcdWriter(const ProbeContext& context, net::HostPort to, std::shared_ptr<net::TlsContext> tls,
-             std::string username, Secret password);
+             std::string username, Secret password, std::shared_ptr<Secret> token);
   static Task<CheckResult> write(std::shared_ptr<EtcdWriter> self, SteadyTime deadline);
 
  private:
@@ -43,7 +44,8 @@ class EtcdWriter {
   Error refusal_in(const net::HttpReply& reply) const;
 
   std::string username_;
-  Secret password_, token_;
+  Secret password_;
+  std::shared_ptr<Secret> token_;
   BackoffHttpClient client_;
 };
 

@@ -1046,7 +1046,7 @@ TEST_F(EtcdProbe, ReportsTheRevisionTheLogAndAFailedRead) {
   auto leader = member("leader");
   at(leader, "POST /v3/kv/range").status = 503;
   at(leader, "POST /v3/kv/range").body = R"({"message":"etcdserver: request timed out"})";
-  at(leader, "POST /v3/kv/put").body = "{}";
+  at(leader, "POST /v3/kv/txn").body = "{}";
   serve(always(leader));
   serve(always(member("follower")));
   make("write_check: true");
@@ -1056,8 +1056,21 @@ TEST_F(EtcdProbe, ReportsTheRevisionTheLogAndAFailedRead) {
   EXPECT_EQ(facts.service.at(0).outcome, ServiceOutcome::unavailable);
   EXPECT_THAT(facts.service.at(0).reason, HasSubstr("request timed out"));
   EXPECT_EQ(facts.service.back().outcome, ServiceOutcome::succeeded);
-  EXPECT_EQ(servers_[0]->count("POST /v3/kv/put"), 1U);
-  EXPECT_EQ(servers_[1]->count("POST /v3/kv/put"), 0U);
+  EXPECT_EQ(servers_[0]->count("POST /v3/kv/txn"), 1U);
+  EXPECT_EQ(servers_[1]->count("POST /v3/kv/txn"), 0U);
+}
+
+TEST_F(EtcdProbe, WritesThroughAFollowerIfTheLeaderFails) {
+  auto leader = member("leader");
+  auto follower = member("follower");
+  at(leader, "POST /v3/kv/txn").status = 503;
+  at(follower, "POST /v3/kv/txn").body = "{}";
+  serve(always(leader));
+  serve(always(follower));
+  make("write_check: true");
+  const auto facts = ask();
+  EXPECT_EQ(facts.service.back().outcome, ServiceOutcome::succeeded);
+  EXPECT_EQ(servers_[1]->count("POST /v3/kv/txn"), 1U);
 }
 
 }  // namespace
