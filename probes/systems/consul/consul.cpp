@@ -67,8 +67,7 @@ struct ConsulPeer {
 
 class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
  public:
-  Consul(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
-         const Options& options)
+  Consul(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
       : MemberProbe(context.clock, std::move(members)),
         pool_(context.pool),
         clock_profile_(options.clock_profile),
@@ -78,8 +77,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
         locks_(context.memory.keep<Locks>("", context, options.locks)),
         voters_(context),
         read_check_(context.clock, options.read_check),
-        write_check_(WriteCheck::make(context, options.write_check)),
-        writers_(std::move(writers)) {}
+        write_check_(context, options.write_check) {}
 
  private:
   /// The claim is read first, and a failure of a later request does not discard it.
@@ -127,8 +125,24 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     const auto request = [this](const std::string& member, SteadyTime until) {
       return check_consul_read(&client_of(member), until);
     };
-    co_await read_check_.run(std::move(members), request, into, writers_ ? half_way(deadline) : deadline);
-    co_await write_check_->run_on_leader(std::bind_front(&check_consul_write, writers_), into, deadline);
+    co_await read_check_.run(std::move(members), request, into,
+                             write_check_.is_enabled() ? half_way(deadline) : deadline);
+    co_await check_writes(answers, into, deadline);
+  }
+
+  Task<void> check_writes(std::span<const Answer<ConsulReplies>> answers, Facts& into, SteadyTime deadline) {
+    auto route = WriteRoute::leader_or({});
+    for (const auto& answer : answers) route.members.push_back(answer.member);
+    if (several_datacenters()) {
+      route = WriteRoute::none(CheckResult::impossible(
+          GapReason::unsupported,
+          "the members belong to several datacenters: configure one target per datacenter"));
+    }
+
+    const auto connect = [this](const std::string& member) -> WriteCheck::Write {
+      return std::bind_front(&check_consul_write, client_of(member).sibling());
+    };
+    return write_check_.run(std::move(route), connect, into, deadline);
   }
 
   Task<void> add_history(Facts& facts) override {
@@ -301,8 +315,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
   std::shared_ptr<Locks> locks_;
   ConsulVoters voters_;
   ReadCheck read_check_;
-  std::shared_ptr<WriteCheck> write_check_;
-  std::shared_ptr<HttpWriters> writers_;  ///< null without the write check
+  WriteCheck write_check_;
 };
 
 ProbeMaker read(config::Fields& fields) {
@@ -317,15 +330,13 @@ ProbeMaker read(config::Fields& fields) {
       "Keys of locks and semaphores (for `consul lock NAME`, the key is NAME/.lock). Each key is a scope.");
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "a consistent read of the catalog");
-  options.write_check = write_check_field(fields, "putting the key `quorumwatch/write-check`");
+  options.write_check = write_check_field(fields, "committing a delete that matches no key");
 
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const HttpMember::Token token("X-Consul-Token", options.token.value);
     auto members = HttpMember::make(context, options.access, token);
     if (!members) return std::unexpected(members.error());
-    auto writers = HttpWriters::make(options.write_check, context, options.access, token);
-    if (!writers) return std::unexpected(writers.error());
-    return std::make_unique<Consul>(context, std::move(*members), std::move(*writers), options);
+    return std::make_unique<Consul>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }
@@ -369,7 +380,7 @@ const ProbeKind kConsul{
     .asks =
         "GET /v1/agent/self (ACL: agent:read), /v1/operator/raft/configuration (operator:read) and "
         "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read). "
-        "The read check gets /v1/catalog/node (no permission). The write check puts "
+        "The read check gets /v1/catalog/node (no permission). The write check sends a conditional DELETE of "
         "/v1/kv/quorumwatch/write-check over a second connection (key:write).",
     .metrics = kFamilies,
     .read = read,

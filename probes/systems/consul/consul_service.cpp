@@ -20,14 +20,17 @@ Task<CheckResult> check_consul_read(HttpMember* server, SteadyTime deadline) {
   return check_http_read(server, "/v1/catalog/node/quorumwatch-read-check?consistent", deadline);
 }
 
-Task<CheckResult> check_consul_write(std::shared_ptr<HttpWriters> writers, std::string leader,
-                                     SteadyTime deadline) {
-  auto& server = writers->to(leader);
-  net::HttpRequest request("PUT", "/v1/kv/quorumwatch/write-check");
-  request.body = "1";
-  const auto reply = co_await server.exchange(std::move(request), deadline);
+Task<CheckResult> check_consul_write(std::shared_ptr<HttpMember> server, SteadyTime deadline) {
+  // No key has the index 1. Consul compares it only after it has committed the request.
+  net::HttpRequest request("DELETE", "/v1/kv/quorumwatch/write-check?cas=1");
+  const auto reply = co_await server->exchange(std::move(request), deadline);
   if (reply && reply->status == 200) co_return CheckResult::succeeded();
-  co_return http_check_failure(reply ? server.refusal_in(*reply) : reply.error(),
+
+  if (reply && reply->status == 429 && reply->body.contains("concurrent connections")) {
+    co_return CheckResult::impossible(
+        GapReason::limit, "the daemon's address has too many connections: raise http_max_conns_per_client");
+  }
+  co_return http_check_failure(reply ? server->refusal_in(*reply) : reply.error(),
                                "the token needs key:write on quorumwatch/write-check");
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 #include <memory>
-#include <string>
 
 #include "probes/common/service/http_checks.hpp"
 #include "probes/systems/consul/wire/consul_reply.hpp"
@@ -11,7 +10,6 @@ namespace qw::probes {
 void add_consul_evidence(const LeadershipClaim& claim, const wire::ConsulSelf& self, Facts& into);
 
 Task<CheckResult> check_consul_read(HttpMember* server, SteadyTime deadline);
-Task<CheckResult> check_consul_write(std::shared_ptr<HttpWriters> writers, std::string leader,
-                                     SteadyTime deadline);
+Task<CheckResult> check_consul_write(std::shared_ptr<HttpMember> server, SteadyTime deadline);
 
 }  // namespace qw::probes

@@ -31,14 +31,17 @@ class Consul(Column):
         self.restore()
 
     def prepare_write_check(self):
-        if not any(one["Name"] == "quorumwatch-write-check" for one in self.request("GET", "acl/policies")):
-            token = next(
-                one
-                for one in self.request("GET", "acl/tokens")
-                if any(policy["Name"] == "quorumwatch" for policy in one.get("Policies") or [])
-            )
-            self.variables["ACCESSOR_ID"] = token["AccessorID"]
-            self.paste("consul-write-check")
+        self.variables["ACCESSOR_ID"] = self.accessor_id()
+        self.paste("consul-write-check")
+
+    def accessor_id(self):
+        """Fails unless the setup has created exactly one token."""
+        (token,) = (
+            token
+            for token in self.request("GET", "acl/tokens")
+            if any(policy["Name"] == "quorumwatch" for policy in token.get("Policies") or [])
+        )
+        return token["AccessorID"]
 
     def keys(self):
         return {"members": self.members(), "token_file": self.secret, "locks": [self.named]}
@@ -66,17 +69,16 @@ class Consul(Column):
         """The daemons keep their token."""
         token = Path(self.path(self.secret)).read_text(encoding="ascii").strip()
         super().wipe()
-        for one in self.request("GET", "acl/tokens"):
-            if any(policy["Name"] == "quorumwatch" for policy in one.get("Policies") or []):
-                self.request("DELETE", f"acl/token/{one['AccessorID']}")
         self.request("PUT", "acl/token", {"SecretID": token, "Policies": [{"Name": "quorumwatch"}]})
-        self.write(self.secret, token)
 
     def replace(self, name):
         self.shell(f"consul leave -http-addr={self.address(name)}:8500")
         self.lab("kill", name)
         self.erase(name, "consul.json")
         self.start_member(name)
+        self.await_voters()
+
+    def await_voters(self):
         wait(
             lambda: (
                 sum(server["Voter"] for server in self.request("GET", "operator/raft/configuration")["Servers"]) == 3

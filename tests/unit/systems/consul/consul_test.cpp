@@ -319,14 +319,23 @@ TEST(Consul, AFailedConsistentReadAndUncommittedEntriesAreReported) {
   EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "read"), 1);
 }
 
-TEST(Consul, TheWriteCheckUsesTheLeaderAndNamesAMissingPermission) {
-  const std::string put = "PUT /v1/kv/quorumwatch/write-check HTTP/1.1";
+TEST(Consul, AConnectionLimitOfTheDaemonsAddressIsNoOutage) {
   auto leader = replies(http(self({.state = "Leader"})));
-  leader[put] = http("true");
+  leader["DELETE /v1/kv/quorumwatch/write-check?cas=1 HTTP/1.1"] =
+      http("Your IP is issuing too many concurrent connections", "429 Too Many Requests");
+  TextCluster cluster(kConsul, {leader}, "write_check: true");
+  EXPECT_THAT(cluster.warnings(), HasSubstr("http_max_conns_per_client"));
+  EXPECT_FALSE(cluster.value("quorumwatch_service_up", "operation", "write"));
+}
+
+TEST(Consul, TheWriteCheckUsesTheLeaderAndNamesAMissingPermission) {
+  const std::string write = "DELETE /v1/kv/quorumwatch/write-check?cas=1 HTTP/1.1";
+  auto leader = replies(http(self({.state = "Leader"})));
+  leader[write] = http("true");
   TextCluster two(kConsul, {replies(http(self({.number = 2, .leader = 1}))), leader}, "write_check: true");
   EXPECT_EQ(two.round().facts->service.back().member, two.name(1));
   EXPECT_EQ(two.value("quorumwatch_service_checked", "operation", "write"), 1);
-  two.member(1)[put] = http("Permission denied", "403 Forbidden");
+  two.member(0)[write] = two.member(1)[write] = http("Permission denied", "403 Forbidden");
   two.run_round();
   EXPECT_THAT(two.warnings(), HasSubstr("needs key:write"));
   EXPECT_FALSE(two.value("quorumwatch_service_up", "operation", "write"));
