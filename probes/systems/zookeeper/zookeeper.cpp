@@ -71,7 +71,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
         history_(context.memory.keep<ZookeeperHistory>()),
         peers_(context.memory.keep_each<ZookeeperPeer>(options.access.member_names())),
         write_path_(options.write_path),
-        write_check_(WriteCheck::make(context, options.write_check)) {}
+        write_check_(context, options.write_check) {}
 
  private:
   Task<Result<ZookeeperAnswer>> query_member(TextClient& member, bool is_confirmation,
@@ -149,14 +149,25 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     }
     into.service.push_back(
         not_verified(Operation::read, "a read needs a session, and opening a session is a write"));
-    co_await write_check_->run_on_leader(std::bind_front(&Zookeeper::write, this), into, deadline);
+    co_await check_writes(answers, into, deadline);
   }
 
-  Task<CheckResult> write(const std::string& leader, SteadyTime deadline) {
-    if (std::exchange(written_to_, leader) != leader)
-      writer_ = std::make_shared<ZookeeperWriter>(client_of(leader).connector().sibling("write check"),
-                                                  write_path_);
-    return ZookeeperWriter::write(writer_, deadline);
+  Task<void> check_writes(std::span<const ZookeeperAnswer> answers, Facts& into, SteadyTime deadline) {
+    std::vector<std::string> serving;
+    for (const auto& answer : answers) {
+      if (answer.state.srvr.mode) serving.push_back(answer.member);
+    }
+    // A follower serves clients only while it has a leader, which leaderServes=no hides from the probe.
+    const bool is_leader_hidden = std::ranges::any_of(
+        answers, [answers](const auto& answer) { return may_be_hidden_leader(answer, answers); });
+    const auto route = is_leader_hidden ? WriteRoute::any_of(serving) : WriteRoute::leader_or(serving);
+
+    const auto connect = [this](const std::string& member) -> WriteCheck::Write {
+      auto connector = client_of(member).connector().sibling("write check");
+      return std::bind_front(&ZookeeperWriter::write,
+                             std::make_shared<ZookeeperWriter>(std::move(connector), write_path_));
+    };
+    return write_check_.run(route, connect, into, deadline);
   }
 
   /// Without `mntr`, every member that was never seen as an observer counts as a voter, including one that
@@ -263,9 +274,8 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
 
   std::shared_ptr<ZookeeperHistory> history_;
   ProbeMemory::ByMember<ZookeeperPeer> peers_;
-  std::string write_path_, written_to_;
-  std::shared_ptr<WriteCheck> write_check_;
-  std::shared_ptr<ZookeeperWriter> writer_;
+  std::string write_path_;
+  WriteCheck write_check_;
   std::size_t most_voters_ = 0;  ///< the upper bound that follows from the observed majorities
   SteadyTime next_mntr_{};
 };
@@ -275,11 +285,13 @@ ProbeMaker read(config::Fields& fields) {
   options.access =
       read_access(fields, kPort, "Client address of every member, including observers (default port 2181).");
   unused_read_check_field(fields);
-  options.write_check = write_check_field(fields, "updating a node", [&options](config::Fields& inner) {
-    inner.optional("path", &options.write_path, "The node. It is created if it does not exist.");
-    inner.check("path", options.write_path.starts_with('/') && !options.write_path.ends_with('/'),
-                "must start with '/' and must not end with '/'");
-  });
+  options.write_check = write_check_field(
+      fields, "committing an update that changes no znode", [&options](config::Fields& inner) {
+        inner.optional("path", &options.write_path,
+                       "The znode that the update names. It does not have to exist.");
+        inner.check("path", options.write_path.starts_with('/') && !options.write_path.ends_with('/'),
+                    "must start with '/' and must not end with '/'");
+      });
 
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto clients = TextClient::make(context, options.access);
@@ -307,8 +319,8 @@ const ProbeKind kZookeeper{
     .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
     .asks =
         "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` on the leader if it "
-        "is in 4lw.commands.whitelist. No permissions are required. The write check opens a session with the "
-        "leader and sets the data of one node.",
+        "is in 4lw.commands.whitelist. No permissions are required. The write check opens a session with one "
+        "server and sends a setData whose version does not match.",
     .metrics = kZookeeperFamilies,
     .read = read,
     .runbook_variables = add_zookeeper_variables,

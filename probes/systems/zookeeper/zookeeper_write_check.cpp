@@ -26,9 +26,8 @@ Task<Result<wire::zookeeper::Code>> ZookeeperWriter::write_node(SteadyTime deadl
     session ? connector_.succeeded() : connector_.failed(session.error());
     if (!session) co_return std::unexpected(session.error().within("opening a session"));
   }
-  auto reply = co_await exchange(wire::zookeeper::write_set_data(path_), deadline);
-  if (reply && wire::zookeeper::read_code(*reply) == wire::zookeeper::Code::no_node)
-    reply = co_await exchange(wire::zookeeper::write_create(path_), deadline);
+
+  const auto reply = co_await exchange(wire::zookeeper::write_failing_update(path_), deadline);
   if (!reply) co_return std::unexpected(reply.error());
   co_return wire::zookeeper::read_code(*reply);
 }
@@ -42,19 +41,19 @@ Task<CheckResult> ZookeeperWriter::write(std::shared_ptr<ZookeeperWriter> self, 
   }
   switch (*code) {
     case Code::ok:
-    case Code::node_exists:  // another daemon was faster
-      co_return CheckResult::succeeded();
     case Code::no_node:
-      co_return CheckResult::impossible(GapReason::missing, "create the node " + self->path_);
-    case Code::no_auth:
+    case Code::bad_version:
+      co_return CheckResult::succeeded();
+    case Code::no_auth:  // With enableEagerACLCheck, this reply needs no commit.
       co_return CheckResult::impossible(
           GapReason::permission,
-          fmt::format("create the node {} with an ACL that lets the daemon write", self->path_));
+          fmt::format("the ACL of {} denies the write: set write_check.path to a znode that does not exist",
+                      self->path_));
+    case Code::bad_arguments:
+      co_return CheckResult::impossible(GapReason::missing, "set write_check.path to a valid znode path");
     case Code::sasl_required:
       co_return CheckResult::impossible(GapReason::permission,
                                         "the server requires SASL, which is not supported");
-    case Code::quota_exceeded:
-      co_return CheckResult::refused("the quota is exceeded");
   }
   co_return CheckResult::unavailable(
       fmt::format("the server returns the error code {}", std::to_underlying(*code)));

@@ -8,7 +8,7 @@
 
 namespace qw::probes {
 
-/// The write check's session with one leader.
+/// The write check's session with one server.
 class ZookeeperWriter {
  public:
   ZookeeperWriter(Connector connector, std::string path)

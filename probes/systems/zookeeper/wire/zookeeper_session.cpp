@@ -17,11 +17,6 @@ std::string jute_bytes(std::string_view bytes) {
   return jute_int(bytes.size()).append(bytes);
 }
 
-/// Requests are sent one at a time, so all have the same ID.
-std::string jute_request(std::size_t type, std::string_view path, std::string_view rest) {
-  return jute_bytes((jute_int(1) + jute_int(type) + jute_bytes(path) + jute_bytes("")).append(rest));
-}
-
 }  // namespace
 
 std::string write_connect() {
@@ -31,16 +26,11 @@ std::string write_connect() {
                     jute_bytes(std::string(16, '\0')) + '\0');
 }
 
-std::string write_set_data(std::string_view path) {
-  constexpr std::size_t kSetData = 5, kAnyVersion = 0xFFFF'FFFF;
-  return jute_request(kSetData, path, jute_int(kAnyVersion));
-}
-
-std::string write_create(std::string_view path) {
-  constexpr std::size_t kCreate = 1, kAllPermissions = 31;
-  return jute_request(
-      kCreate, path,
-      jute_int(1) + jute_int(kAllPermissions) + jute_bytes("world") + jute_bytes("anyone") + jute_int(0));
+std::string write_failing_update(std::string_view path) {
+  // Requests are sent one at a time, so all have the same ID. Versions count up from 0, and -1 matches any.
+  constexpr std::size_t kRequestId = 1, kSetData = 5, kVersionMinusTwo = 0xFFFF'FFFE;
+  return jute_bytes(jute_int(kRequestId) + jute_int(kSetData) + jute_bytes(path) + jute_bytes("") +
+                    jute_int(kVersionMinusTwo));
 }
 
 Result<std::size_t> read_length(std::string_view head) {

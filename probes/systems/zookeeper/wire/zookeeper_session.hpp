@@ -13,17 +13,16 @@ namespace qw::wire::zookeeper {
 /// Values of KeeperException.Code.
 enum class Code : std::int16_t {
   ok = 0,
+  bad_arguments = -8,
   no_node = -101,
   no_auth = -102,
-  node_exists = -110,
+  bad_version = -103,
   sasl_required = -124,
-  quota_exceeded = -125,
 };
 
 std::string write_connect();
-std::string write_set_data(std::string_view path);
-/// An empty persistent node that anyone may change.
-std::string write_create(std::string_view path);
+/// A setData with a version that does not match. The ensemble commits an error transaction before it replies.
+std::string write_failing_update(std::string_view path);
 
 inline constexpr std::size_t kLengthBytes = 4;
 /// The size of the reply that follows. Errors: protocol.
