@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
 
-parts=(suite extended tidy optimised promql versions recipes conformance long packages kubernetes platforms tsan asan fuzz)
+parts=(suite extended tidy optimised promql versions recipes conformance harmless long packages kubernetes platforms tsan asan fuzz)
 
 select_parts() {
   local part
@@ -81,6 +81,8 @@ deep_recipes() {
 }
 
 deep_conformance() { QW_HANG_SECONDS=600 might "conformance" tests/integration/conformance/run ${QW_RECORD:+--record}; }
+
+deep_harmless() { might "harmless write checks" tests/integration/conformance/harmless; }
 
 deep_long() {
   might "one fault, one page" tests/deep/multi_host

@@ -12,6 +12,7 @@ import sys
 import unittest
 
 from support.lab.qwlab import chrony
+from support.conformance.harmless.columns import COLUMNS as HARMLESS_COLUMNS
 from support.pasting import ALL_BLOCKS, BLOCKS, SYSTEM_PAGES, WITHIN, Pasting, commands
 from support.paths import ROOT
 from support.waiting import eventually
@@ -333,10 +334,11 @@ class Accounts(Pasting):
 
     def test_every_block_of_the_page_is_used(self):
         text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
-        text += "".join(path.read_text(encoding="utf-8") for folder in ("integration", "support/conformance/columns")
+        text += "".join(path.read_text(encoding="utf-8") for folder in ("integration", "support/conformance")
                         for path in pathlib.Path(ROOT, "tests", folder).rglob("*.py"))
         self.assertEqual(len(BLOCKS), len(ALL_BLOCKS), "two blocks have the same name")
-        for block in ALL_BLOCKS:
+        in_setups = {info for column in HARMLESS_COLUMNS.values() for info in column.setup_blocks}
+        for block in (block for block in ALL_BLOCKS if block.info not in in_setups):
             kind, name, *_ = block.info.split()
             call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"(configure|ask|printed)\(\"{name}\"",
                     "conf": rf"(admit\(|BLOCKS\[)\"(conf )?{name}( [a-z.]+)?\""}[kind]

@@ -4,6 +4,8 @@ from pathlib import Path
 
 from support.conformance import cell
 from support.conformance.columns import COLUMNS
+from support.conformance.harmless.columns import COLUMNS as HARMLESS_COLUMNS
+from support.conformance.harmless.scenarios import SCENARIOS as HARMLESS_SCENARIOS
 from support.conformance.scenarios import CHECKED, SCENARIOS
 from support.paths import ROOT
 
@@ -15,6 +17,30 @@ def _table(headings, rows):
     return "\n".join(
         [f"| {' | '.join(headings)} |", "|---" * len(headings) + "|", *(f"| {' | '.join(row)} |" for row in rows)]
     )
+
+
+def _harmlessness():
+    notes = {}
+
+    def mark(column, scenario):
+        if reason := column.inapplicable.get(scenario):
+            return f"({notes.setdefault(reason, len(notes) + 1)})"
+        return "✓"
+
+    return [
+        "## Harmlessness scenarios",
+        "Each setup runs the commands in the system's guide twice, and three daemons then check writes. In every "
+        "scenario, the application's data must stay unchanged, and no false page may fire.",
+        _table(("Scenario", "What happens"), [(f"`{name}`", text) for name, (_, text) in HARMLESS_SCENARIOS.items()]),
+        _table(
+            ("Setup", *HARMLESS_SCENARIOS),
+            [
+                (f"`{name}`", *(mark(column, scenario) for scenario in HARMLESS_SCENARIOS))
+                for name, column in HARMLESS_COLUMNS.items()
+            ],
+        ),
+        "\n".join(f"{number}. {reason}" for reason, number in notes.items()),
+    ]
 
 
 def _generated():
@@ -75,6 +101,7 @@ def _generated():
                 cells,
                 "\n".join(f"{number}. {reason}" for number, reason in enumerate(notes, 1)),
                 *(["## Known gaps", _table(("Setup", "Scenario", "Gap"), gaps)] if gaps else []),
+                *_harmlessness(),
             ]
         )
         + "\n"

@@ -132,6 +132,20 @@ class Harmless:
         yield
         self.heal()
 
+    # Helpers.
+
+    def daemon_connections(self):
+        """The connections of all daemons to all members."""
+        members = " or ".join(f"dst {address}" for address in self.addresses())
+        lists = [self.in_network_of(name, "ss", "-Htn", "state", "established", members) for name in self.fleet.daemons]
+        return sum(len(text.splitlines()) for text in lists)
+
+    def preallocated_bytes_used(self, name, pattern):
+        """The size of a member's log files, without their trailing zeros."""
+        files = list(Path(self.path("lab/data"), name).glob(pattern))
+        self.assertTrue(files, pattern)
+        return sum(len(file.read_bytes().rstrip(b"\0")) for file in files)
+
     def _start_proxies(self):
         directory = Path(self.path("proxy"))
         certificates.combined(certificates.paths(directory)["server"], directory / "server.pem")

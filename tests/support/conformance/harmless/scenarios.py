@@ -76,8 +76,8 @@ class Play:
             self.fleet.stop()
             self.fleet.start(targets, interval, with_rules=False)
             self.soak(CHECKS - succeeded, interval)
-            after = column.footprint()
             succeeded += sum(self.fleet.checks())
+            after = column.footprint()
             attempted += sum(self.fleet.round_counts()) + SIZE * len(targets)
             interval *= 2
 
