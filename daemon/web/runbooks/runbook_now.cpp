@@ -1,7 +1,6 @@
 #include "daemon/web/runbooks/runbook_now.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -10,7 +9,6 @@
 #include <set>
 
 #include "config/written.hpp"
-#include "daemon/core/base/escape.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/targets/target_plan.hpp"
 #include "daemon/web/pages/html.hpp"
@@ -173,41 +171,46 @@ std::set<std::string> find_required_variables(std::string_view page) {
 }
 
 /// Never shortened: half of a quoted value would turn the next pasted text inside out.
-std::string runbook_shell_block(std::string_view id, std::string_view introduction, std::string_view code) {
-  if (code.empty()) return {};
-  auto out = fmt::format(R"(<p id="{}">{}</p><pre><code class="language-sh">)", id, introduction);
-  append_html(out, code);
-  return out + "</code></pre>\n";
+void write_shell_block(status::Html& html, std::string_view id, std::string_view introduction,
+                       std::string_view commands) {
+  if (commands.empty()) return;
+  html.leaf("p", {{"id", id}}, introduction);
+  const auto block = html.in("pre");
+  const auto code = html.in("code", {{"class", "language-sh"}});
+  html.verbatim(commands);
 }
 
-std::string print_runbook_setup(std::string_view page, const probes::RunbookSetup& setup) {
-  auto out = runbook_shell_block("variables",
-                                 "Paste this into <code>bash</code> or <code>sh</code> first. File paths are "
-                                 "those on the quorumwatch host.",
-                                 setup.connection);
-  out += runbook_shell_block(
-      "login",
-      "Paste this to log in as quorumwatch does, if you may read its secrets. Its account is meant for "
-      "monitoring. "
-      "For repairs and for commands that are denied, set the same variables to an administrator's login.",
-      setup.login);
+void write_runbook_setup(status::Html& html, std::string_view page, const probes::RunbookSetup& setup) {
+  write_shell_block(html, "variables",
+                    "Paste this into bash or sh first. File paths are those on the quorumwatch host.",
+                    setup.connection);
+  write_shell_block(html, "login",
+                    "Paste this to log in as quorumwatch does, if you may read its secrets. Its account is "
+                    "meant for monitoring. For repairs and for commands that are denied, set the same "
+                    "variables to an administrator's login.",
+                    setup.login);
+
   auto missing = find_required_variables(page);
   std::erase_if(missing, [&setup](const auto& name) { return setup.variables.contains(name); });
-  if (missing.empty()) return out;
-  return out +
-         fmt::format(
-             R"(<p id="unknown">Set these <a href="VARIABLES.md">variables</a> yourself before you run a command that uses them: <code>{}</code>.</p>)"
-             "\n",
-             fmt::join(missing, "</code>, <code>"));
+  if (missing.empty()) return;
+
+  const auto line = html.in("p", {{"id", "unknown"}});
+  html.text("Set these ");
+  html.leaf("a", {{"href", "VARIABLES.md"}}, "variables");
+  html.text(" yourself before you run a command that uses them: ");
+  for (const auto& name : missing) {
+    html.leaf("code", name);
+    html.text(name == *missing.rbegin() ? "." : ", ");
+  }
 }
 
 void link_status_page(std::string& page, const TargetId& target) {
   const auto replace = [&page](std::string_view code, const std::string& path) {
     const auto at = page.find(code);
     if (at == std::string::npos) return;
-    page.replace(at, code.size(),
-                 fmt::format(R"(<a href="..{}">open the status page</a>)",
-                             status::escaped(path, 4 * status::Html::kMaxText)));
+    status::Html link;
+    link.leaf("a", {{"href", ".." + path}}, "open the status page");
+    page.replace(at, code.size(), link.str());
   };
   replace("<code>$QUORUMWATCH_URL/target/$TARGET</code>",
           target.name.empty() ? "/" : status::path_of(target));
@@ -260,9 +263,8 @@ RunbookChoice choose_runbook_subject(const RunbookRequest& request,
   return out;
 }
 
-std::string describe_runbook_choice(const RunbookChoice& choice, const RunbookRequest& request,
-                                    bool is_filtered) {
-  status::Html html;
+void write_runbook_choice(status::Html& html, const RunbookChoice& choice, const RunbookRequest& request,
+                          bool is_filtered) {
   html.leaf("h2", {{"id", "now"}}, "Now");
   const auto& alerts = request.alerts;
   const bool lists_all = alerts.shown.size() == alerts.firing + alerts.pending;
@@ -285,7 +287,6 @@ std::string describe_runbook_choice(const RunbookChoice& choice, const RunbookRe
     html.text(fmt::format("This page omits the sections for systems other than {}. ", choice.target.system));
     html.leaf("a", {{"href", fmt::format("?system={}", kAllSystems)}}, "Show all systems");
   }
-  return html.take();
 }
 
 }  // namespace
@@ -354,13 +355,14 @@ std::string runbook_now(std::string_view whole, const RunbookRequest& request) {
   const bool has_system =
       std::ranges::find(kinds, choice.target.system, &probes::ProbeKind::system) != kinds.end();
   auto page = has_system ? exporting::runbook_for_system(whole, choice.target.system) : std::string(whole);
-  auto now = describe_runbook_choice(choice, request, page != whole);
+  status::Html now;
+  write_runbook_choice(now, choice, request, page != whole);
   link_status_page(page, choice.target);
 
   const auto setup = runbook_setup(page, choice.target, choice.subject, request);
   const bool has_subject = choice.alert != nullptr || !choice.target.name.empty();
-  now += print_runbook_setup(has_subject ? std::string_view(page) : "", setup);
-  page.insert(std::min(page.find(R"(<h2 id="first-commands">)"), page.size()), now);
+  write_runbook_setup(now, has_subject ? std::string_view(page) : "", setup);
+  page.insert(std::min(page.find(R"(<h2 id="first-commands">)"), page.size()), now.str());
   if (choice.alert != nullptr) replace_first_step(page, choice.alert->first_step);
   return page;
 }

@@ -116,9 +116,16 @@ net::ServerReply not_found(std::string_view wanted) {
   std::vector<std::string_view> names;
   for (const auto& source : runbook_sources()) names.push_back(source.name);
   const auto near = nearest(wanted, names);
-  auto body = fmt::format("<h1>Runbook not found</h1>\n<p>{}</p>\n", status::escaped(wanted));
-  if (near) body += fmt::format("<p>Did you mean <a href=\"{0}\">{0}</a>?</p>\n", status::escaped(*near));
-  return page(404, "No such runbook", body);
+  status::Html body;
+  body.leaf("h1", "Runbook not found");
+  body.leaf("p", wanted);
+  if (near) {
+    const auto line = body.in("p");
+    body.text("Did you mean ");
+    body.leaf("a", {{"href", *near}}, *near);
+    body.text("?");
+  }
+  return page(404, "No such runbook", body.str());
 }
 
 }  // namespace
