@@ -94,6 +94,8 @@ struct LeadershipClaim {
   bool stores_shards = false;
   /// How many such members this leader's cluster has; nothing if unknown.
   std::optional<unsigned> shard_stores = std::nullopt;
+  /// Whether the member's failover manager holds the leader lock; nothing if unknown.
+  std::optional<bool> holds_lock = std::nullopt;
 };
 
 /// The members that one member counts, by its own configuration.
@@ -181,6 +183,8 @@ struct ClusterView {
   bool lacks_replicas = false;
   /// Resources that the cluster restarts elsewhere without fencing a dead node first.
   std::vector<ResourceView> unfenced_resources = {};
+  /// The last transaction that the member's side has committed. Write checks advance it too.
+  std::optional<std::uint64_t> committed = std::nullopt;
 };
 
 enum class Role : std::uint8_t { unknown, leader, replica };
