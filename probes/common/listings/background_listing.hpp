@@ -2,6 +2,7 @@
 #include <memory>
 #include <optional>
 
+#include "probes/common/background_job.hpp"
 #include "probes/common/listings/listing_pace.hpp"
 #include "probes/probe.hpp"
 
@@ -15,9 +16,6 @@ class BackgroundListing {
   static constexpr Nanoseconds kRequestTimeout = std::chrono::seconds(30);
 
   explicit BackgroundListing(const ProbeContext& context) : net_(&context.net), clock_(&context.clock) {}
-  ~BackgroundListing() { cancel(); }
-  BackgroundListing(const BackgroundListing&) = delete;
-  BackgroundListing& operator=(const BackgroundListing&) = delete;
 
   /// From start() until collect() has returned its times.
   bool is_running() const { return job_ != nullptr; }
@@ -27,7 +25,7 @@ class BackgroundListing {
   /// The listing's start and end, or empty while it runs. The first call waits if the listing is expected to
   /// end in time for `deadline`.
   Task<std::optional<RequestTimes>> collect(SteadyTime deadline);
-  void cancel();
+  void cancel() { job_.reset(); }
 
   /// Remembers what stays true until the next listing: warnings, readings and the queues that are not up.
   void keep(const Facts& listed);
@@ -39,13 +37,11 @@ class BackgroundListing {
   bool stand_in(const ListingSubject& subject, Facts& into);
 
  private:
-  struct Job;
-  static Task<void> run(std::shared_ptr<Job> job, Task<void> task, const Clock* clock);
-
   net::Net* net_;
   const Clock* clock_;
-  std::shared_ptr<Job> job_;
-  std::unique_ptr<async::TaskGroup> tasks_;
+  std::unique_ptr<BackgroundJob> job_;
+  Nanoseconds expected_{};
+  bool awaited_ = false;
   std::optional<Facts> kept_;
 };
 
