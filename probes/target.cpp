@@ -78,6 +78,11 @@ std::string reasons_of(const std::vector<Unanswered>& unanswered) {
   return out;
 }
 
+std::string why_unreachable(const Facts& facts) {
+  if (facts.unanswered.empty()) return "the target has no members to probe";
+  return "no member answered: " + reasons_of(facts.unanswered);
+}
+
 std::string outside_in(const TargetId& id, std::string_view reason) {
   return fmt::format("{} {}: {}", id.system, id.name, reason);
 }
@@ -154,26 +159,20 @@ Task<Round> Target::measure(SteadyTime deadline) {
 Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
                                                           std::function<OwnDelay()> own_delay) {
   thread_.check();
-  Round round;
   ++rounds_;
   started_ = clock_.steady();
   at_ = clock_.wall();
-  apply_tuning();
-  begin(round);
   cancelled_ = false;
-  const auto first_deadline = round.started + (deadline - round.started) / 100 * kFirstLookPercent;
-  auto first = co_await probe_->ask(Question(), first_deadline);
+  apply_tuning();
+  Round round = new_round();
+
+  auto first = co_await probe_->ask(Question(), started_ + (deadline - started_) / 100 * kFirstLookPercent);
   const auto delay = has_timeout(first) ? own_delay() : OwnDelay::none;
   if (delay == OwnDelay::recent) co_return std::nullopt;
   if (delay == OwnDelay::lasting) mention_own_delay(first);
+
   if (first) {
-    pod_hosts_.observe(first->traits.pods);
-    apply_tuning();
-    round.tuning = samples_.tuning();
-    first->traits.consumers.tuning = round.tuning;
-    if (detects_own_host_)
-      first->traits.own_host = find_own_host(*first, own_names(round.started), round.tuning.get());
-    note_size(*first);
+    prepare_first(round, *first);
     // Without an await, the reply of a probe that ignored its cancellation still counts as a sign of life.
     if (large_) {
       co_await judge([&] { observe_first(round, std::move(*first)); });
@@ -181,27 +180,31 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
       observe_first(round, std::move(*first));
     }
     note_look(round, Look::About::members, "");
-    co_await look_again(round, deadline);
-    co_await read_logs(round, deadline);
-    co_await look_for_offsets(round, deadline);
-    co_await send_trains(round, deadline);
+    co_await follow_up(round, deadline);
   }
+
   round.finished = clock_.steady();
   round.success = first && !round.facts->responded.empty();
-  if (!first) {
-    round.reason = outside_in(id_, first.error().message());
-  } else if (!round.success) {
-    round.reason = outside_in(id_, round.facts->unanswered.empty()
-                                       ? "the target has no members to probe"
-                                       : "no member answered: " + reasons_of(round.facts->unanswered));
-  }
+  if (!round.success)
+    round.reason = outside_in(id_, first ? why_unreachable(*round.facts) : first.error().message());
   if (round.success && earlier_) resume_absences();
+
   co_await judge([&] {
     if (!first) judgement_.begin();
     finish(round);
   });
   large_ = large_ || round.samples.size() > kManySeries;
   co_return round;
+}
+
+/// The labels of Pods are known only after the first poll.
+void Target::prepare_first(Round& round, Facts& facts) {
+  pod_hosts_.observe(facts.traits.pods);
+  apply_tuning();
+  round.tuning = facts.traits.consumers.tuning = samples_.tuning();
+  if (detects_own_host_)
+    facts.traits.own_host = find_own_host(facts, own_names(round.started), round.tuning.get());
+  note_size(facts);
 }
 
 void Target::observe_first(Round& round, Facts facts) {
@@ -244,8 +247,7 @@ void Target::exchange_probe(std::unique_ptr<Probe> probe) {
 
 Round Target::abandon(std::string_view reason) {
   thread_.check();
-  Round round;
-  begin(round);
+  Round round = new_round();
   round.finished = clock_.steady();
   round.reason = outside_in(id_, reason);
   finish(round);
@@ -258,12 +260,14 @@ void Target::apply_tuning() {
   if (samples_.tuning() != tuning) samples_.set_tuning(tuning);
 }
 
-void Target::begin(Round& round) {
+Round Target::new_round() const {
+  Round round;
   round.target = id_;
   round.number = rounds_;
   round.started = started_;
   round.at = at_;
   round.tuning = samples_.tuning();
+  return round;
 }
 
 /// What was found before stays true where nobody can be asked again.
@@ -291,49 +295,32 @@ void Target::note_look(Round& round, Look::About about, std::string member) {
                          .until = round.facts->counts()});
 }
 
-/// Only the first of the members that the signals want is asked each time: its answer may settle the matter
-/// or change who must be asked next.
-Task<void> Target::look_again(Round& round, SteadyTime deadline) {
-  for (unsigned looks = 1; looks < kMaxLooks && may_look(deadline); ++looks) {
-    std::vector<std::string> wanted;
-    co_await judge([&] { wanted = judgement_.ask_again(); });
-    if (wanted.empty() || !may_look(deadline)) co_return;
-    wanted.resize(1);
-    const bool asked = co_await look(round, Question(std::move(wanted)), deadline);
-    if (!asked) co_return;
+/// Sends the requests that the signals need, one kind after the other. Each response decides the next
+/// request.
+Task<void> Target::follow_up(Round& round, SteadyTime deadline) {
+  using enum Look::About;
+  static constexpr std::pair<Look::About, unsigned> kMaxFollowUps[]{
+      {members, 7}, {reads, 4}, {offsets, 16}, {trains, 4}};
+  for (const auto& [about, limit] : kMaxFollowUps) {
+    for (unsigned looks = 0; looks < limit && may_look(deadline); ++looks) {
+      Question question;
+      co_await judge([&, kind = about] { question = next_question(kind); });
+      const bool is_empty = question.about() == members && question.only.empty();
+      if (is_empty || !may_look(deadline)) break;
+      const bool asked = co_await look(round, std::move(question), deadline);
+      if (!asked) break;
+    }
   }
 }
 
-/// One answer settles a place; groups that stand at different places of one log take turns.
-Task<void> Target::read_logs(Round& round, SteadyTime deadline) {
-  for (unsigned looks = 0; looks < kMaxReadLooks && may_look(deadline); ++looks) {
-    std::vector<ReadQuestion> wanted;
-    co_await judge([&] { wanted = judgement_.ask_reads(); });
-    if (wanted.empty() || !may_look(deadline)) co_return;
-    const bool asked = co_await look(round, Question(std::move(wanted)), deadline);
-    if (!asked) co_return;
-  }
-}
-
-/// Each answer halves what is left to search, so that a lag of days is dated within one round.
-Task<void> Target::look_for_offsets(Round& round, SteadyTime deadline) {
-  for (unsigned looks = 0; looks < kMaxOffsetLooks && may_look(deadline); ++looks) {
-    std::vector<OffsetQuestion> wanted;
-    co_await judge([&] { wanted = judgement_.ask_offsets(); });
-    if (wanted.empty() || !may_look(deadline)) co_return;
-    const bool asked = co_await look(round, Question(std::move(wanted)), deadline);
-    if (!asked) co_return;
-  }
-}
-
-/// A lost packet is a suspicion; many at once make it a number.
-Task<void> Target::send_trains(Round& round, SteadyTime deadline) {
-  for (unsigned looks = 0; looks < kMaxTrainLooks && may_look(deadline); ++looks) {
-    auto wanted = judgement_.ask_trains();
-    if (wanted.empty()) co_return;
-    const bool asked = co_await look(round, Question(std::move(wanted)), deadline);
-    if (!asked) co_return;
-  }
+Question Target::next_question(Look::About about) {
+  if (about == Look::About::reads) return Question(judgement_.ask_reads());
+  if (about == Look::About::offsets) return Question(judgement_.ask_offsets());
+  if (about == Look::About::trains) return Question(judgement_.ask_trains());
+  // The first member's response may settle the matter, or change which member is next.
+  auto members = judgement_.ask_again();
+  if (members.size() > 1) members.resize(1);
+  return Question(std::move(members));
 }
 
 void Target::resume_absences() {

@@ -37,8 +37,8 @@ class Target {
  public:
   Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, EarlierAbsences earlier = {});
 
-  /// Asks everybody, lets the signals ask again at once where they must (at most kMaxLooks looks, all before
-  /// `deadline`), and returns the whole round. Never fails: what went wrong is in the round.
+  /// Asks everybody, lets the signals ask again at once where they must (a bounded number of times, all
+  /// before `deadline`), and returns the whole round. Never fails: what went wrong is in the round.
   Task<Round> measure(SteadyTime deadline);
   /// Like measure(), but calls `own_delay` if a request has timed out, because that may be the daemon's own
   /// fault. After a recent delay, the signals do not see the facts and there is no round.
@@ -68,24 +68,19 @@ class Target {
   void omit(std::span<const MetricFamily* const> families) { samples_.omit(families); }
 
  private:
-  static constexpr unsigned kMaxLooks = 8;
-  static constexpr unsigned kMaxReadLooks = 4;
-  static constexpr unsigned kMaxOffsetLooks = 16;
-  static constexpr unsigned kMaxTrainLooks = 4;
   void note_size(const Facts& facts);
   /// Runs `work`, which may use the signals and the round, on a worker if the target is large.
   Task<void> judge(std::function<void()> work);
   bool may_look(SteadyTime deadline) const { return !cancelled_ && clock_.steady() < deadline; }
+  void prepare_first(Round& round, Facts& facts);
   void observe_first(Round& round, Facts facts);
   /// Whether anybody could be asked; what is found out is judged and added to the round.
   Task<bool> look(Round& round, Question question, SteadyTime deadline);
   void note_look(Round& round, Look::About about, std::string member);
-  Task<void> look_again(Round& round, SteadyTime deadline);
-  Task<void> read_logs(Round& round, SteadyTime deadline);
-  Task<void> look_for_offsets(Round& round, SteadyTime deadline);
-  Task<void> send_trains(Round& round, SteadyTime deadline);
+  Task<void> follow_up(Round& round, SteadyTime deadline);
+  Question next_question(Look::About about);
   void apply_tuning();
-  void begin(Round& round);
+  Round new_round() const;
   void resume_absences();
   void finish(Round& round);
 
