@@ -77,7 +77,8 @@ class PodProbe final : public Probe {
                        .target = context.target,
                        .disk = context.disk,
                        .memory = context.memory,
-                       .peer_api = context.peer_api});
+                       .peer_api = context.peer_api,
+                       .secrets_fingerprint = context.secrets_fingerprint});
     if (!probe) return std::unexpected(probe.error());
     probe_ = std::move(*probe);
     return {};

@@ -93,6 +93,8 @@ struct ProbeContext {
   ProbeMemory memory = {};            ///< state that outlasts a change of members
   /// The current settings; empty or null: other daemons are not contacted.
   std::function<PeerApiPtr()> peer_api = {};
+  /// Changes with the target's passwords, certificates and keys. Kept state that holds any is keyed by it.
+  std::uint64_t secrets_fingerprint = 0;
 
   /// What `tls:` of a target asks for; null where it is not there. Errors name the file.
   static Result<std::shared_ptr<net::TlsContext>> tls(const config::TlsOptions& options);

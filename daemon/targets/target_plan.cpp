@@ -29,14 +29,14 @@ std::span<const config::Kind> config_kinds() {
 
 namespace {
 
-Result<std::unique_ptr<probes::Probe>> make_probe(const std::any& plan,
-                                                  const std::shared_ptr<const std::vector<Pod>>& pods,
-                                                  const TargetId& id, probes::ProbeContext context,
+Result<std::unique_ptr<probes::Probe>> make_probe(const config::TargetConfig& target,
+                                                  probes::ProbeContext context,
                                                   const probes::ProbeMemory& memory) {
-  context.target = id;
+  context.target = id_of(target);
   context.memory = memory;
-  const auto& make = std::any_cast<const probes::ProbeMaker&>(plan);
-  auto probe = pods ? probes::make_pod_probe(make, context, pods) : make(context);
+  context.secrets_fingerprint = target.secrets_fingerprint;
+  const auto& make = std::any_cast<const probes::ProbeMaker&>(target.plan);
+  auto probe = target.pods ? probes::make_pod_probe(make, context, target.pods) : make(context);
   if (!probe) return probe;
   return probes::with_name_lookups(probes::with_remembered_histories(std::move(*probe), context), context);
 }
@@ -51,7 +51,7 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
                                                     const probes::ProbeContext& context,
                                                     const probes::EarlierAbsences& earlier) {
   const auto memory = probes::ProbeMemory::for_new_target();
-  auto probe = make_probe(target.plan, target.pods, id_of(target), context, memory);
+  auto probe = make_probe(target, context, memory);
   if (!probe) return std::unexpected(probe.error());
   auto made = std::make_unique<probes::Target>(id_of(target), std::move(*probe), context.clock, earlier);
   made->set_memory(memory);
@@ -62,7 +62,7 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
 }
 
 Result<void> check_target(const config::TargetConfig& target, net::Net& net, const Clock& clock) {
-  const auto probe = make_probe(target.plan, target.pods, id_of(target), {.net = net, .clock = clock}, {});
+  const auto probe = make_probe(target, {.net = net, .clock = clock}, {});
   if (!probe) return std::unexpected(probe.error());
   return {};
 }
@@ -88,9 +88,8 @@ std::vector<schedule::Entry> make_entries(const config::Config& config, const pr
          .make = [target, context, earlier] { return make_target(target, context, earlier); },
          // Whoever has other members or secrets is asked by another probe, and is the same.
          .members_fingerprint = target.members_fingerprint ^ target.secrets_fingerprint,
-         .make_probe =
-             [plan = target.plan, pods = target.pods, id = id_of(target), context](
-                 const probes::ProbeMemory& memory) { return make_probe(plan, pods, id, context, memory); },
+         .make_probe = [target, context](
+                           const probes::ProbeMemory& memory) { return make_probe(target, context, memory); },
          .tuning = target.common.tuning});
   }
   return entries;

@@ -122,10 +122,18 @@ Task<Result<RequestTimes>> HttpMember::get_in_pieces(std::string path,
   co_return RequestTimes{.sent = reply->sent, .received = reply->received};
 }
 
+std::shared_ptr<HttpMember> HttpMember::clone() const {
+  return std::make_shared<HttpMember>(ProbeContext{.net = *net_, .clock = *clock_source_, .pool = pool_}, to_,
+                                      tls_, token_);
+}
+
+std::shared_ptr<HttpMember> HttpMember::sibling() const {
+  if (sibling_.use_count() != 1) sibling_ = clone();
+  return {sibling_.get(), [kept = sibling_](HttpMember* /*released*/) { kept->close(); }};
+}
+
 std::shared_ptr<HttpMember> HttpMember::listing_client() {
-  if (!listing_client_)
-    listing_client_ = std::make_shared<HttpMember>(
-        ProbeContext{.net = *net_, .clock = *clock_source_, .pool = pool_}, to_, tls_, token_);
+  if (!listing_client_) listing_client_ = clone();
   return listing_client_;
 }
 

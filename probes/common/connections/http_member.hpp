@@ -90,6 +90,9 @@ class HttpMember {
   void cancel_backoff() { client_->cancel_backoff(); }
   /// The next exchange makes a fresh connection.
   void close() { client_->close(); }
+  /// A new connection to the member, with the same credentials. It inherits the connection limit and the
+  /// backoff of the previous sibling, if that has been released.
+  std::shared_ptr<HttpMember> sibling() const;
   /// A second connection to the member, for a listing that outlasts the probe round.
   std::shared_ptr<HttpMember> listing_client();
 
@@ -105,6 +108,7 @@ class HttpMember {
                                            std::function<Result<void>(std::string_view)> put,
                                            SteadyTime deadline);
   Error masked(const Error& error) const;
+  std::shared_ptr<HttpMember> clone() const;
 
   net::Net* net_;
   const Clock* clock_source_;
@@ -112,6 +116,7 @@ class HttpMember {
   net::HostPort to_;
   std::shared_ptr<net::TlsContext> tls_;
   std::shared_ptr<HttpMember> listing_client_;
+  mutable std::shared_ptr<HttpMember> sibling_;
   std::string name_;
   std::vector<Secret> secrets_;
   std::unique_ptr<BackoffHttpClient> client_;

@@ -61,7 +61,7 @@ class MemberProbe : public Probe {
     for (auto* const client : responding) facts.responded.push_back({client->name()});
     facts.unanswered = std::move(unanswered);
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
-    if (!is_confirmation && !answers.empty()) co_await check_service(answers, facts, deadline);
+    if (!is_confirmation) co_await check_service(answers, facts, deadline);
     if (!is_confirmation) co_await add_history(facts);
     finish(facts, is_confirmation);
     co_return facts;
@@ -82,7 +82,7 @@ class MemberProbe : public Probe {
                                    SteadyTime /*deadline*/) {
     co_return;
   }
-  /// Runs the read and write checks (common/service) once per round, if a member has responded.
+  /// Runs the read and write checks (common/service) once per round, even if no member has responded.
   virtual Task<void> check_service(std::span<const Answer<State>> /*answers*/, Facts& /*into*/,
                                    SteadyTime /*deadline*/) {
     co_return;

@@ -1,5 +1,7 @@
 #include "probes/common/service/check_result.hpp"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "daemon/core/model/warnings.hpp"
@@ -22,6 +24,14 @@ CheckResult CheckResult::unavailable(std::string reason) {
 
 CheckResult CheckResult::skipped(std::string reason) {
   return {.outcome = ServiceOutcome::skipped, .reason = std::move(reason)};
+}
+
+CheckResult CheckResult::not_applicable(std::string reason) {
+  return {.outcome = ServiceOutcome::skipped, .reason = std::move(reason), .deliberate = true};
+}
+
+CheckResult CheckResult::harmful(std::string_view evidence, std::string_view correction) {
+  return impossible(GapReason::unsupported, fmt::format("stopped because {}: {}", evidence, correction));
 }
 
 CheckResult CheckResult::impossible(GapReason gap, std::string reason) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <string>
+#include <string_view>
 
 #include "daemon/core/model/facts.hpp"
 
@@ -11,6 +12,7 @@ struct CheckResult {
   std::string reason = {};
   GapReason gap = GapReason::none;  ///< why a skipped check cannot run; none if that needs no fix
   DiskFault disk = DiskFault::none;
+  bool deliberate = false;  ///< the skip never becomes a gap
 
   static CheckResult succeeded() { return {}; }
   /// The server declined because of its own state, and no failover will change that.
@@ -19,8 +21,13 @@ struct CheckResult {
   static CheckResult disk_full(std::string reason);
   /// The server did not do the work, as it would not during a failover.
   static CheckResult unavailable(std::string reason);
-  /// The result says nothing about clients, for example because the member has just become a replica.
+  /// The result says nothing about clients, for example because the member has just become a replica. A
+  /// write check that stays skipped is a gap.
   static CheckResult skipped(std::string reason);
+  /// The check is not meant to run in this topology, such as a standby cluster. Shown without an alert.
+  static CheckResult not_applicable(std::string reason);
+  /// With the current setup, a write would harm the cluster. This is a gap.
+  static CheckResult harmful(std::string_view evidence, std::string_view correction);
   /// The account or the check's object is not set up. `reason` includes the fix.
   static CheckResult impossible(GapReason gap, std::string reason);
   /// For an error without a meaning of its own in the system: a failed login, handshake or reply is the

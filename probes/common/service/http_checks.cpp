@@ -2,23 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <utility>
 
 #include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
-
-Result<std::shared_ptr<HttpWriters>> HttpWriters::make(bool enabled, const ProbeContext& context,
-                                                       const Access& access, const HttpMember::Token& token) {
-  if (!enabled) return nullptr;
-  auto members = HttpMember::make(context, access, token);
-  if (!members) return std::unexpected(members.error());
-  return std::make_shared<HttpWriters>(std::move(*members));
-}
-
-HttpMember& HttpWriters::to(std::string_view member) {
-  return *std::ranges::find(members_, member, &HttpMember::name);
-}
 
 CheckResult http_check_failure(const Error& error, std::string_view setup) {
   const auto status = codes::http_status(error);

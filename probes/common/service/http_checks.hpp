@@ -1,25 +1,11 @@
 #pragma once
-#include <deque>
-#include <memory>
+#include <string>
 #include <string_view>
 
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/service/check_result.hpp"
 
 namespace qw::probes {
-
-/// The write check's own connections to the members of an HTTP target.
-class HttpWriters {
- public:
-  explicit HttpWriters(std::deque<HttpMember> members) : members_(std::move(members)) {}
-  /// Returns null unless `enabled` is set.
-  static Result<std::shared_ptr<HttpWriters>> make(bool enabled, const ProbeContext& context,
-                                                   const Access& access, const HttpMember::Token& token);
-  HttpMember& to(std::string_view member);
-
- private:
-  std::deque<HttpMember> members_;
-};
 
 /// Classifies an error by its HTTP status, if it has one. `setup` is the fix for a missing permission or
 /// object.

@@ -3,30 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
-#include <stdexcept>
-#include <utility>
 
 #include "daemon/core/model/warnings.hpp"
-#include "probes/signals/service/agreed_leader.hpp"
+#include "probes/common/service/write_path.hpp"
+#include "probes/signals/service/write_gate.hpp"
 
 namespace qw::probes {
-namespace {
-
-constexpr Nanoseconds kWriteTimeout = std::chrono::minutes(5);
-/// The next member gets its turn in the next round.
-constexpr Nanoseconds kCoordinatorTimeout = std::chrono::seconds(4);
-/// Servers log each denied request.
-constexpr Nanoseconds kSetupRetry = std::chrono::seconds(30);
-/// A write that has been outstanding for less than this is neither a success nor a failure.
-constexpr Nanoseconds kSlowWrite = std::chrono::seconds(1);
-
-Task<Result<bool>> join_write(async::TaskGroup* tasks) {
-  co_await tasks->join();
-  co_return true;
-}
-
-}  // namespace
 
 bool write_check_field(config::Fields& fields, std::string_view write,
                        const std::function<void(config::Fields&)>& keys) {
@@ -36,110 +20,157 @@ bool write_check_field(config::Fields& fields, std::string_view write,
   });
 }
 
-struct WriteCheck::Job {
-  RequestTimes times;
-  std::optional<CheckResult> result;
-  std::optional<std::string> bug;
-  std::unique_ptr<async::TaskGroup> tasks;
+class WriteCheck::State {
+ public:
+  explicit State(const ProbeContext& context)
+      : executor_(context.net.executor()),
+        clock_(&context.clock),
+        target_(context.target),
+        last_round_(context.last_round) {}
+
+  bool uses(std::string_view member) const {
+    return std::ranges::any_of(paths_, [member](const auto& entry) { return entry.second.uses(member); });
+  }
+  void use_secrets(std::uint64_t fingerprint) {
+    if (std::exchange(secrets_fingerprint_, fingerprint) != fingerprint) paths_.clear();
+  }
+  Task<void> run(const WriteRoute& route, const Connect& connect, Facts& into, SteadyTime deadline);
+
+ private:
+  /// Longer than a failover takes.
+  static constexpr Nanoseconds kMaxSkipped = std::chrono::minutes(1);
+
+  /// What happens in one scope in this round.
+  struct Plan {
+    std::string scope = {};
+    std::string name = {};           ///< the member that the results name, if any
+    WritePath::Destination to = {};  ///< without members if the scope is skipped
+    CheckResult why_not = {};
+  };
+
+  Plan plan_for(const WriteRoute& route, const std::string& scope);
+  void disconnect_restarted(const Facts& facts);
+  Task<std::optional<WritePath::Report>> follow(const Plan& plan, const Connect& connect, SteadyTime until);
+  void add_report(const Plan& plan, WritePath::Report report, Facts& into);
+
+  asio::any_io_executor executor_;
+  const Clock* clock_;
+  TargetId target_;
+  std::function<RoundPtr(const TargetId&)> last_round_;
+  std::uint64_t secrets_fingerprint_ = 0;
+  signals::WriteGate gate_;
+  std::map<std::string, WritePath> paths_;           ///< by Plan::name
+  std::map<std::string, MemberProcess> processes_;   ///< by member
+  std::map<std::string, SteadyTime> skipped_since_;  ///< by scope
 };
 
-WriteCheck::WriteCheck(const ProbeContext& context, bool enabled, Path path)
-    : executor_(context.net.executor()), clock_(&context.clock), enabled_(enabled), path_(path) {}
+Task<void> WriteCheck::State::run(const WriteRoute& route, const Connect& connect, Facts& into,
+                                  SteadyTime deadline) {
+  gate_.observe(into, last_round_ ? last_round_(target_).get() : nullptr);
+  const auto scopes =
+      route.kind == WriteRoute::Kind::shard_leaders ? gate_.scopes() : std::set<std::string>{""};
+  std::vector<Plan> plans;
+  for (const auto& scope : scopes) plans.push_back(plan_for(route, scope));
 
-std::shared_ptr<WriteCheck> WriteCheck::make(const ProbeContext& context, bool enabled, Path path) {
-  return context.memory.keep<WriteCheck>(enabled ? "enabled" : "", context, enabled, path);
+  std::erase_if(skipped_since_, [&scopes](const auto& entry) { return !scopes.contains(entry.first); });
+  std::erase_if(paths_, [&plans](const auto& entry) {
+    return std::ranges::none_of(
+        plans, [&entry](const Plan& plan) { return plan.name == entry.first && !plan.to.members.empty(); });
+  });
+  disconnect_restarted(into);
+
+  // The rest of the round is for the caller, which must not miss its deadline.
+  const auto until = deadline - (deadline - clock_->steady()) / 8;
+  std::vector<Task<std::optional<WritePath::Report>>> writes;
+  for (const auto& plan : plans) writes.push_back(follow(plan, connect, until));
+  auto reports = co_await async::all(std::move(writes));
+  for (std::size_t i = 0; i < plans.size(); ++i) {
+    if (auto& report = reports[i]) add_report(plans[i], std::move(*report), into);
+  }
 }
 
-WriteCheck::~WriteCheck() {
-  for (const auto& [member, job] : jobs_) job->tasks->cancel();
+WriteCheck::State::Plan WriteCheck::State::plan_for(const WriteRoute& route, const std::string& scope) {
+  using Kind = WriteRoute::Kind;
+  if (route.kind == Kind::none) return {.why_not = route.why_not};
+
+  const bool forwards = route.kind == Kind::leader_or || route.kind == Kind::any_of;
+  const bool needs_leader = route.kind != Kind::any_of && route.kind != Kind::standalone;
+  const auto verdict = needs_leader ? gate_.admit_leader(scope, forwards) : gate_.admit_cluster(scope);
+  if (!verdict.objection.empty()) {
+    const auto reason = scope.empty() ? verdict.objection : fmt::format("{}: {}", scope, verdict.objection);
+    return {
+        .scope = scope,
+        .why_not = verdict.deliberate ? CheckResult::not_applicable(reason) : CheckResult::skipped(reason)};
+  }
+
+  auto members = route.members;
+  std::erase(members, verdict.leader);
+  if (!verdict.leader.empty()) members.insert(members.begin(), verdict.leader);
+  if (members.empty()) return {.why_not = CheckResult::skipped("no member is ready to accept a write")};
+  return {.scope = scope, .name = forwards ? verdict.leader : members.front(), .to = {members, forwards}};
 }
 
-Task<void> WriteCheck::complete(std::shared_ptr<Job> job, Task<CheckResult> write, const Clock* clock) {
-  auto result = co_await std::move(write);
-  job->result = std::move(result);
-  job->times.received = clock->steady();
+/// A host that is replaced at the same address does not close the connections of its predecessor.
+void WriteCheck::State::disconnect_restarted(const Facts& facts) {
+  std::erase_if(processes_, [this](const auto& entry) { return !uses(entry.first); });
+  for (const auto& process : facts.processes) {
+    const auto before = std::exchange(processes_[process.member], process);
+    const bool has_new_run = !before.run.empty() && !process.run.empty() && before.run != process.run;
+    const bool has_less_uptime = process.uptime && process.uptime < before.uptime;
+    if (!has_new_run && !has_less_uptime) continue;
+    for (auto& [name, path] : paths_) {
+      if (path.uses(process.member)) path.disconnect();
+    }
+  }
 }
 
-std::shared_ptr<WriteCheck::Job> WriteCheck::start(const std::string& member, const Write& write) const {
-  auto job = std::make_shared<Job>();
-  job->times.sent = clock_->steady();
-  job->tasks = std::make_unique<async::TaskGroup>(
-      executor_, [weak = std::weak_ptr(job)](std::string_view /*task*/, const std::string& what) {
-        if (const auto failed = weak.lock()) failed->bug = what;
-      });
-  const auto timeout = path_ == Path::leader ? kWriteTimeout : kCoordinatorTimeout;
-  job->tasks->spawn("write check", complete(job, write(member, job->times.sent + timeout), clock_));
-  return job;
+Task<std::optional<WritePath::Report>> WriteCheck::State::follow(const Plan& plan, const Connect& connect,
+                                                                 SteadyTime until) {
+  if (plan.to.members.empty()) co_return WritePath::Report{.member = {}, .times = {}, .result = plan.why_not};
+  auto& path = paths_.try_emplace(plan.name, executor_, *clock_).first->second;
+  co_return co_await path.run(plan.to, connect, until);
 }
 
-std::string WriteCheck::choose(const std::vector<std::string>& members) {
-  auto at = std::ranges::find(members, coordinator_);
-  if (std::exchange(has_failed_, false) && at != members.end()) ++at;
-  return coordinator_ = at == members.end() ? members.front() : *at;
-}
-
-bool WriteCheck::report(const std::string& member, const Job& job, Facts& into) {
-  if (job.bug) throw std::runtime_error("write check: " + *job.bug);
-  const RequestTimes times{.sent = job.times.sent,
-                           .received = job.result ? job.times.received : clock_->steady()};
-  if (!job.result && times.received - times.sent < kSlowWrite) return false;
-  const auto result = job.result.value_or(CheckResult::unavailable("the write check gets no response"));
+void WriteCheck::State::add_report(const Plan& plan, WritePath::Report report, Facts& into) {
+  auto& result = report.result;
+  const auto now = clock_->steady();
+  // An unreachable target has its own alert.
+  if (result.outcome != ServiceOutcome::skipped || result.deliberate || into.responded.empty()) {
+    skipped_since_.erase(plan.scope);
+  } else {
+    const auto since = skipped_since_.try_emplace(plan.scope, now).first->second;
+    if (result.gap == GapReason::none && now - since >= kMaxSkipped) result.gap = GapReason::unavailable;
+  }
   if (result.gap != GapReason::none)
-    into.warnings.push_back(gap(GapPart::write_check, result.gap, "write_check: " + result.reason, member));
-  const bool is_leader = path_ == Path::leader;
-  const bool names_member = !is_leader && !result.reason.empty();
-  into.service.push_back(
-      {.member = is_leader ? member : "",
-       .asked = times,
-       .operation = Operation::write,
-       .outcome = result.outcome,
-       .essential = true,
-       .reason = names_member ? fmt::format("{} (through {})", result.reason, member) : result.reason,
-       .disk = result.disk});
-  if (!job.result) return false;
-  has_failed_ = result.outcome == ServiceOutcome::refused || result.outcome == ServiceOutcome::unavailable;
-  const bool needs_setup = result.gap == GapReason::permission || result.gap == GapReason::missing;
-  return !needs_setup || clock_->steady() - job.times.received >= kSetupRetry;
+    into.warnings.push_back(
+        gap(GapPart::write_check, result.gap, "write_check: " + result.reason, report.member));
+
+  if (report.member != plan.name && !result.reason.empty())
+    result.reason += fmt::format(" (through {})", report.member);
+  into.service.push_back({.member = plan.name,
+                          .asked = report.times,
+                          .operation = Operation::write,
+                          .outcome = result.outcome,
+                          .essential = true,
+                          .reason = std::move(result.reason),
+                          .disk = result.disk});
 }
 
-Task<void> WriteCheck::run(std::vector<std::string> members, const Write& write, Facts& into,
-                           SteadyTime deadline) {
-  if (!enabled_) {
+WriteCheck::WriteCheck(const ProbeContext& context, bool enabled)
+    : state_(enabled ? context.memory.keep<State>({}, context) : nullptr),
+      secrets_fingerprint_(context.secrets_fingerprint) {}
+
+bool WriteCheck::uses(std::string_view member) const {
+  return state_ && state_->uses(member);
+}
+
+Task<void> WriteCheck::run(WriteRoute route, Connect connect, Facts& into, SteadyTime deadline) {
+  if (!state_) {
     into.service.push_back(not_verified(Operation::write, "write_check is not enabled"));
     co_return;
   }
-  std::erase_if(jobs_, [&members](const auto& entry) {
-    if (std::ranges::find(members, entry.first) != members.end()) return false;
-    entry.second->tasks->cancel();
-    return true;
-  });
-  if (members.empty()) {
-    into.service.push_back(
-        not_verified(Operation::write, "the write check pauses while leadership is in doubt"));
-    co_return;
-  }
-  const auto results_before = into.service.size();
-  std::erase_if(jobs_, [&](const auto& entry) { return report(entry.first, *entry.second, into); });
-  const bool has_result = into.service.size() > results_before;
-  if (path_ == Path::any_member)
-    members = jobs_.empty() ? std::vector{choose(members)} : std::vector<std::string>();
-  std::erase_if(members, [this](const std::string& member) { return jobs_.contains(member); });
-  for (const auto& member : members) jobs_[member] = start(member, write);
-  // The rest of the round is for the caller, which must not miss its deadline.
-  const auto until = deadline - (deadline - clock_->steady()) / 8;
-  for (const auto& member : members) {
-    const auto job = jobs_.at(member);
-    if (!job->result) co_await async::with_deadline(join_write(job->tasks.get()), until);
-    // An outstanding write would hide the success of the previous one.
-    if ((job->result || !has_result) && report(member, *job, into)) jobs_.erase(member);
-  }
-}
-
-Task<void> WriteCheck::run_on_leader(const Write& write, Facts& into, SteadyTime deadline) {
-  std::vector<std::string> members;
-  if (auto leader = enabled_ ? signals::agreed_leader(into) : std::nullopt)
-    members.push_back(std::move(*leader));
-  co_await run(std::move(members), write, into, deadline);
+  state_->use_secrets(secrets_fingerprint_);
+  co_await state_->run(route, connect, into, deadline);
 }
 
 }  // namespace qw::probes

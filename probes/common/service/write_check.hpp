@@ -1,9 +1,9 @@
 #pragma once
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "probes/common/service/check_result.hpp"
@@ -16,51 +16,56 @@ namespace qw::probes {
 bool write_check_field(config::Fields& fields, std::string_view write,
                        const std::function<void(config::Fields&)>& keys = {});
 
-/// Writes once in each round. A write that does not end within its round continues in the background, and
-/// its member gets no other write until then. A write to a leader is only cancelled after five minutes, or
-/// when the member is no longer one to write to.
+/// Where a system's clients send their writes. signals::WriteGate decides whether the check may do the same.
+struct WriteRoute {
+  enum class Kind : std::uint8_t { leader, shard_leaders, leader_or, any_of, standalone, none };
+  Kind kind = Kind::leader;
+  std::vector<std::string> members = {};
+  CheckResult why_not = {};
+
+  static WriteRoute leader() { return {}; }
+  /// To the leader of every scope.
+  static WriteRoute shard_leaders() { return {.kind = Kind::shard_leaders}; }
+  /// To the leader, or else through members that forward writes to it. Results name the leader.
+  static WriteRoute leader_or(std::vector<std::string> members) {
+    return {.kind = Kind::leader_or, .members = std::move(members)};
+  }
+  /// Through any of these members. Results name no member.
+  static WriteRoute any_of(std::vector<std::string> members) {
+    return {.kind = Kind::any_of, .members = std::move(members)};
+  }
+  /// To a server that has no role because it is not replicated.
+  static WriteRoute standalone(std::string member) {
+    return {.kind = Kind::standalone, .members = {std::move(member)}};
+  }
+  /// Nowhere, for a reason that only the system's probe knows.
+  static WriteRoute none(CheckResult why_not) { return {.kind = Kind::none, .why_not = std::move(why_not)}; }
+};
+
+/// Writes once in each round where the gate allows it, and confirms a failure as a client would (WritePath).
+/// Its connections and outstanding writes outlast the probe, but not a change of the target's secrets.
 class WriteCheck {
  public:
-  /// The task may outlive the probe, so it must own all that it touches. Bind a coroutine function to shared
-  /// pointers; a lambda that is itself a coroutine does not keep its captures.
-  using Write = std::function<Task<CheckResult>(std::string member, SteadyTime deadline)>;
-  enum class Path : std::uint8_t {
-    leader,  ///< each member is the only one that accepts its writes
-    /// Any member can coordinate a write. The check uses one until a write fails, and then the next. Its
-    /// results name no member.
-    any_member,
-  };
+  /// Writes over one connection, never twice at a time. The function and its task may outlive the probe, and
+  /// a cancelled task outlives the function, so each must own all that it touches. Bind a coroutine function
+  /// to shared pointers; a lambda that is itself a coroutine does not keep its captures.
+  using Write = std::function<Task<CheckResult>(SteadyTime deadline)>;
+  /// Returns a Write with a new connection of its own, which the first write opens. Only called during run().
+  using Connect = std::function<Write(const std::string& member)>;
 
-  /// Use make(): a write stays outstanding when the probe is replaced.
-  WriteCheck(const ProbeContext& context, bool enabled, Path path);
-  static std::shared_ptr<WriteCheck> make(const ProbeContext& context, bool enabled,
-                                          Path path = Path::leader);
-  ~WriteCheck();
-  WriteCheck(const WriteCheck&) = delete;
-  WriteCheck& operator=(const WriteCheck&) = delete;
+  WriteCheck(const ProbeContext& context, bool enabled);
 
-  bool is_enabled() const { return enabled_; }
-  /// Call it once in each round, as the last step, even if the check is disabled or `members` is empty
-  /// because leadership is in doubt.
-  Task<void> run(std::vector<std::string> members, const Write& write, Facts& into, SteadyTime deadline);
-  /// run() for signals::agreed_leader() of the claims and traits in `into`.
-  Task<void> run_on_leader(const Write& write, Facts& into, SteadyTime deadline);
+  bool is_enabled() const { return state_ != nullptr; }
+  /// Whether the check holds a connection to the member.
+  bool uses(std::string_view member) const;
+  /// Call it once in each round, when `into` has the poll's other facts, even if the check is disabled or no
+  /// member has responded.
+  Task<void> run(WriteRoute route, Connect connect, Facts& into, SteadyTime deadline);
 
  private:
-  struct Job;
-  static Task<void> complete(std::shared_ptr<Job> job, Task<CheckResult> write, const Clock* clock);
-  std::shared_ptr<Job> start(const std::string& member, const Write& write) const;
-  std::string choose(const std::vector<std::string>& members);
-  /// Returns whether the member is ready for the next write.
-  bool report(const std::string& member, const Job& job, Facts& into);
-
-  asio::any_io_executor executor_;
-  const Clock* clock_;
-  bool enabled_;
-  Path path_;
-  std::map<std::string, std::shared_ptr<Job>> jobs_;  ///< by member
-  std::string coordinator_;
-  bool has_failed_ = false;  ///< the last write that ended
+  class State;
+  std::shared_ptr<State> state_;
+  std::uint64_t secrets_fingerprint_;
 };
 
 }  // namespace qw::probes

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "probes/signals/leadership/reign.hpp"
+
 namespace qw::signals {
 namespace {
 
@@ -18,29 +20,53 @@ bool contradicts(const LeadershipClaim& claim, const LeadershipClaim& leader, co
   });
 }
 
+bool is_witness_majority(std::size_t witnesses, const Facts& facts, std::string_view scope) {
+  unsigned voters = 0;
+  for (const auto& membership : facts.memberships) {
+    if (membership.scope == scope) voters = std::max(voters, membership.voters);
+  }
+  return voters > 0 && 2 * witnesses > voters;
+}
+
 }  // namespace
 
-std::optional<std::string> agreed_leader(const Facts& facts, std::string_view scope) {
+LeaderSupport find_leader_support(const Facts& facts, std::string_view scope, const MemberNames& no_rivals) {
   const auto leader = std::ranges::find_if(facts.claims, [scope](const LeadershipClaim& claim) {
     return claim.scope == scope && claim.claim == Claim::leader;
   });
-  if (leader == facts.claims.end() || leader->handing_over) return std::nullopt;
+  if (leader == facts.claims.end() || leader->handing_over) return {};
+
   // A deposed leader cannot commit, so only a second claim matters.
   const bool is_fenced = facts.traits.fencing == Fencing::fenced;
-  std::size_t supporting = 1;
-  std::size_t others = 0;
+  LeaderSupport support{.leader = &*leader};
+  std::size_t witnesses = 0;
   for (const auto& claim : facts.claims) {
     if (claim.scope != scope || claim.member == leader->member) continue;
-    if (is_fenced ? claim.claim == Claim::leader : contradicts(claim, *leader, facts)) return std::nullopt;
-    if (claim.may_lead) ++(claim.follows || claim.hears_leader ? supporting : others);
+    if (claim.claim == Claim::leader && are_one_server(claim.tenure, leader->tenure)) continue;
+    // After a promotion, replicas wait for the old leader until they are reconfigured.
+    if (claim.may_lead && claim.follows && !claim.hears_leader && no_rivals.contains(*claim.follows)) {
+      ++support.unattached;
+      continue;
+    }
+    if (is_fenced ? claim.claim == Claim::leader : contradicts(claim, *leader, facts)) return {};
+    if (claim.may_lead) ++(claim.follows || claim.hears_leader ? support.following : support.unattached);
+    if (!claim.may_lead && claim.votes && claim.follows) ++witnesses;
   }
+
   // A member that refuses the connection is not running.
-  const auto hidden =
-      static_cast<std::size_t>(std::ranges::count_if(facts.unanswered, [scope](const auto& one) {
-        return one.scope == scope && one.error.kind() != ErrorKind::refused;
-      }));
-  if (!is_fenced && hidden > 0 && supporting <= hidden + others) return std::nullopt;
-  return leader->member;
+  for (const auto& absent : facts.unanswered) {
+    if (absent.scope == scope && absent.error.kind() != ErrorKind::refused &&
+        !no_rivals.contains(absent.member))
+      ++support.hidden;
+  }
+  support.confirmed = is_fenced || is_witness_majority(witnesses, facts, scope) ||
+                      (leader->fences_itself && facts.responded.size() > facts.unanswered.size());
+  return support;
+}
+
+std::optional<std::string> agreed_leader(const Facts& facts, std::string_view scope) {
+  const auto support = find_leader_support(facts, scope);
+  return support.is_enough() ? std::optional(support.leader->member) : std::nullopt;
 }
 
 }  // namespace qw::signals

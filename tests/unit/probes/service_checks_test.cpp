@@ -57,13 +57,35 @@ class ServiceChecks : public ::testing::Test {
     run(check.run({{"a", true}, {"b"}}, requester(), facts, clock_.steady() + budget));
     return facts;
   }
-  /// A hanging write is not waited for.
-  Facts write(WriteCheck& check, const std::vector<std::string>& members) {
+  Task<CheckResult> request_over(int connection, std::string member, SteadyTime deadline) {
+    if (connection == dead_connection_) cancelled_ = !co_await async::sleep_until(deadline);
+    if (connection == dead_connection_ || connection == broken_connection_) co_return failure_;
+    co_return co_await request(std::move(member), deadline);
+  }
+  /// A round in which these members claim to lead. A hanging write is not waited for.
+  Facts write(WriteCheck check, const std::vector<std::string>& leaders, WriteRoute route = {}) {
     Facts facts;
-    const WriteCheck::Write action = requester();
+    facts.responded.push_back({"a"});
+    facts.processes.push_back({.member = "a", .run = process_});
+    for (const auto& leader : leaders) {
+      facts.claims.emplace_back().member = leader;
+      facts.claims.back().claim = Claim::leader;
+    }
+    const WriteCheck::Connect connect = [this](const std::string& member) -> WriteCheck::Write {
+      return std::bind_front(&ServiceChecks::request_over, this, ++connections_, member);
+    };
     const auto deadline = hanging_.empty() ? clock_.steady() + qw::test::kNoHang : SteadyTime();
-    run(check.run(members, action, facts, deadline));
+    run(check.run(std::move(route), connect, facts, deadline));
     return facts;
+  }
+  ServiceOutcome outcome_of(const WriteCheck& check) { return write(check, {"a"}).service.at(0).outcome; }
+  /// Leaves a write outstanding on a connection that has worked before.
+  void lose_connection(const WriteCheck& check) {
+    write(check, {"a"});
+    dead_connection_ = connections_;
+    hanging_ = "a";
+    write(check, {"a"});
+    hanging_.clear();
   }
 
   struct HistorySource final : Probe {
@@ -97,6 +119,8 @@ class ServiceChecks : public ::testing::Test {
   std::string hanging_, failing_;
   CheckResult failure_ = CheckResult::unavailable("no leader");
   bool cancelled_ = false;
+  int connections_ = 0, dead_connection_ = 0, broken_connection_ = 0;
+  std::string process_ = "first";
 };
 
 using ::testing::ElementsAre;
@@ -139,15 +163,14 @@ TEST_F(ServiceChecks, AReadWithoutTimeIsNoFailure) {
 TEST_F(ServiceChecks, DisabledChecksSendNothingAndSaySo) {
   ReadCheck reads(clock_, false);
   EXPECT_EQ(read(reads).service.at(0).reason, "read_check is false");
-  EXPECT_EQ(write(*WriteCheck::make(context(), false), {"a"}).service.at(0).reason,
-            "write_check is not enabled");
+  EXPECT_EQ(write(WriteCheck(context(), false), {"a"}).service.at(0).reason, "write_check is not enabled");
   EXPECT_THAT(requests_, IsEmpty());
 }
 
 TEST_F(ServiceChecks, AWriteThatIsNotSetUpIsAGapAndNoOutage) {
   failing_ = "a";
   failure_ = CheckResult::impossible(GapReason::missing, "create the table");
-  const auto facts = write(*WriteCheck::make(context(), true), {"a"});
+  const auto facts = write(WriteCheck(context(), true), {"a"});
   EXPECT_EQ(facts.service.at(0).outcome, ServiceOutcome::skipped);
   EXPECT_EQ(facts.warnings.at(0).part, "write_check");
 }
@@ -155,21 +178,21 @@ TEST_F(ServiceChecks, AWriteThatIsNotSetUpIsAGapAndNoOutage) {
 TEST_F(ServiceChecks, OneWriteIsOutstandingUntilLeadershipIsInDoubt) {
   auto with_memory = context();
   with_memory.memory = ProbeMemory::for_new_target();
-  const auto check = WriteCheck::make(with_memory, true);
+  const WriteCheck check(with_memory, true);
   hanging_ = "a";
-  write(*check, {"a"});
+  write(check, {"a"});
   clock_.ahead = std::chrono::seconds(30);
   // The probe that replaces this one continues with the same write.
-  const auto result = write(*WriteCheck::make(with_memory, true), {"a"}).service.at(0);
+  const auto result = write(WriteCheck(with_memory, true), {"a"}).service.at(0);
   EXPECT_EQ(result.outcome, ServiceOutcome::unavailable);
   EXPECT_TRUE(result.essential);
   EXPECT_GE(result.asked.received - result.asked.sent, std::chrono::seconds(30));
   EXPECT_THAT(requests_, ElementsAre("a"));
 
-  EXPECT_EQ(write(*check, {}).service.at(0).outcome, ServiceOutcome::skipped);
+  EXPECT_EQ(write(check, {}).service.at(0).outcome, ServiceOutcome::skipped);
   run_until([this] { return cancelled_; });
   hanging_.clear();
-  EXPECT_EQ(write(*check, {"b"}).service.at(0).outcome, ServiceOutcome::succeeded);
+  EXPECT_EQ(write(check, {"b"}).service.at(0).outcome, ServiceOutcome::succeeded);
 }
 
 TEST_F(ServiceChecks, OnlyAFailedRequestCountsAgainstTheServer) {
@@ -212,27 +235,98 @@ TEST_F(ServiceChecks, AHistoryFromLongAgoIsNoEvidence) {
 }
 
 TEST_F(ServiceChecks, ADeniedWriteIsRepeatedOnlyAfterAPause) {
-  const auto check = WriteCheck::make(context(), true);
+  const WriteCheck check(context(), true);
   failing_ = "a";
   failure_ = CheckResult::impossible(GapReason::permission, "denied");
-  write(*check, {"a"});
-  EXPECT_EQ(write(*check, {"a"}).warnings.size(), 1U);
+  write(check, {"a"});
+  EXPECT_EQ(write(check, {"a"}).warnings.size(), 1U);
   EXPECT_THAT(requests_, ElementsAre("a"));
   clock_.ahead = std::chrono::seconds(30);
   failing_.clear();
-  EXPECT_EQ(write(*check, {"a"}).service.back().outcome, ServiceOutcome::succeeded);
+  EXPECT_EQ(write(check, {"a"}).service.back().outcome, ServiceOutcome::succeeded);
 }
 
-TEST_F(ServiceChecks, ACoordinatorIsUsedUntilItFails) {
-  const auto check = WriteCheck::make(context(), true, WriteCheck::Path::any_member);
-  write(*check, {"a", "b"});
+TEST_F(ServiceChecks, AnotherMemberIsTriedBeforeAFailureIsReported) {
+  const WriteCheck check(context(), true);
+  const auto route = WriteRoute::any_of({"a", "b"});
+  write(check, {}, route);
   failing_ = "a";
-  const auto failed = write(*check, {"a", "b"}).service.at(0);
+  EXPECT_EQ(write(check, {}, route).service.at(0).outcome, ServiceOutcome::succeeded);
+  write(check, {}, route);
+  EXPECT_THAT(requests_, ElementsAre("a", "a", "b", "b"));
+
+  const auto failed = write(check, {}, WriteRoute::any_of({"a"})).service.at(0);
   EXPECT_EQ(failed.member, "");
   EXPECT_EQ(failed.reason, "no leader (through a)");
-  write(*check, {"a", "b"});
-  EXPECT_EQ(write(*check, {"a", "b"}).service.at(0).outcome, ServiceOutcome::succeeded);
-  EXPECT_THAT(requests_, ElementsAre("a", "a", "b", "b"));
+}
+
+TEST_F(ServiceChecks, AForwardedWriteCountsForTheLeader) {
+  failing_ = "b";
+  const auto result = write({context(), true}, {"b"}, WriteRoute::leader_or({"a", "b"})).service.at(0);
+  EXPECT_EQ(result.outcome, ServiceOutcome::succeeded);
+  EXPECT_EQ(result.member, "b");
+  EXPECT_THAT(requests_, ElementsAre("b", "a"));
+}
+
+TEST_F(ServiceChecks, AFailureIsConfirmedOnOneNewConnection) {
+  const WriteCheck check(context(), true);
+  write(check, {"a"});
+  broken_connection_ = 1;
+  EXPECT_EQ(outcome_of(check), ServiceOutcome::succeeded);
+  failing_ = "a";
+  for (int round = 0; round < 5; ++round) EXPECT_EQ(outcome_of(check), ServiceOutcome::unavailable);
+  EXPECT_EQ(connections_, 3);
+}
+
+TEST_F(ServiceChecks, ADeadConnectionIsNoOutage) {
+  const WriteCheck check(context(), true);
+  lose_connection(check);
+  clock_.ahead = std::chrono::seconds(5);
+  EXPECT_EQ(outcome_of(check), ServiceOutcome::succeeded);
+  run_until([this] { return cancelled_; });
+}
+
+TEST_F(ServiceChecks, ARejectedConfirmationDoesNotHideAHangingWrite) {
+  const WriteCheck check(context(), true);
+  lose_connection(check);
+  failing_ = "a";
+  failure_ = CheckResult::impossible(GapReason::limit, "too many connections");
+  clock_.ahead = std::chrono::seconds(5);
+  for (int round = 0; round < 5; ++round) EXPECT_EQ(outcome_of(check), ServiceOutcome::unavailable);
+  EXPECT_EQ(connections_, 2);
+  write(check, {});
+  run_until([this] { return cancelled_; });
+}
+
+TEST_F(ServiceChecks, ANewProcessEndsTheOutstandingWrite) {
+  const WriteCheck check(context(), true);
+  lose_connection(check);
+  process_ = "second";
+  EXPECT_EQ(outcome_of(check), ServiceOutcome::succeeded);
+  run_until([this] { return cancelled_; });
+}
+
+TEST_F(ServiceChecks, OnlyNewSecretsReplaceAWorkingConnection) {
+  auto with_memory = context();
+  with_memory.memory = ProbeMemory::for_new_target();
+  const WriteCheck first(with_memory, true);
+  write(first, {"a"});
+  write({with_memory, true}, {"a"});
+  EXPECT_EQ(connections_, 1);
+  with_memory.secrets_fingerprint = 7;
+  write({with_memory, true}, {"a"});
+  EXPECT_EQ(connections_, 2);
+}
+
+TEST_F(ServiceChecks, ALastingSkipIsAGapUnlessItIsDeliberate) {
+  const WriteCheck split(context(), true), standby(context(), true);
+  const auto nowhere = WriteRoute::none(CheckResult::not_applicable("a standby"));
+  EXPECT_THAT(write(split, {"a", "b"}).warnings, IsEmpty());
+  EXPECT_EQ(write(standby, {}, nowhere).service.at(0).reason, "a standby");
+  clock_.ahead = std::chrono::minutes(1);
+  EXPECT_EQ(write(split, {"a", "b"}).warnings.at(0).reason, GapReason::unavailable);
+  EXPECT_THAT(write(standby, {}, nowhere).warnings, IsEmpty());
+  EXPECT_THAT(requests_, IsEmpty());
 }
 
 TEST_F(ServiceChecks, ARefusalOfAllMembersIsEssential) {
@@ -265,7 +359,7 @@ TEST(DiskErrors, AreRecognisedInARefusal) {
 TEST_F(ServiceChecks, AFailedWriteKeepsItsDiskFault) {
   failing_ = "a";
   failure_ = CheckResult::disk_full("disk full");
-  EXPECT_EQ(write(*WriteCheck::make(context(), true), {"a"}).service.at(0).disk, DiskFault::full);
+  EXPECT_EQ(write(WriteCheck(context(), true), {"a"}).service.at(0).disk, DiskFault::full);
 }
 
 }  // namespace
