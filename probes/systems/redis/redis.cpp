@@ -59,7 +59,7 @@ class RedisProbe final : public Probe {
     RedisConnection connection;
     std::string master = {};  ///< of a Sentinel: the name to ask for; empty until it is known
     std::optional<Warning> warning = std::nullopt;
-    std::shared_ptr<RedisWriter> writer = nullptr;  ///< only while the write check uses this node
+    std::shared_ptr<RedisWrites> writes = nullptr;  ///< of a data node
   };
   Task<std::vector<RedisResponse>> ask_servers(Question question, SteadyTime deadline);
   Facts read(std::vector<RedisResponse> said);
@@ -67,7 +67,6 @@ class RedisProbe final : public Probe {
   Task<void> check_service(const std::vector<RedisResponse>& responses, Facts& facts, SteadyTime deadline);
   void set_failover_time(const std::vector<RedisResponse>& responses, Traits& traits) const;
   Server& node_named(const std::string& name) { return *std::ranges::find(nodes_, name, &Server::name); }
-  Task<CheckResult> write(const std::string& master, SteadyTime deadline);
   void add_node(const net::HostPort& address);
   std::vector<std::string> follow_cluster();
   RedisLocks::Master master_of(std::string_view key, const Facts& facts);
@@ -92,7 +91,7 @@ class RedisProbe final : public Probe {
   std::list<Server> sentinels_;
   std::shared_ptr<RedisTargetState> kept_;
   RedisGroup group_;
-  std::shared_ptr<WriteCheck> write_check_;
+  WriteCheck write_check_;
   RedisCluster& cluster_ = kept_->cluster;
   bool has_polled_ = false;
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
@@ -140,7 +139,7 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
       sentinel_master_(options.sentinel_master.value_or("")),
       kept_(context.memory.keep<RedisTargetState>("", context, options)),
       group_(group_of(options), kept_->group_memory),
-      write_check_(WriteCheck::make(context, options.write_check)) {
+      write_check_(context, options.write_check) {
   for (const auto& address : options.nodes) add_node(address);
   follow_cluster();  // holds the state of discovered nodes before the previous probe releases it
   for (const auto& address : options.sentinel_nodes) {
@@ -203,18 +202,15 @@ Task<void> RedisProbe::check_service(const std::vector<RedisResponse>& responses
   const auto connection_of = [this](const std::string& name) -> RedisConnection& {
     return node_named(name).connection;
   };
-  auto masters = co_await kept_->service.add_facts(responses, connection_of, facts, deadline);
-  for (Server& node : nodes_) {
-    if (node.writer && std::ranges::count(masters, node.name) == 0) node.writer.reset();
-  }
-  const WriteCheck::Write write_to = std::bind_front(&RedisProbe::write, this);
-  co_await write_check_->run(std::move(masters), write_to, facts, deadline);
-}
+  co_await kept_->service.add_facts(responses, connection_of, facts, deadline);
 
-Task<CheckResult> RedisProbe::write(const std::string& master, SteadyTime deadline) {
-  auto& node = node_named(master);
-  if (!node.writer) node.writer = std::make_shared<RedisWriter>(node.connection.sibling("write check"));
-  return RedisWriter::write(node.writer, deadline);
+  const WriteCheck::Connect connect = [this](const std::string& master) -> WriteCheck::Write {
+    const auto& node = node_named(master);
+    return std::bind_front(&check_redis_write,
+                           std::make_shared<RedisConnection>(node.connection.sibling("write check")),
+                           node.writes);
+  };
+  co_await write_check_.run(WriteRoute::shard_leaders(), connect, facts, deadline);
 }
 
 Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
@@ -268,6 +264,7 @@ Facts RedisProbe::read(std::vector<RedisResponse> said) {
 void RedisProbe::add_node(const net::HostPort& address) {
   nodes_.push_back({address.print(), RedisConnection(net_, clock_, address, tls_,
                                                      {options_.username, options_.password.value, tokens_})});
+  nodes_.back().writes = kept_->group_memory.keep<RedisWrites>(address.print());
   if (reads_messages()) nodes_.back().connection.allow_large_replies();
 }
 
@@ -324,7 +321,7 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   const SteadyTime since = clock_.steady();
   if (const auto ip = cluster_.announced_ips().find(node.name); ip != cluster_.announced_ips().end())
     node.connection.fall_back_to(ip->second, options_.tls);
-  const auto own_writes = node.writer ? node.writer->take_writes() : 0;
+  const auto own_writes = std::exchange(node.writes->changes, 0);
   const RedisPipeline pipeline = node_pipeline();
   const auto exchange = co_await node.connection.exchange(pipeline, deadline);
   if (!exchange) co_return no_answer(node, since, exchange.error());
@@ -334,6 +331,8 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   if (std::holds_alternative<Unanswered>(said)) node.connection.close();
   if (auto* const known = std::get_if<RedisNodeState>(&said)) {
     known->own_writes = own_writes;
+    known->is_checked = options_.write_check;
+    node.writes->has_aof = known->info.has_aof;
     co_await cluster_.query(node.connection, *known, deadline);
   }
   co_return said;

@@ -32,6 +32,7 @@ struct RedisNodeState {
   std::optional<RedisClock> clock;
   std::string disk_error;        ///< the MISCONF reply to PING: writes are refused because saving fails
   std::uint64_t own_writes = 0;  ///< of the write check, since the previous poll
+  bool is_checked = false;       ///< the target has a write check, which other daemons probably run too
   // Set by RedisHistory from earlier polls.
   std::string tenure;                       ///< the replid at the start of its tenure
   std::optional<std::uint64_t> data_until;  ///< beyond this there is only traffic of the system itself

@@ -28,7 +28,7 @@ void RedisHistory::learn(const RedisNodeState& said) {
   const bool same_office = leads && node.leads && (same_history || (same_process && info.replid2.empty()));
   if (!same_office) node.tenure = info.replid;
   if (node.changes) *node.changes += said.own_writes;
-  node.writes = same_process ? find_writes(node, info) : ClientWrites::possible;
+  node.writes = same_process ? find_writes(node, said) : ClientWrites::possible;
   node.offset = info.repl_offset;
   // A save sets the count back to 0.
   if (!same_history || node.changes != info.changes || node.last_save != info.last_save)
@@ -42,14 +42,18 @@ void RedisHistory::learn(const RedisNodeState& said) {
   node.last_save = info.last_save;
 }
 
-ClientWrites RedisHistory::find_writes(const Node& before, const wire::RedisInfo& now) {
+ClientWrites RedisHistory::find_writes(const Node& before, const RedisNodeState& state) {
   using enum ClientWrites;
+  const auto& now = state.info;
   if (!before.changes || !now.changes || !now.repl_offset) return possible;
   const bool saved = before.last_save != now.last_save || now.changes < before.changes;
   if (!saved && before.changes == now.changes) return none;
   // The changes of a node that was just promoted include those that it replicated.
   if (!before.leads) return now.second_offset == *now.repl_offset + 1 ? none : possible;
-  if (!saved) return some;
+  // A few changes may be the write checks of other daemons.
+  constexpr std::uint64_t kMaxCheckChanges = 16;
+  const auto of_checks = state.is_checked && now.has_aof ? kMaxCheckChanges : 0;
+  if (!saved) return *now.changes - *before.changes > of_checks ? some : possible;
   return now.changes == 0U && before.offset == now.repl_offset ? none : possible;
 }
 

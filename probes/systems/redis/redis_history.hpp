@@ -35,7 +35,7 @@ class RedisHistory {
     std::optional<std::uint64_t> offset;
     ClientWrites writes = ClientWrites::unreported;
   };
-  static ClientWrites find_writes(const Node& before, const wire::RedisInfo& now);
+  static ClientWrites find_writes(const Node& before, const RedisNodeState& state);
   void learn(const RedisNodeState& node);
   std::optional<std::uint64_t> fork_from(const std::string& replid) const;
 

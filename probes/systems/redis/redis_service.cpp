@@ -65,33 +65,39 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
   for (const auto& answer : exchange->answers) {
     if (answer.value.is_text()) info += answer.value.text + "\n";
   }
+
   const auto storage = wire::read_redis_storage(info);
   const auto& node = *poll->masters.at(member);
   auto& master = masters_[member];
   const bool has_restarted = !master.run_id.empty() && master.run_id != node.info.run_id;
-  if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id, .memory_errors = {}};
+  if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id};
   add_history(node, storage, has_restarted, master, *poll->facts);
 
   const auto errors_before = std::exchange(master.memory_errors, storage.memory_errors);
+  const auto replica_errors_before = std::exchange(master.replica_errors, storage.replica_errors);
   if (storage.aof_fails) co_return CheckResult::refused("MISCONF: the append-only file cannot be written");
   if ((storage.exceeds_maxmemory && !storage.evicts) ||
       storage.memory_errors > errors_before.value_or(storage.memory_errors))
     co_return CheckResult::refused("OOM: maxmemory is reached, and no key can be evicted");
+  // INFO does not show how many replicas are required. add_redis_refusals() covers a master without any.
+  if (node.info.good_replicas > 0U &&
+      storage.replica_errors > replica_errors_before.value_or(storage.replica_errors))
+    co_return CheckResult::refused("NOREPLICAS: fewer replicas than min-replicas-to-write are in sync");
   co_return CheckResult::succeeded();
 }
 
-Task<std::vector<std::string>> RedisService::add_facts(std::span<const RedisResponse> responses,
-                                                       ConnectionOf connection_of, Facts& into,
-                                                       SteadyTime deadline) {
+Task<void> RedisService::add_facts(std::span<const RedisResponse> responses, ConnectionOf connection_of,
+                                   Facts& into, SteadyTime deadline) {
   add_redis_processes(responses, into);
   into.service.push_back(not_verified(Operation::read, "the monitoring user can read no key"));
+
   std::set<std::string> agreed;
   for (const auto& claim : into.claims) {
     if (claim.claim == Claim::leader && signals::agreed_leader(into, claim.scope))
       agreed.insert(claim.member);
   }
+
   Poll poll{.masters = {}, .connection_of = std::move(connection_of), .facts = &into};
-  std::vector<std::string> masters;
   std::vector<ReadCheck::Member> with_info;
   for (const auto& response : responses) {
     const auto* node = std::get_if<RedisNodeState>(&response);
@@ -103,15 +109,14 @@ Task<std::vector<std::string>> RedisService::add_facts(std::span<const RedisResp
           reported_refusal(node->member, node->informed, Operation::write, is_master, node->disk_error));
     if (!is_master) continue;
     add_redis_refusals(*node, into);
-    masters.push_back(node->member);
     poll.masters[node->member] = node;
     if (!node->info_refused) with_info.push_back({node->member, true});
   }
+
   constexpr std::size_t kMaxMasters = 4096;
   if (masters_.size() > kMaxMasters) masters_.clear();
   co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
                         into, deadline);
-  co_return masters;
 }
 
 }  // namespace qw::probes

@@ -4,7 +4,6 @@
 #include <memory>
 #include <span>
 #include <string>
-#include <vector>
 
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/systems/redis/redis_answers.hpp"
@@ -19,14 +18,14 @@ class RedisService {
 
   explicit RedisService(const Clock& clock) : storage_(clock) {}
 
-  /// `into` has the other facts of the poll. Returns the agreed master of each shard.
-  Task<std::vector<std::string>> add_facts(std::span<const RedisResponse> responses,
-                                           ConnectionOf connection_of, Facts& into, SteadyTime deadline);
+  /// `into` has the other facts of the poll.
+  Task<void> add_facts(std::span<const RedisResponse> responses, ConnectionOf connection_of, Facts& into,
+                       SteadyTime deadline);
 
  private:
   struct Master {
     std::string run_id;
-    std::optional<std::uint64_t> memory_errors;
+    std::optional<std::uint64_t> memory_errors = {}, replica_errors = {};
     bool has_held_data = false;  ///< during this run
   };
   struct Poll {

@@ -23,21 +23,28 @@ CheckResult redis_write_failure(const wire::RespValue& reply) {
 
 }  // namespace
 
-Task<CheckResult> RedisWriter::write(std::shared_ptr<RedisWriter> self, SteadyTime deadline) {
+Task<CheckResult> check_redis_write(std::shared_ptr<RedisConnection> connection,
+                                    std::shared_ptr<RedisWrites> node, SteadyTime deadline) {
   constexpr int kMaxKeysTried = 64;
   for (int tried = 0; tried < kMaxKeysTried; ++tried) {
     RedisPipeline pipeline;
-    pipeline.add({"SET", fmt::format("quorumwatch:write-check:{}", self->key_number_), "1", "EX", "3600"});
-    const auto exchange = co_await self->connection_.exchange(pipeline, deadline);
+    const bool changes = node->has_aof;
+    if (changes) {
+      pipeline.add({"SET", fmt::format("quorumwatch:write-check:{}", node->key_number), "1", "EX", "3600"});
+    } else {
+      pipeline.add({"SET", fmt::format("quorumwatch:write-check:absent:{}", node->key_number), "1", "XX"});
+    }
+    const auto exchange = co_await connection->exchange(pipeline, deadline);
     if (!exchange) co_return CheckResult::from(exchange.error());
+
     const auto& reply = exchange->value(0);
     const auto code = wire::error_code(reply);
     if (code.empty()) {
-      ++self->writes_;
+      if (changes) ++node->changes;
       co_return CheckResult::succeeded();
     }
     if (code != "MOVED" && code != "ASK") co_return redis_write_failure(reply);
-    ++self->key_number_;
+    ++node->key_number;
   }
   co_return CheckResult::skipped("no key has been found yet that is in one of the master's slots");
 }

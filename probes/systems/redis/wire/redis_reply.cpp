@@ -152,6 +152,8 @@ void take_line(const Line& line, RedisInfo& info) {
     info.failing_over = value != "no-failover";
   else if (key == "rdb_changes_since_last_save")
     info.changes = parse_uint64(value);
+  else if (key == "aof_enabled")
+    info.has_aof = value == "1";
   else if (key == "rdb_last_save_time")
     info.last_save = parse_uint64(value);
   else if (key == "uptime_in_seconds")

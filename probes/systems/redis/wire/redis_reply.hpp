@@ -61,6 +61,7 @@ struct RedisInfo {
       changes;  ///< rdb_changes_since_last_save: changes to data, and nothing but data
   std::optional<std::uint64_t> last_save;      ///< rdb_last_save_time: `changes` begins anew with it
   std::optional<std::uint64_t> good_replicas;  ///< reported only if min-replicas-to-write is set
+  bool has_aof = false;
 };
 
 /// Adds what `text`, the reply to one INFO, says. Unknown lines are skipped.

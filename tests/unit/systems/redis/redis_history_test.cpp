@@ -58,6 +58,20 @@ TEST(RedisHistory, DoesNotTakeTheWriteCheckForAClient) {
   EXPECT_FALSE(amended(history, {checked(560, 10)}).data_until) << "a client has written too";
 }
 
+TEST(RedisHistory, AFewChangesMayBeTheChecksOfOtherDaemons) {
+  RedisHistory history;
+  const auto writes_at = [&history](std::uint64_t changes, bool has_aof) {
+    RedisResponse response = leader("m", "a", 100 * changes, changes);
+    std::get<RedisNodeState>(response).is_checked = true;
+    std::get<RedisNodeState>(response).info.has_aof = has_aof;
+    return amended(history, {response}).writes;
+  };
+  writes_at(1, true);
+  EXPECT_EQ(writes_at(3, true), ClientWrites::possible);
+  EXPECT_EQ(writes_at(50, true), ClientWrites::some);
+  EXPECT_EQ(writes_at(51, false), ClientWrites::some) << "without an AOF, the check changes nothing";
+}
+
 TEST(RedisHistory, ExcusesNothingThatItHasNotSeen) {
   RedisHistory history;
   EXPECT_FALSE(amended(history, {leader("old", "a", 380, 7), promoted("new", "b", "a", 111)}).data_until)
