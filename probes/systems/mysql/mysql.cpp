@@ -242,16 +242,14 @@ class MysqlPoll {
 
 class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
  public:
-  Mysql(const ProbeContext& context, std::deque<MysqlConnection> members, std::deque<MysqlConnection> writers,
-        const MysqlOptions& options)
+  Mysql(const ProbeContext& context, std::deque<MysqlConnection> members, const MysqlOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         options_(options),
         same_(options.member_names(), options.access.found),
         replication_(options.member_names(), options.never_primary, context.memory),
         service_(options.member_names(), options.never_primary, options.read_check, context.memory),
-        primary_writes_(WriteCheck::make(context, options.write_check)),
-        group_writes_(context.memory.keep<WriteCheck>("group", context, true, WriteCheck::Path::any_member)),
-        writers_(std::make_shared<std::deque<MysqlConnection>>(std::move(writers))) {}
+        write_check_(context, options.write_check),
+        polled_(context.memory.keep_each<MysqlPolledServer>(options.member_names())) {}
 
  private:
   Task<Result<MysqlAnswer>> query_member(MysqlConnection& member, bool /*is_confirmation*/,
@@ -282,25 +280,27 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   }
 
   Task<void> check_service(std::span<const MysqlAnswer> answers, Facts& into, SteadyTime deadline) override {
-    auto members = service_.add_facts(answers, into);
-    const bool is_group =
-        std::ranges::any_of(answers, [](const auto& answer) { return answer.state.has_no_leader(); });
-    if (options_.write_check)
+    service_.add_facts(answers, into);
+    // The gate must not take two addresses of one server for two primaries.
+    same_.join(into);
+    if (options_.write_check && !answers.empty())
       failover_time_ =
           options_.failover_time > Nanoseconds{} ? options_.failover_time : mysql_failover_time(answers);
-    const WriteCheck::Write write = [this](const std::string& member, SteadyTime until) {
-      auto& server = *std::ranges::find(*writers_, member, &MysqlConnection::name);
-      return check_mysql_write({writers_, &server}, until);
+
+    for (const auto& answer : answers) polled_.at(answer.member)->identity = answer.state.identity();
+    const WriteCheck::Connect connect = [this](const std::string& member) {
+      return make_mysql_write(client_of(member), polled_.at(member));
     };
-    auto& check = options_.write_check && is_group ? *group_writes_ : *primary_writes_;
-    co_await check.run(std::move(members), write, into, deadline);
+    auto route = mysql_write_route(answers, into);
+    co_await write_check_.run(std::move(route), connect, into, deadline);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
     facts.traits.failover_time = failover_time_;
+    if (!is_confirmation) return;
     same_.join(facts);
     // Readings compare members, and a confirmation queries only some of them.
-    if (is_confirmation) facts.readings.clear();
+    facts.readings.clear();
   }
 
   MysqlOptions options_;
@@ -308,8 +308,8 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   Balancers balancers_;
   MysqlReplication replication_;
   MysqlService service_;
-  std::shared_ptr<WriteCheck> primary_writes_, group_writes_;
-  std::shared_ptr<std::deque<MysqlConnection>> writers_;  ///< empty without the write check
+  WriteCheck write_check_;
+  ProbeMemory::ByMember<MysqlPolledServer> polled_;
   std::optional<Nanoseconds> failover_time_;
   std::set<std::string> by_position_;  ///< members that follow their source by file and position
 };
@@ -357,7 +357,7 @@ ProbeMaker read_mysql(config::Fields& fields) {
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "the probe's own statements");
   options.write_check = write_check_field(
-      fields, "replacing the row in `quorumwatch.write_check`", [&options](config::Fields& inner) {
+      fields, "replacing the server's row in `quorumwatch.write_check`", [&options](config::Fields& inner) {
         inner.optional("failover_time", &options.failover_time,
                        "How long an external tool, such as Orchestrator, takes to replace a primary. With 0, "
                        "alerts wait only for "
@@ -368,15 +368,11 @@ ProbeMaker read_mysql(config::Fields& fields) {
     const auto tokens = make_aws_tokens(
         context, options.aws_iam,
         rds_signer(options.aws_iam.region, options.login.username, options.access.tls.server_name));
-    const auto connections = [&] {
-      std::deque<MysqlConnection> all;
-      for (const auto& address : options.access.members)
-        all.emplace_back(context, address, options.access.tls, options.login,
-                         options.sslmode == "verify-full", tokens);
-      return all;
-    };
-    return std::make_unique<Mysql>(
-        context, connections(), options.write_check ? connections() : std::deque<MysqlConnection>(), options);
+    std::deque<MysqlConnection> members;
+    for (const auto& address : options.access.members)
+      members.emplace_back(context, address, options.access.tls, options.login,
+                           options.sslmode == "verify-full", tokens);
+    return std::make_unique<Mysql>(context, std::move(members), options);
   };
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
 }

@@ -44,7 +44,8 @@ constexpr Backoff::Policy kSlowLoginBackoff{20, std::chrono::seconds(5), std::ch
 /// that is required. "Too many connections" and the like are outages and are not listed.
 constexpr std::array kMysqlLoginErrors{1045U, 1129U, 1130U, 1251U, 1698U, 1862U,
                                        3118U, 3159U, 3955U, 4150U, 4151U};
-constexpr unsigned kBadHandshake = 1043, kAccessDenied = 1045, kInsecureTransport = 3159;
+constexpr unsigned kBadHandshake = 1043, kAccessDenied = 1045, kUserLimitReached = 1226,
+                   kInsecureTransport = 3159;
 
 /// An account with REQUIRE SSL or REQUIRE X509 gives the same error as a wrong password.
 Error with_login_fix(const Error& denied, const Login& login, const config::TlsOptions& tls) {
@@ -166,7 +167,7 @@ void prepare_handshake(int /*mode*/, MYSQL* mysql, const unsigned char* /*bytes*
 }  // namespace
 
 std::string_view mysql_statement_name(std::string_view statement) {
-  return statement.substr(0, statement.find(" WHERE"));
+  return statement.substr(0, std::min(statement.find(" WHERE"), statement.find(" VALUES")));
 }
 
 /// The library runs each call on a separate stack, and uses these members until the call ends.
@@ -230,6 +231,12 @@ struct MysqlConnection::Handle {
   MYSQL_ROW row = nullptr;
 };
 
+struct MysqlConnection::Backoffs {
+  Backoff handshakes{kMysqlHandshakeBackoff}, logins{Backoff::kLogin}, slow_logins{kSlowLoginBackoff};
+
+  std::array<Backoff*, 3> all() { return {&handshakes, &logins, &slow_logins}; }
+};
+
 MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls,
                                  Login login, bool verifies_name, std::shared_ptr<LoginTokens> tokens)
     : net_(context.net),
@@ -241,8 +248,23 @@ MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, 
       verifies_name_(verifies_name),
       tokens_(std::move(tokens)),
       limit_(context.memory.keep<MysqlConnectionLimit>(name_, context.clock)),
-      handshakes_(kMysqlHandshakeBackoff),
-      slow_logins_(kSlowLoginBackoff) {}
+      backoffs_(std::make_shared<Backoffs>()),
+      write_backoffs_(std::make_shared<Backoffs>()) {}
+
+MysqlConnection MysqlConnection::for_writes() const {
+  auto other = *this;
+  other.close();
+  other.backoffs_ = write_backoffs_;
+  other.turns_ = std::make_shared<HandshakeTurns>();
+  return other;
+}
+
+Task<Result<void>> MysqlConnection::connect_for(std::string statement, SteadyTime deadline) {
+  if (handle_ && clock_.steady() - opened_ < kMysqlKept)
+    return limit_->admit(peer_, std::move(statement), deadline);
+  close();
+  return open(std::move(statement), deadline);
+}
 
 Task<Result<SqlAnswer>> MysqlConnection::query(std::string statement, SteadyTime deadline) {
   if (handle_ && clock_.steady() - opened_ < kMysqlKept) {
@@ -258,7 +280,7 @@ Task<Result<SqlAnswer>> MysqlConnection::query(std::string statement, SteadyTime
 }
 
 Task<Result<void>> MysqlConnection::open(std::string statement, SteadyTime deadline) {
-  for (const auto* backoff : {&handshakes_, &logins_, &slow_logins_}) {
+  for (const auto* backoff : backoffs_->all()) {
     if (const auto due = backoff->check(clock_.steady()); !due) co_return due;
   }
   if (is_unix_socket(to_)) {
@@ -351,10 +373,11 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   if (!done) co_return fail_at(ErrorStep::login, done.error());
   if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
 
-  for (auto* backoff : {&handshakes_, &logins_, &slow_logins_}) backoff->succeeded();
+  for (auto* backoff : backoffs_->all()) backoff->succeeded();
   if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
     co_return fail_at(ErrorStep::tls, net::with_fix({ErrorKind::rejected, "the server does not support TLS"},
                                                     net::Mistake::tls_unwanted));
+  if (!h.is_local) net::enable_keepalive(mysql_get_socket(h.mysql));
   greeting_ = sanitize(mysql_get_server_info(h.mysql));
   handle_ = std::move(handle);
   opened_ = clock_.steady();
@@ -365,7 +388,7 @@ Error MysqlConnection::login_timed_out(int socket, std::string statement, const 
   const bool greeted = bytes_received(socket) > 0;
   auto timeout = cause.at(greeted || is_socket_connected(socket) ? ErrorStep::login : ErrorStep::connect);
   // Without a greeting, the host is down or the server is frozen, which the connection limit covers.
-  if (greeted) slow_logins_.failed(timeout, clock_.steady());
+  if (greeted) backoffs_->slow_logins.failed(timeout, clock_.steady());
   limit_->abandon(socket, std::move(statement), timeout);
   return timeout;
 }
@@ -374,9 +397,12 @@ Error MysqlConnection::login_failed(Handle& handle) {
   const auto code = mysql_errno(handle.mysql);
   auto error = mysql_failure(handle.mysql, login_.password.value).at(mysql_login_step(code));
   if (code == kAccessDenied && !tokens_) error = with_login_fix(error, login_, tls_);
+  if (code == kUserLimitReached)
+    error =
+        error.reworded(error.message() + ": probe this target from fewer daemons, or raise the user's limit");
   error = net::with_fix(error, find_mistake(code, mysql_error(handle.mysql), tls_));
   if (std::ranges::count(kMysqlLoginErrors, code) > 0) {
-    logins_.failed(error, clock_.steady());
+    backoffs_->logins.failed(error, clock_.steady());
     if (tokens_) tokens_->rejected();
   }
   if ((!is_of_the_client(code) && code != kBadHandshake) || error.kind() == ErrorKind::refused) return error;
@@ -398,16 +424,22 @@ Error MysqlConnection::login_failed(Handle& handle) {
   error = error.reworded(message +
                          "; retries slow down so that the server does not block this host (restart "
                          "quorumwatch to retry now)");
-  handshakes_.failed(error, clock_.steady());
+  backoffs_->handshakes.failed(error, clock_.steady());
   return error;
 }
 
 Task<Result<void>> MysqlConnection::finish_statement(Handle& handle, SteadyTime deadline) {
   const auto done = co_await finish_call(handle, deadline, "reading the reply");
-  if (done || done.error().kind() != ErrorKind::timeout) co_return done;
-  const auto timeout = done.error().within(mysql_statement_name(handle.text)).at(ErrorStep::request);
+  if (done) co_return done;
+  // The server's thread for a cancelled write keeps waiting too.
+  const bool is_cancelled_write = done.error().kind() == ErrorKind::canceled && backoffs_ == write_backoffs_;
+  if (!is_cancelled_write && done.error().kind() != ErrorKind::timeout) co_return done;
+
+  const auto timeout = net::deadline_error("reading the reply")
+                           .within(mysql_statement_name(handle.text))
+                           .at(ErrorStep::request);
   limit_->abandon(duplicate_socket(mysql_get_socket(handle.mysql)), handle.text, timeout);
-  co_return std::unexpected(timeout);
+  co_return std::unexpected(is_cancelled_write ? done.error() : timeout);
 }
 
 Task<Result<void>> MysqlConnection::finish_call(Handle& handle, SteadyTime deadline, std::string_view doing) {

@@ -26,10 +26,17 @@ class MysqlConnection {
   MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls, Login login,
                   bool verifies_name, std::shared_ptr<LoginTokens> tokens);
 
+  /// A new connection for the write check, within the same connection limit.
+  MysqlConnection for_writes() const;
+
   const std::string& name() const { return name_; }
   /// Connects if necessary, also if the server has closed the connection. Column names are in lower case.
   /// Errors are those of the connection, and contain no secret. Their code is the MySQL error number.
   Task<Result<SqlAnswer>> query(std::string statement, SteadyTime deadline);
+  /// Waits until the connection limit allows the statement, and connects if necessary.
+  Task<Result<void>> connect_for(std::string statement, SteadyTime deadline);
+  /// query() that never reconnects. Requires connect_for(), also after an error.
+  Task<Result<SqlAnswer>> execute(std::string statement, SteadyTime deadline);
   /// Whether the server is still working on this statement after it timed out.
   bool is_hanging(std::string_view statement) { return limit_->is_hanging(statement); }
   /// The version that was announced at the login: a proxy announces one of its own.
@@ -38,12 +45,12 @@ class MysqlConnection {
 
  private:
   struct Handle;
+  struct Backoffs;
   Task<Result<void>> open(std::string statement, SteadyTime deadline);
   Task<Result<void>> open_at(std::string address, std::string statement, SteadyTime deadline);
   Error login_timed_out(int socket, std::string statement, const Error& cause);
   Error login_failed(Handle& handle);
   std::string server_name() const { return tls_.server_name.empty() ? to_.host : tls_.server_name; }
-  Task<Result<SqlAnswer>> execute(std::string statement, SteadyTime deadline);
   Task<Result<void>> finish_statement(Handle& handle, SteadyTime deadline);
   Task<Result<void>> finish_call(Handle& handle, SteadyTime deadline, std::string_view doing);
   bool is_server_verified() const { return tls_.enabled && !tls_.insecure_skip_verify && verifies_name_; }
@@ -58,10 +65,11 @@ class MysqlConnection {
   bool verifies_name_;
   std::shared_ptr<LoginTokens> tokens_;
   std::shared_ptr<net::ConnectionLimit> limit_;
-  Backoff logins_, handshakes_, slow_logins_;
+  /// Write connections are replaced after each failure, so they share their pauses.
+  std::shared_ptr<Backoffs> backoffs_, write_backoffs_;
   std::shared_ptr<Handle> handle_;
   SteadyTime opened_;
-  std::unique_ptr<HandshakeTurns> turns_ = std::make_unique<HandshakeTurns>();
+  std::shared_ptr<HandshakeTurns> turns_ = std::make_shared<HandshakeTurns>();
 };
 
 }  // namespace qw::probes

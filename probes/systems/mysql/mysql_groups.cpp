@@ -48,6 +48,7 @@ void add_galera(const MysqlState& server, unsigned expected, ClusterView& view, 
   view.serving = primary && server.is_on("wsrep_ready");
   view.reason = primary ? fmt::format("its state is {}", state) : "it is in a minority";
   view.accepts_writes = primary;
+  view.committed = parse_uint64(values["wsrep_last_committed"]);
   // Two components that were made primary by force have the same UUID, and may have the same conf_id.
   if (primary)
     view.side = fmt::format("{:016x}", stable_hash(fmt::format("{} {} {}", values["wsrep_cluster_state_uuid"],

@@ -42,20 +42,12 @@ LeadershipClaim apparent_mysql_role(const MysqlAnswer& answer, std::span<const M
   return claim;
 }
 
-/// Without a majority, any node will do, because it can only refuse the write.
-std::vector<std::string> mysql_group_writers(std::span<const MysqlAnswer> answers, const Facts& facts) {
-  std::vector<std::string> nodes, serving;
+bool has_two_mysql_groups(const Facts& facts) {
   std::set<std::string_view> sides;
-  for (const auto& answer : answers) {
-    const auto view = std::ranges::find(facts.views, answer.member, &ClusterView::member);
-    if (!answer.state.has_no_leader() || view == facts.views.end()) continue;
-    if (!view->side.empty()) sides.insert(view->side);
-    // A member that has left its group may have been made writable on its own.
-    if (answer.state.is_galera()) nodes.push_back(answer.member);
-    if (view->serving == true) serving.push_back(answer.member);
+  for (const auto& view : facts.views) {
+    if (!view.side.empty()) sides.insert(view.side);
   }
-  if (sides.size() > 1) return {};
-  return serving.empty() ? nodes : serving;
+  return sides.size() > 1;
 }
 
 }  // namespace
@@ -78,7 +70,8 @@ std::optional<std::string> MysqlService::find_primary(std::span<const MysqlAnswe
   }
   auto primary = signals::agreed_leader(roles);
   if (!primary) return std::nullopt;
-  // A server that is alone may be a rebuilt replica or a replaced primary, where a write would be errant.
+  // A server that is alone may be a rebuilt replica or a replaced primary, whose history is not the
+  // cluster's.
   const bool is_followed = std::ranges::count(roles.claims, primary, &LeadershipClaim::follows) > 0;
   const auto& state = std::ranges::find(answers, *primary, &MysqlAnswer::member)->state;
   if (!state.channels || (!is_followed && !facts.unanswered.empty() && !servers_.at(*primary)->was_primary))
@@ -127,12 +120,11 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
   }
 }
 
-std::vector<std::string> MysqlService::add_facts(std::span<const MysqlAnswer> answers, Facts& into) {
+void MysqlService::add_facts(std::span<const MysqlAnswer> answers, Facts& into) {
   const bool is_group =
       std::ranges::any_of(answers, [](const auto& answer) { return answer.state.has_no_leader(); });
   const auto primary = is_group ? std::nullopt : find_primary(answers, into);
-  auto writers = is_group ? mysql_group_writers(answers, into) : std::vector<std::string>();
-  if (primary) writers.push_back(*primary);
+  const bool is_split = has_two_mysql_groups(into);
   // A primary that was unreachable may have been replaced.
   for (const auto& [name, server] : servers_) server->was_primary = name == primary;
 
@@ -146,14 +138,14 @@ std::vector<std::string> MysqlService::add_facts(std::span<const MysqlAnswer> an
     if (read_check_)
       into.service.push_back(
           {.member = answer.member, .asked = answer.times, .outcome = ServiceOutcome::succeeded});
+    const bool is_group_writer = state.has_no_leader() && state.group && !is_split;
     if (state.is_galera()) {
       into.histories.push_back(
           {.member = answer.member, .identity = sanitize(state.values["wsrep_cluster_state_uuid"])});
-    } else if (state.gtids && std::ranges::count(writers, answer.member) > 0) {
+    } else if (state.gtids && (answer.member == primary || is_group_writer)) {
       into.histories.push_back({.member = answer.member, .position = count_transactions(*state.gtids)});
     }
   }
-  return writers;
 }
 
 std::optional<Nanoseconds> mysql_failover_time(std::span<const MysqlAnswer> answers) {

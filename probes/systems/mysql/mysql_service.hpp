@@ -10,15 +10,14 @@
 
 namespace qw::probes {
 
-/// Converts the responses of a poll into the facts of the service signal, and finds the servers that the
-/// write check may use.
+/// Converts the responses of a poll into the facts of the service signal.
 class MysqlService {
  public:
   MysqlService(const std::vector<std::string>& members, std::vector<std::string> never_primary,
                bool read_check, const ProbeMemory& memory);
 
-  /// `into` has the other facts of the poll. Returns the only primary, or the nodes of the only group.
-  std::vector<std::string> add_facts(std::span<const MysqlAnswer> answers, Facts& into);
+  /// `into` has the other facts of the poll.
+  void add_facts(std::span<const MysqlAnswer> answers, Facts& into);
 
  private:
   struct Server {

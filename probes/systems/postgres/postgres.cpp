@@ -24,9 +24,9 @@
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
-#include "probes/signals/service/agreed_leader.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"
 #include "probes/systems/postgres/postgres_failover.hpp"
+#include "probes/systems/postgres/postgres_patroni.hpp"
 #include "probes/systems/postgres/postgres_service.hpp"
 #include "probes/systems/postgres/postgres_statements.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
@@ -66,7 +66,7 @@ class PostgresProbe final : public Probe {
         clock_profile_(options.clock_profile),
         cluster_(members, options.access.found, context.memory),
         service_(members, options.read_check, context.memory),
-        write_check_(WriteCheck::make(context, options.write_check)),
+        write_check_(context, options.write_check),
         failover_time_(options.failover_time),
         failover_(context.memory.keep<PostgresFailover>()) {
     for (const auto& member : members) {
@@ -90,10 +90,11 @@ class PostgresProbe final : public Probe {
     facts.traits.clock_profile = clock_profile_;
     if (!second_look) {
       service_.add_facts(outcomes, facts);
+      add_patroni_lock(outcomes, context_.last_rounds, facts);
       co_await find_failover_manager(outcomes, deadline);
       co_await explain_missing_wal(outcomes, facts, deadline);
     }
-    if (write_check_->is_enabled()) {
+    if (write_check_.is_enabled()) {
       facts.traits.failover_time =
           failover_time_ > Nanoseconds{} ? failover_time_ : failover_->failover_time(members_.size() > 1);
     }
@@ -106,7 +107,7 @@ class PostgresProbe final : public Probe {
     net::HostPort address;
     std::string name;
     PostgresConnection connection;
-    std::shared_ptr<PostgresWriter> writer = nullptr;  ///< only while it is the agreed primary
+    std::uint64_t started = 0;  ///< of the server that last responded
     std::optional<std::uint64_t> oldest_wal = std::nullopt;
     SteadyTime next_wal_listing = {};
     PostgresUnsupported unsupported = {};
@@ -120,7 +121,7 @@ class PostgresProbe final : public Probe {
 
   /// Any server will do, because a manager configures the standbys like the primary.
   Task<void> find_failover_manager(const std::vector<PostgresOutcome>& outcomes, SteadyTime deadline) {
-    if (!write_check_->is_enabled() || failover_time_ > Nanoseconds{}) co_return;
+    if (!write_check_.is_enabled() || failover_time_ > Nanoseconds{}) co_return;
     const bool is_due = failover_->is_due(context_.clock.steady());
     for (const auto& outcome : outcomes) {
       if (!outcome.said) continue;
@@ -158,17 +159,11 @@ class PostgresProbe final : public Probe {
   }
 
   Task<void> check_writes(Facts& into, SteadyTime deadline) {
-    const auto primary = write_check_->is_enabled() ? signals::agreed_leader(into) : std::nullopt;
-    // An idle session would delay a smart shutdown.
-    for (Member& member : members_) {
-      if (member.writer && member.name != primary) std::exchange(member.writer, nullptr)->abandon();
-    }
-    const WriteCheck::Write write = [this](const std::string& name, SteadyTime until) {
-      Member& member = member_named(name);
-      if (!member.writer) member.writer = std::make_shared<PostgresWriter>(member.connection);
-      return PostgresWriter::write(member.writer, until);
+    const WriteCheck::Connect connect = [this](const std::string& name) {
+      const Member& member = member_named(name);
+      return make_postgres_write(member.connection, member.started);
     };
-    co_await write_check_->run_on_leader(write, into, deadline);
+    co_await write_check_.run(WriteRoute::leader(), connect, into, deadline);
   }
 
   Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
@@ -179,7 +174,8 @@ class PostgresProbe final : public Probe {
     auto exchange = co_await member.connection.exchange(statements, deadline);
     if (exchange) member.unsupported.update(*exchange);
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
-    if (said) said->writes = member.writes.observe(*said, member.writer != nullptr);
+    if (said) said->writes = member.writes.observe(*said, write_check_.uses(member.name));
+    if (said) member.started = said->started;
     if (said && said->activity.wal_waiters > 0) member.connection.postpone_renewal();
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
@@ -229,7 +225,7 @@ class PostgresProbe final : public Probe {
   std::string clock_profile_;
   PostgresCluster cluster_;
   PostgresService service_;
-  std::shared_ptr<WriteCheck> write_check_;
+  WriteCheck write_check_;
   Nanoseconds failover_time_;
   std::shared_ptr<PostgresFailover> failover_;
   HandshakeTurns turns_;
@@ -244,10 +240,9 @@ void declare(config::Fields& fields, Options& options) {
   fields.optional("password_file", &options.password,
                   "The role's password. Required if the server uses password authentication.");
   aws_iam_fields(fields, options.aws_iam);
-  fields.optional("database", &options.database,
-                  "The database to connect to. Only the write check uses a table in it. If it does not "
-                  "exist, postgres or "
-                  "template1 is used, with a warning.");
+  fields.optional(
+      "database", &options.database,
+      "The database to connect to. If it does not exist, postgres or template1 is used, with a warning.");
   fields.optional("sslmode", &options.sslmode,
                   "The libpq TLS mode: disable, require, verify-ca or verify-full. The default is "
                   "verify-full if 'tls' is set (require with insecure_skip_verify), otherwise disable. "
@@ -255,7 +250,7 @@ void declare(config::Fields& fields, Options& options) {
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "the probe's own queries");
   options.write_check = write_check_field(
-      fields, "updating the row in quorumwatch.write_check", [&options](config::Fields& inner) {
+      fields, "committing a transaction that changes no data", [&options](config::Fields& inner) {
         inner.optional(
             "failover_time", &options.failover_time,
             "How long the failover manager takes to replace a primary. With 0, the probe looks for "
@@ -395,8 +390,7 @@ const ProbeKind kPostgres{
         "functions, over one persistent connection per server (a role in pg_monitor). Measuring how far two "
         "primaries have diverged also requires REPLICATION and a replication line in pg_hba.conf "
         "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files. The write check "
-        "uses a second connection to the primary, and needs UPDATE on its table and TEMPORARY on the "
-        "database.",
+        "uses a second connection to the primary, and needs no further privilege.",
     .metrics = kFamilies,
     .read = &read,
     .threads_ended = &wait_for_handshake_turns,

@@ -105,12 +105,6 @@ PostgresConnection PostgresConnection::for_writes(HandshakeTurns& turns) const {
   return other;
 }
 
-void PostgresConnection::abandon() {
-  if (!handle_) return;
-  limit_->abandon(duplicate_socket(PQsocket(handle_->conn)), request_name(),
-                  net::deadline_error("reading the reply").at(step_));
-}
-
 Task<Result<PostgresTable>> PostgresConnection::query(std::string statement, SteadyTime deadline) {
   const PostgresStatements statements = [&statement](int /*version*/) { return std::vector{statement}; };
   auto done = co_await exchange(statements, deadline);
@@ -282,8 +276,9 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
 Task<Result<void>> PostgresConnection::wait_for(int socket, stream_descriptor::wait_type what,
                                                 SteadyTime deadline, std::string_view activity) {
   auto ready = co_await wait_for_descriptor(net_, socket, what, deadline, activity);
-  if (!ready && ready.error().kind() == ErrorKind::timeout)
-    limit_->abandon(duplicate_socket(socket), request_name(), ready.error().at(step_));
+  // The backend of a cancelled write keeps waiting too.
+  if (!ready && (ready.error().kind() == ErrorKind::timeout || ready.error().kind() == ErrorKind::canceled))
+    limit_->abandon(duplicate_socket(socket), request_name(), net::deadline_error(activity).at(step_));
   co_return ready;
 }
 
@@ -301,6 +296,10 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
         fmt::format("{}: this error usually comes from a pooler such as PgBouncer; use the "
                     "server's own address and port",
                     error.message()));
+  }
+  if (error.code() == kTooManyConnections && said.contains("for role")) {
+    return error.reworded(error.message() +
+                          ": probe this target from fewer daemons, or raise the role's CONNECTION LIMIT");
   }
   if (error.code() == kTooManyConnections) {
     return error.reworded(

@@ -77,12 +77,8 @@ class PostgresConnection {
   /// closed afterwards.
   Task<Result<PostgresTable>> command(std::string text, SteadyTime deadline);
   void close();
-  /// Gives up an exchange in progress. The connection counts towards the limit until the server closes it.
-  void abandon();
   /// Keeps the session for the next exchange, whatever its age. A stalled disk may block a new login.
   void postpone_renewal() { renewal_postponed_ = true; }
-  /// When the current session began.
-  SteadyTime opened() const { return opened_; }
 
   /// The address of the last connection, without the port; empty before the first.
   const std::string& peer() const { return peer_; }

@@ -183,7 +183,11 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .xids_exhausted = row.flag(Column::xids_exhausted),
                    .multixacts_exhausted = row.flag(Column::multixacts_exhausted),
                    .write_transactions = row.number(Column::write_transactions),
-                   .changed_rows = row.number(Column::changed_rows)};
+                   .changed_rows = row.number(Column::changed_rows),
+                   .sessions = row.number(Column::sessions),
+                   .idle_clients = row.number(Column::idle_clients),
+                   .write_checks = row.number(Column::write_checks).value_or(0),
+                   .cluster_name = row.name(Column::cluster_name)};
 }
 
 struct PartReader {

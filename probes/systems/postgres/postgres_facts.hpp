@@ -59,6 +59,11 @@ struct PostgresActivity {
   std::optional<std::uint64_t> write_transactions =
       std::nullopt;                                          ///< that have ended, including replayed ones
   std::optional<std::uint64_t> changed_rows = std::nullopt;  ///< by the server's own sessions
+  std::optional<std::uint64_t> sessions = std::nullopt;      ///< that were ever opened
+  /// Changes whenever a connected client runs a statement. Nothing while a client may be running one.
+  std::optional<std::uint64_t> idle_clients = std::nullopt;
+  std::uint64_t write_checks = 0;  ///< sessions of any daemon's write check
+  std::string cluster_name = {};
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.

@@ -55,6 +55,10 @@ PostgresParameters::PostgresParameters(const PostgresLogin& login, const std::st
                   {"application_name", "quorumwatch"},
                   {"client_encoding", "UTF8"},
                   {"connect_timeout", "60"},  // looked at only by those who wait
+                  // A write can wait for minutes, and must notice that its server is gone.
+                  {"keepalives_idle", "10"},
+                  {"keepalives_interval", "2"},
+                  {"keepalives_count", "5"},
                   {"passfile", std::string(kNoFile)},
                   {"sslmode", login.sslmode},
                   {"sslrootcert", file(login.ca_file)},

@@ -95,12 +95,23 @@ constexpr std::string_view kActivity =
     " (SELECT (max(mxid_age(datminmxid)) >= 2147483647 - {multixacts})::int FROM pg_database"
     "  WHERE datconnlimit <> -2),"
     " (SELECT txid_snapshot_xmax(s) - (SELECT count(*) FROM txid_snapshot_xip(s))"
-    "  FROM txid_current_snapshot() AS s), {changed_rows}"
+    "  FROM txid_current_snapshot() AS s), {changed_rows}, {sessions},"
+    " CASE WHEN count(*) FILTER (WHERE {client} AND coalesce(state, '') NOT LIKE 'idle%') = 0 THEN"
+    "  coalesce(sum((extract(epoch FROM state_change) * 1000000)::bigint % 1000000000000)"
+    "   FILTER (WHERE {client}), 0) END,"
+    " count(*) FILTER (WHERE application_name LIKE 'quorumwatch%' AND"
+    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name')"
     " FROM pg_stat_get_activity(NULL)";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =
     "(SELECT sum(pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)"
     " + pg_stat_get_db_tuples_deleted(oid)) FROM pg_database WHERE current_setting('track_counts')::bool)";
+constexpr std::string_view kSessionCount =
+    "(SELECT sum(pg_stat_get_db_sessions(oid)) FROM pg_database"
+    " WHERE current_setting('track_counts')::bool)";
+constexpr std::string_view kClientSession =
+    "datid IS NOT NULL AND coalesce(backend_type, '') NOT IN ('autovacuum worker', 'walsender') AND"
+    " application_name NOT LIKE 'quorumwatch%' AND application_name NOT LIKE 'Patroni%'";
 constexpr std::string_view kDataWait =
     "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')";
 
@@ -117,7 +128,8 @@ std::vector<std::string> statements(int server_version, bool is_confirmation) {
                   fmt::arg("most", kMaxRows + 1)));
   out.push_back(fmt::format(kCommits, kMaxRows));
   const bool is_old = server_version < kVersion14;
-  out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait),
+  out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
+                            fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),
                             fmt::arg("multixacts", is_old ? 100 : 3'000'000)));

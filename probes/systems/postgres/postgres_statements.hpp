@@ -58,7 +58,11 @@ struct ActivityColumn {
     xids_exhausted,
     multixacts_exhausted,
     write_transactions,
-    changed_rows
+    changed_rows,
+    sessions,
+    idle_clients,
+    write_checks,
+    cluster_name
   };
 };
 

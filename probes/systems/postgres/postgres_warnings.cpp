@@ -52,8 +52,9 @@ void add_warnings(const PostgresSaid& server, Facts& into) {
   for (const auto part : server.cut) {
     hidden(GapPart::replication, GapReason::limit,
            part == "slots"
-               ? fmt::format("only the first {} replication slots are monitored: drop unused slots",
-                             postgres::kMaxRows)
+               ? fmt::format(
+                     "only the first {} replication slots are monitored: check which slots are still needed",
+                     postgres::kMaxRows)
                : fmt::format("only the first {} WAL senders are monitored: list the standbys as members",
                              postgres::kMaxRows));
   }

@@ -1,109 +1,112 @@
 #include "probes/systems/postgres/postgres_write_check.hpp"
 
-#include <algorithm>
+#include <fmt/format.h>
+
+#include <functional>
+#include <memory>
+#include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 namespace qw::probes {
 namespace {
 
-constexpr std::string_view kReadOnlyTransaction = "25006";
-constexpr std::string_view kPostgresSetupFix =
-    "run the write check's setup from the PostgreSQL page of the manual";
-
-// An update reuses its page and preallocated WAL, so it succeeds on a full disk. Each commit truncates this
-// table, so each insert needs a new block.
-constexpr std::string_view kCreateSpaceTable =
-    "CREATE TEMPORARY TABLE pg_temp.quorumwatch_space (filler int) ON COMMIT DELETE ROWS";
-// The commit waits for the disk even if the clients' commits do not.
+// Needs no object and changes no row, so no publication, trigger or lock applies to it.
 constexpr std::string_view kCheckedWrite =
-    "WITH space AS (INSERT INTO pg_temp.quorumwatch_space VALUES (0))"
-    " UPDATE quorumwatch.write_check SET written = now() RETURNING"
-    " CASE WHEN current_setting('synchronous_commit') = 'off' THEN"
-    "  set_config('synchronous_commit', 'local', true) END";
+    "DO /* quorumwatch.write_check */ $$BEGIN"
+    " IF pg_is_in_recovery() OR (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint <> {}"
+    " THEN RAISE 'the server has changed since the probe' USING errcode = '40000'; END IF;"
+    " IF current_setting('transaction_read_only')::bool THEN RAISE read_only_sql_transaction; END IF;"
+    " IF 2 * count(*) > current_setting('max_connections')::int FROM pg_stat_get_activity(NULL)"
+    " WHERE application_name = 'quorumwatch' THEN RAISE too_many_connections; END IF;"
+    // WAL is preallocated, so a commit succeeds on a full disk. These rows spill to a temporary file.
+    " PERFORM set_config('work_mem', '64kB', true), set_config('temp_tablespaces', '', true);"
+    " PERFORM count(*) FROM generate_series(1, 3000);"
+    // A commit waits for the disk and for standbys only if its transaction has written WAL. The message is
+    // rolled back, so logical decoding does not deliver it.
+    " BEGIN PERFORM pg_logical_emit_message(true, 'quorumwatch', ''); RAISE SQLSTATE 'QW000';"
+    " EXCEPTION WHEN SQLSTATE 'QW000' THEN END;"
+    " END$$";
+constexpr std::string_view kReadOnlyTransaction = "25006";
 constexpr std::string_view kReadOnlySource =
-    "SELECT CASE WHEN pg_is_in_recovery() THEN 'recovery' ELSE source END"
-    " FROM pg_settings WHERE name = 'default_transaction_read_only'";
+    "SELECT source FROM pg_settings WHERE name = 'default_transaction_read_only'";
 
-CheckResult postgres_setup_gap(GapReason reason, const std::string& problem) {
-  return CheckResult::impossible(reason, problem + ": " + std::string(kPostgresSetupFix));
+struct PostgresWriter {
+  PostgresWriter(const PostgresConnection& probe, std::uint64_t started)
+      : connection(probe.for_writes(turns)), statement(fmt::format(kCheckedWrite, started)) {}
+
+  HandshakeTurns turns;
+  PostgresConnection connection;
+  std::string statement;
+};
+
+CheckResult postgres_connection_failure(const Error& error) {
+  // A server that is recovering from a crash rejects the clients too.
+  if (error.code() == "57P03") return CheckResult::unavailable(error.message());
+  if (error.code() == "53300") return CheckResult::impossible(GapReason::limit, error.message());
+  if (error.code() == "53100") return CheckResult::disk_full(error.message());
+  return CheckResult::from(error);
+}
+
+CheckResult explain_postgres_read_only(const Result<PostgresTable>& table) {
+  if (!table || table->size() != 1 || table->front().size() != 1)
+    return CheckResult::skipped("the transaction is read-only");
+  const auto& source = table->front().front();
+  if (source == "user" || source == "database user") {
+    return CheckResult::impossible(GapReason::permission,
+                                   "the role is read-only: reset its default_transaction_read_only");
+  }
+  return CheckResult::refused("default_transaction_read_only is on for the database or the server");
+}
+
+Task<CheckResult> check_postgres_write(std::shared_ptr<PostgresWriter> writer, SteadyTime deadline) {
+  const PostgresStatements statements = [&writer](int /*version*/) { return std::vector{writer->statement}; };
+  const auto exchange = co_await writer->connection.exchange(statements, deadline);
+  if (!exchange) co_return postgres_connection_failure(exchange.error());
+  const auto& table = exchange->answers.front().table;
+  if (table) co_return CheckResult::succeeded();
+
+  auto result = postgres_write_failure(table.error());
+  if (table.error().code() == kReadOnlyTransaction) {
+    const auto source = co_await writer->connection.query(std::string(kReadOnlySource), deadline);
+    result = explain_postgres_read_only(source);
+  }
+  // A session keeps the role's and the database's settings from its start.
+  writer->connection.close();
+  co_return result;
 }
 
 }  // namespace
 
+WriteCheck::Write make_postgres_write(const PostgresConnection& probe, std::uint64_t started) {
+  return std::bind_front(&check_postgres_write, std::make_shared<PostgresWriter>(probe, started));
+}
+
 CheckResult postgres_write_failure(const Error& error) {
   const auto& state = error.code();
-  if (state == "42501") return postgres_setup_gap(GapReason::permission, error.message());
-  if (state.starts_with("42") || state == "3F000")
-    return postgres_setup_gap(GapReason::missing, error.message());
+  if (state.starts_with("42")) {
+    return CheckResult::impossible(
+        state == "42501" ? GapReason::permission : GapReason::missing,
+        error.message() + ": the role needs USAGE on plpgsql and EXECUTE on pg_logical_emit_message");
+  }
+  if (state == "53300") {
+    return CheckResult::harmful("quorumwatch daemons hold more than half of max_connections",
+                                "probe this target from fewer daemons, and give the role a CONNECTION LIMIT");
+  }
+  if (state == "53400") {
+    return CheckResult::impossible(GapReason::permission,
+                                   error.message() + ": raise the role's temp_file_limit to 1MB");
+  }
+
   // Insufficient resources, exhausted IDs, I/O errors and corrupted data.
   if (state == "53100") return CheckResult::disk_full(error.message());
   if (state.starts_with("53") || state.starts_with("54") || state.starts_with("58") ||
       state.starts_with("XX"))
     return CheckResult::refused(error.message());
-  // A conflict with another daemon's write.
   if (state.starts_with("40")) return CheckResult::skipped(error.message());
   // A timeout or a cancelled statement.
   if (state.starts_with("57") || state == "55P03") return CheckResult::unavailable(error.message());
   return CheckResult::impossible(GapReason::unavailable, error.message());
-}
-
-PostgresWriter::PostgresWriter(const PostgresConnection& probe) : connection_(probe.for_writes(turns_)) {}
-
-void PostgresWriter::abandon() {
-  if (is_writing_) connection_.abandon();
-}
-
-Task<CheckResult> PostgresWriter::write(std::shared_ptr<PostgresWriter> self, SteadyTime deadline) {
-  self->is_writing_ = true;
-  auto result = co_await self->write_once(deadline);
-  self->is_writing_ = false;
-  co_return result;
-}
-
-Task<CheckResult> PostgresWriter::write_once(SteadyTime deadline) {
-  const PostgresStatements statements = [this](int /*version*/) {
-    std::vector<std::string> out;
-    if (table_created_in_ != connection_.opened()) out.emplace_back(kCreateSpaceTable);
-    out.emplace_back(kCheckedWrite);
-    return out;
-  };
-  const auto exchange = co_await connection_.exchange(statements, deadline);
-  if (!exchange) {
-    const auto& error = exchange.error();
-    // A server that is recovering from a crash, or has no free connection, rejects the clients too.
-    if (error.code() == "57P03") co_return CheckResult::unavailable(error.message());
-    if (error.code() == "53300") co_return CheckResult::impossible(GapReason::limit, error.message());
-    if (error.code() == "53100") co_return CheckResult::disk_full(error.message());
-    co_return CheckResult::from(error);
-  }
-  const auto& answers = exchange->answers;
-  if (answers.size() > 1 && answers.front().table) table_created_in_ = connection_.opened();
-  const auto failed = std::ranges::find_if(answers, [](const auto& answer) { return !answer.table; });
-  if (failed == answers.end()) {
-    if (!answers.back().table->empty()) co_return CheckResult::succeeded();
-    co_return postgres_setup_gap(GapReason::missing, "the table quorumwatch.write_check has no row");
-  }
-  if (failed->table.error().code() != kReadOnlyTransaction)
-    co_return postgres_write_failure(failed->table.error());
-  auto result = co_await explain_read_only(failed->table.error(), deadline);
-  // A session keeps the role's and the database's settings from its start.
-  connection_.close();
-  co_return result;
-}
-
-Task<CheckResult> PostgresWriter::explain_read_only(Error error, SteadyTime deadline) {
-  const auto table = co_await connection_.query(std::string(kReadOnlySource), deadline);
-  if (!table || table->size() != 1 || table->front().size() != 1)
-    co_return CheckResult::skipped(error.message());
-  const auto& source = table->front().front();
-  if (source == "recovery") co_return CheckResult::skipped("the server has become a standby");
-  if (source == "user" || source == "database user") {
-    co_return CheckResult::impossible(GapReason::permission,
-                                      "the role is read-only: reset its default_transaction_read_only");
-  }
-  co_return CheckResult::refused("default_transaction_read_only is on for the database or the server");
 }
 
 }  // namespace qw::probes

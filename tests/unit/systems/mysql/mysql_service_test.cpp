@@ -8,7 +8,7 @@ namespace {
 
 class MysqlWrites : public MysqlServers {
  protected:
-  /// The servers that the write check may use while the others fail in this way.
+  /// The servers whose history counts as the cluster's while the others fail in this way.
   std::vector<std::string> writers(ErrorKind failure = ErrorKind::refused) {
     facts_ = {};
     std::vector<MysqlAnswer> answers;
@@ -19,7 +19,12 @@ class MysqlWrites : public MysqlServers {
         facts_.unanswered.push_back({name, {}, Error(failure, "failed")});
       }
     }
-    return service_.add_facts(answers, facts_);
+    add_mysql_groups(answers, 3, facts_);
+    service_.add_facts(answers, facts_);
+    route_ = mysql_write_route(answers, facts_);
+    std::vector<std::string> members;
+    for (const auto& history : facts_.histories) members.push_back(history.member);
+    return members;
   }
   void add_replicated() {
     add("a", true);
@@ -29,9 +34,10 @@ class MysqlWrites : public MysqlServers {
 
   MysqlService service_{{"a", "b", "c"}, {}, true, {}};
   Facts facts_;
+  WriteRoute route_;
 };
 
-TEST_F(MysqlWrites, AWritableReplicaIsNeverWrittenTo) {
+TEST_F(MysqlWrites, AWritableReplicaIsNotThePrimary) {
   add_replicated();
   EXPECT_THAT(writers(), ::testing::ElementsAre("a"));
   EXPECT_EQ(facts_.histories.at(0).position, 9U);
@@ -39,7 +45,7 @@ TEST_F(MysqlWrites, AWritableReplicaIsNeverWrittenTo) {
   EXPECT_THAT(writers(), ::testing::IsEmpty());
 }
 
-TEST_F(MysqlWrites, TwoPrimariesOrAHiddenMajorityPauseTheCheck) {
+TEST_F(MysqlWrites, TwoPrimariesOrAHiddenMajorityLeaveTheHistoryUnknown) {
   add_replicated();
   add("b", true);
   EXPECT_THAT(writers(), ::testing::IsEmpty());
@@ -74,6 +80,32 @@ TEST_F(MysqlWrites, AnUnflushedRedoLogAndRejectedConnectionsAreReported) {
   EXPECT_EQ(std::ranges::count(facts_.service, true, &ServiceResult::reported), 1);
 }
 
+TEST_F(MysqlWrites, OnlyAReplicationErrorOnTheChecksTableStopsTheCheck) {
+  add_replicated();
+  channel("c").applies = false;
+  channel("c").error = "Table 'shop.orders' doesn't exist";
+  writers();
+  EXPECT_EQ(route_.kind, WriteRoute::Kind::leader);
+  channel("c").error = "Table 'quorumwatch.write_check' doesn't exist";
+  writers();
+  EXPECT_EQ(route_.kind, WriteRoute::Kind::none);
+  EXPECT_THAT(route_.why_not.reason, ::testing::HasSubstr("replicate_wild_ignore_table"));
+}
+
+TEST_F(MysqlWrites, TheCheckAvoidsReadOnlyGaleraNodesAndDonors) {
+  for (const std::string name : {"a", "b", "c"}) {
+    add(name, name != "a")
+        .values.values.insert(
+            {{"wsrep_on", "ON"}, {"wsrep_ready", "ON"}, {"wsrep_cluster_status", "Primary"}});
+    set(name, "wsrep_local_state", name == "b" ? 2 : 4);
+  }
+  writers();
+  EXPECT_THAT(route_.members, ::testing::ElementsAre("c"));
+  servers_.erase("c");
+  writers();
+  EXPECT_THAT(route_.members, ::testing::ElementsAre("b"));
+}
+
 TEST(MysqlWriteFailure, OnlyTheServersStateCountsAgainstIt) {
   const auto result = [](std::string_view code) {
     return mysql_write_failure({ErrorKind::rejected, "failed", code});
@@ -83,6 +115,8 @@ TEST(MysqlWriteFailure, OnlyTheServersStateCountsAgainstIt) {
   EXPECT_EQ(result("1021").disk, DiskFault::full);
   EXPECT_EQ(result("1213").outcome, ServiceOutcome::skipped);
   EXPECT_EQ(result("1142").gap, GapReason::permission);
+  EXPECT_EQ(result("1644").gap, GapReason::unavailable) << "a trigger on the table";
+  EXPECT_EQ(result("1226").gap, GapReason::unavailable) << "a quota of the account";
   EXPECT_EQ(result("1205").outcome, ServiceOutcome::unavailable);
 }
 

@@ -70,6 +70,8 @@ TEST(PostgresWriteFailure, OnlyTheServersStateCountsAgainstIt) {
   EXPECT_EQ(result("53100").disk, DiskFault::full);
   EXPECT_EQ(result("53200").disk, DiskFault::none);
   EXPECT_EQ(result("40001").outcome, ServiceOutcome::skipped);
+  EXPECT_EQ(result("53400").gap, GapReason::permission) << "temp_file_limit";
+  EXPECT_TRUE(result("53300").reason.contains("CONNECTION LIMIT"));
   EXPECT_EQ(result("42P01").gap, GapReason::missing);
 }
 
