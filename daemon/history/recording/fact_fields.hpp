@@ -230,6 +230,7 @@ void fields(auto& io, Is<LeadershipClaim> auto& x) {
   io("elected", x.elected);
   io("stores_shards", x.stores_shards);
   io("shard_stores", x.shard_stores);
+  io("holds_lock", x.holds_lock);
 }
 
 void fields(auto& io, Is<Membership> auto& x) {
@@ -286,6 +287,7 @@ void fields(auto& io, Is<ClusterView> auto& x) {
   io("serving", x.serving);
   io.text("reason", x.reason, Text::other);
   io("accepts_writes", x.accepts_writes);
+  io("committed", x.committed);
   io.text("side", x.side, Text::cluster);
   io.text("own_writes", x.own_writes, Text::other);
   io("sharded", x.sharded);
