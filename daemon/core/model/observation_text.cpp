@@ -80,13 +80,15 @@ std::string print_observations(std::span<const Observation> observations, Steady
   const auto text = [](std::string_view field) { return sanitize(field, kLongestObservedText); };
   std::string out(kObservationsHeader);
   std::size_t count = 0;
-  for (const auto& one : observations) {
-    if (now - one.at > kOldestShared) continue;
+  for (const auto& observation : observations) {
+    if (now - observation.at > kOldestShared) continue;
     const auto line = fmt::format(
-        "{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{:.4g}\t{}\n", text(one.origin), text(one.observer),
-        text(one.reporter), text(one.system), text(one.target), text(one.member), text(one.host),
-        kStepNames.at(std::to_underlying(one.step)), kOutcomeNames.at(std::to_underlying(one.outcome)),
-        age_in_millis(one.since, now), age_in_millis(one.at, now), one.value, text(one.detail));
+        "{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{:.4g}\t{}\n", text(observation.origin),
+        text(observation.observer), text(observation.reporter), text(observation.system),
+        text(observation.target), text(observation.member), text(observation.host),
+        kStepNames.at(std::to_underlying(observation.step)),
+        kOutcomeNames.at(std::to_underlying(observation.outcome)), age_in_millis(observation.since, now),
+        age_in_millis(observation.at, now), observation.value, text(observation.detail));
     if (++count > kMaxSharedObservations || out.size() + line.size() > kMaxSharedBytes) break;
     out += line;
   }
@@ -104,7 +106,8 @@ Result<Observations> parse_observations(std::string_view text, std::string_view 
     return fail(ErrorKind::too_large, "the response has too many observations");
   Observations out;
   for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
-    if (auto one = parse_observation(text.substr(0, end), peer, request)) out.push_back(std::move(*one));
+    if (auto observation = parse_observation(text.substr(0, end), peer, request))
+      out.push_back(std::move(*observation));
     text.remove_prefix(end + 1);
   }
   return out;

@@ -19,7 +19,7 @@ RoundFacts& RoundFacts::operator=(RoundFacts other) noexcept {
 
 std::set<std::string, std::less<>> RoundFacts::unreachable_members() const {
   std::set<std::string, std::less<>> out;
-  for (const auto& one : facts_->unanswered) out.insert(one.member);
+  for (const auto& failure : facts_->unanswered) out.insert(failure.member);
   return out;
 }
 

@@ -99,18 +99,19 @@ void add_refusals(const std::vector<PlacedCertificate>& all, const ClockOffset& 
     }
     out.of("reason", reason).add(kCertificateRefused, seconds(worst), std::move(detail));
   };
-  add("expired", clock.least, [](const net::Certificate& one, WallTime at) { return at - one.not_after; });
+  add("expired", clock.least,
+      [](const net::Certificate& certificate, WallTime at) { return at - certificate.not_after; });
   add("not_yet_valid", clock.most,
-      [](const net::Certificate& one, WallTime at) { return one.not_before - at; });
+      [](const net::Certificate& certificate, WallTime at) { return certificate.not_before - at; });
 }
 
 void compare_with_files(const PlacedCertificate& served, const std::vector<PlacedCertificate>& all,
                         const Readings& out) {
   // Members may share a subject and have a file each.
   const PlacedCertificate* oldest = nullptr;
-  for (const auto& one : all) {
-    if (one.part != "file" || one.certificate.subject != served.certificate.subject) continue;
-    if (oldest == nullptr || one.certificate.not_after < oldest->certificate.not_after) oldest = &one;
+  for (const auto& placed : all) {
+    if (placed.part != "file" || placed.certificate.subject != served.certificate.subject) continue;
+    if (oldest == nullptr || placed.certificate.not_after < oldest->certificate.not_after) oldest = &placed;
   }
   if (oldest != nullptr)
     out.add(kCertificateStale, oldest->certificate.not_after > served.certificate.not_after, oldest->member);
@@ -130,8 +131,8 @@ ClockOffsets find_clock_offsets(const std::vector<std::string>& members,
   for (const auto& round : rounds) {
     // A source that is rarely polled has no fact in most rounds, and its target no claims.
     const auto& facts = *round->facts;
-    if (!facts.claims.empty() && std::ranges::none_of(facts.clocks, [&](const ClockReading& one) {
-          return by_host.contains(host_in(one.member));
+    if (!facts.claims.empty() && std::ranges::none_of(facts.clocks, [&](const ClockReading& reading) {
+          return by_host.contains(host_in(reading.member));
         }))
       continue;
     const auto clocks = clocks_of(round->samples).value_or(ClocksRow());
@@ -148,11 +149,11 @@ ClockOffsets find_clock_offsets(const std::vector<std::string>& members,
   return out;
 }
 
-Nanoseconds expected_renewal(const PlacedCertificate& one) {
+Nanoseconds expected_renewal(const PlacedCertificate& placed) {
   // cert-manager renews with a third left, certbot with 30 days. An earlier renewal does not change the
   // expectation.
-  const auto life = one.certificate.not_after - one.certificate.not_before;
-  return std::min({life / 3, Nanoseconds(std::chrono::days(30)), one.habit.value_or(life)});
+  const auto life = placed.certificate.not_after - placed.certificate.not_before;
+  return std::min({life / 3, Nanoseconds(std::chrono::days(30)), placed.habit.value_or(life)});
 }
 
 void add_certificate_readings(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks,
@@ -162,18 +163,18 @@ void add_certificate_readings(const std::vector<PlacedCertificate>& all, const C
     ahead = std::max(ahead, clock.least);
     add_refusals(all, clock, now, Readings(into).of("member", member));
   }
-  for (const auto& one : all) {
-    const auto& [subject, not_before, not_after] = one.certificate;
-    const auto member = Readings(into).of("member", one.member);
-    const auto out = member.of("part", one.part);
+  for (const auto& placed : all) {
+    const auto& [subject, not_before, not_after] = placed.certificate;
+    const auto member = Readings(into).of("member", placed.member);
+    const auto out = member.of("part", placed.part);
     const double life = seconds(not_after - not_before), left = seconds(not_after - now),
-                 renewal = seconds(expected_renewal(one));
+                 renewal = seconds(expected_renewal(placed));
     const auto when =
         left < 0 ? "expired " + spoken_duration(left) + " ago" : "expires in " + spoken_duration(left);
     out.add(kCertificateExpiry, left - seconds(ahead), fmt::format("the certificate {} {}", subject, when));
     out.add(kCertificateLifetime, life);
     out.add(kCertificateRenewal, renewal - std::min(life / 10, renewal / 3));
-    if (one.part == "leaf") compare_with_files(one, all, member);
+    if (placed.part == "leaf") compare_with_files(placed, all, member);
   }
 }
 
@@ -211,12 +212,13 @@ void add_certificate_verdict(const std::string& member, const net::Served& serve
 const net::Certificate* first_authority_to_expire(const std::vector<net::Certificate>& certificates) {
   const net::Certificate* out = nullptr;
   for (std::size_t i = 1; i < certificates.size(); ++i) {
-    const auto& one = certificates[i];
-    const auto is_renewal = [&one](const net::Certificate& other) {
-      return other.not_after > one.not_after && other.subject == one.subject;
+    const auto& candidate = certificates[i];
+    const auto is_renewal = [&candidate](const net::Certificate& other) {
+      return other.not_after > candidate.not_after && other.subject == candidate.subject;
     };
-    if ((out == nullptr || one.not_after < out->not_after) && std::ranges::none_of(certificates, is_renewal))
-      out = &one;
+    if ((out == nullptr || candidate.not_after < out->not_after) &&
+        std::ranges::none_of(certificates, is_renewal))
+      out = &candidate;
   }
   return out;
 }

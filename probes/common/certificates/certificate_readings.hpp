@@ -26,7 +26,7 @@ using ClockOffsets = std::map<std::string, ClockOffset>;
 ClockOffsets find_clock_offsets(const std::vector<std::string>& members, const std::vector<RoundPtr>& rounds);
 
 /// How long before the expiry a renewal is expected.
-Nanoseconds expected_renewal(const PlacedCertificate& one);
+Nanoseconds expected_renewal(const PlacedCertificate& placed);
 void add_certificate_readings(const std::vector<PlacedCertificate>& all, const ClockOffsets& clocks,
                               WallTime now, Facts& into);
 /// Whether clients would accept what `member` serves.

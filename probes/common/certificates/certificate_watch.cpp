@@ -12,8 +12,8 @@
 namespace qw::probes {
 namespace {
 
-std::string habit_key(const net::Certificate& one) {
-  return std::to_string(stable_hash(one.subject));
+std::string habit_key(const net::Certificate& certificate) {
+  return std::to_string(stable_hash(certificate.subject));
 }
 
 Result<net::Served> certificates_in(const std::string& path) {
@@ -33,16 +33,16 @@ Result<net::Served> certificates_in(const std::string& path) {
 
 /// The chain that expires first, with the defects of all. An address that fails is skipped, as clients do.
 Result<net::Served> worst_of(const std::vector<Result<net::Served>>& all) {
-  const auto expiry = [](const net::Served& one) {
-    return std::pair(std::ranges::min_element(one.chain, {}, &net::Certificate::not_after)->not_after,
-                     one.chain.front().not_after);
+  const auto expiry = [](const net::Served& handshake) {
+    return std::pair(std::ranges::min_element(handshake.chain, {}, &net::Certificate::not_after)->not_after,
+                     handshake.chain.front().not_after);
   };
   auto out = all.front();
   std::vector<net::CertificateDefect> defects;
-  for (const auto& one : all) {
-    if (!one) continue;
-    defects.insert(defects.end(), one->defects.begin(), one->defects.end());
-    if (!out || expiry(*one) < expiry(*out)) out = one;
+  for (const auto& handshake : all) {
+    if (!handshake) continue;
+    defects.insert(defects.end(), handshake->defects.begin(), handshake->defects.end());
+    if (!out || expiry(*handshake) < expiry(*out)) out = handshake;
   }
   if (out) out->defects = std::move(defects);
   return out;
@@ -89,8 +89,8 @@ class WithCertificates final : public Probe {
     // A round trip shows that the member has an address of its own that was contacted.
     std::set<std::string> members;
     for (const auto& trip : facts->round_trips) members.insert(trip.member);
-    for (const auto& one : facts->unanswered) {
-      if (one.error.code() == codes::kCertificateExpired) members.insert(one.member);
+    for (const auto& failure : facts->unanswered) {
+      if (failure.error.code() == codes::kCertificateExpired) members.insert(failure.member);
     }
     co_await watch_.poll(std::move(members), *facts, deadline);
     co_return facts;
@@ -133,7 +133,7 @@ Task<void> CertificateWatch::read_due(const std::set<std::string>& members, Stea
     if (is_due(file.value)) reads.push_back(read_file(file.value, (deadline - now) / 2));
   }
   std::erase_if(*sources_,
-                [now](const auto& one) { return now - one.second.listed > std::chrono::hours(1); });
+                [now](const auto& entry) { return now - entry.second.listed > std::chrono::hours(1); });
   co_await async::all(std::move(reads));
 }
 
@@ -198,16 +198,16 @@ Task<bool> CertificateWatch::read_member(std::string member, SteadyTime deadline
   const auto by_key_type = co_await async::all(std::move(tasks));
   auto served = worst_of(by_key_type);
   for (std::size_t i = 0; i < by_key_type.size() && served; ++i) {
-    const auto& one = by_key_type[i];
-    if (one) continue;
+    const auto& handshake = by_key_type[i];
+    if (handshake) continue;
     const std::string type = options_.key_types[i] == net::KeyType::rsa ? "RSA" : "ECDSA";
     served = std::unexpected(
-        is_tls_failure(one.error())
+        is_tls_failure(handshake.error())
             ? Error(ErrorKind::rejected,
                     "the server has no " + type + " certificate: install one, or remove 'dual_certificates'",
-                    one.error().code())
+                    handshake.error().code())
                   .at(ErrorStep::tls)
-            : one.error());
+            : handshake.error());
   }
   if (served) {
     source_of(member).handshakes.succeeded();
@@ -262,7 +262,9 @@ void CertificateWatch::place(const std::string& name, std::string_view part,
                                                                             {}, &net::Certificate::not_after);
   if (authority == nullptr) return;
   // An operator such as CloudNativePG issues its CA with the leaf's lifetime, and renews both equally late.
-  const auto lifetime = [](const net::Certificate& one) { return one.not_after - one.not_before; };
+  const auto lifetime = [](const net::Certificate& certificate) {
+    return certificate.not_after - certificate.not_before;
+  };
   const bool is_short_lived = lifetime(*authority) <= lifetime(chain.front()) + std::chrono::days(1);
   into.push_back({name, "authority", *authority, is_short_lived ? options_.renew_before : std::nullopt});
 }

@@ -14,7 +14,7 @@ Task<Result<void>> become_ready(asio::any_io_executor executor, int descriptor,
                                 stream_descriptor::wait_type what) {
   stream_descriptor borrowed(executor, descriptor);
   const std::unique_ptr<stream_descriptor, void (*)(stream_descriptor*)> given_back(
-      &borrowed, [](stream_descriptor* one) { one->release(); });
+      &borrowed, [](stream_descriptor* wrapper) { wrapper->release(); });
   const auto done = co_await borrowed.async_wait(what, asio::as_tuple(asio::use_awaitable));
   const auto& [error] = done;
   if (error) co_return std::unexpected(net::socket_error(error));

@@ -30,7 +30,7 @@ struct LocalConnection {
     static std::vector<pid_t> killed;
     const std::scoped_lock lock(mutex);
     killed.push_back(process);
-    std::erase_if(killed, [](pid_t one) { return ::waitpid(one, nullptr, WNOHANG) != 0; });
+    std::erase_if(killed, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
   }
   int descriptor = -1;
   pid_t process = 0;

@@ -16,10 +16,10 @@ class NameLookupProbe final : public Probe {
     const bool is_first_poll = question.about() == Look::About::members && question.only.empty();
     auto facts = co_await probe_->ask(std::move(question), deadline);
     if (!facts || !is_first_poll) co_return facts;
-    for (const auto& one : facts->responded) {
-      if (resolver_->fails_to_refresh(host_of(one.member)))
+    for (const auto& responded : facts->responded) {
+      if (resolver_->fails_to_refresh(host_of(responded.member)))
         facts->observations.push_back(
-            {.member = one.member, .step = Step::resolve, .outcome = Outcome::timed_out});
+            {.member = responded.member, .step = Step::resolve, .outcome = Outcome::timed_out});
     }
     co_return facts;
   }

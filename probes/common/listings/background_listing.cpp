@@ -38,7 +38,7 @@ void BackgroundListing::keep(const Facts& listed) {
   kept_->warnings = listed.warnings;
   kept_->readings = listed.readings;
   std::ranges::copy_if(listed.backlogs, std::back_inserter(kept_->backlogs),
-                       [](const Backlog& one) { return one.state != QueueState::up; });
+                       [](const Backlog& backlog) { return backlog.state != QueueState::up; });
 }
 
 bool BackgroundListing::stand_in(const ListingSubject& subject, Facts& into) {

@@ -62,7 +62,7 @@ void report_unread(std::span<const UnreadLock> unread, std::size_t configured, F
     Readings(into).of("reason", unreadable_reason(error)).of("scope", lock).add(kLockUnreadable, 1);
   // One warning per reason, so that a missing lock does not hide a missing permission.
   std::map<GapReason, std::vector<const UnreadLock*>> by_reason;
-  for (const auto& one : unread) by_reason[gap_reason(one.error)].push_back(&one);
+  for (const auto& failure : unread) by_reason[gap_reason(failure.error)].push_back(&failure);
   for (const auto& [reason, locks] : by_reason) {
     into.warnings.push_back(gap(GapPart::locks, reason,
                                 fmt::format("{} of {} locks cannot be read: {}: {}", locks.size(), configured,

@@ -36,19 +36,21 @@ class MemberProbe : public Probe {
         tasks.push_back(try_member(client, is_confirmation, members_deadline));
     }
     auto tried = co_await async::all(std::move(tasks));
+
     std::vector<Answer<State>> answers;
     std::vector<Client*> responding;
     std::vector<Unanswered> unanswered;
-    for (auto& one : tried) {
-      if (one.answer) {
-        answers.push_back(std::move(*one.answer));
-        responding.push_back(one.client);
+    for (auto& attempt : tried) {
+      if (attempt.answer) {
+        answers.push_back(std::move(*attempt.answer));
+        responding.push_back(attempt.client);
       } else {
-        unanswered.push_back({.member = one.client->name(),
-                              .asked = one.times,
-                              .error = one.answer.error().at(ErrorStep::request)});
+        unanswered.push_back({.member = attempt.client->name(),
+                              .asked = attempt.times,
+                              .error = attempt.answer.error().at(ErrorStep::request)});
       }
     }
+
     Facts facts;
     if (auto* const pool = worker_for(answers)) {
       co_await async::run_borrowed(pool, [&] { facts = read(answers); });
@@ -60,6 +62,7 @@ class MemberProbe : public Probe {
     }
     for (auto* const client : responding) facts.responded.push_back({client->name()});
     facts.unanswered = std::move(unanswered);
+
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
     if (!is_confirmation) co_await check_service(answers, facts, deadline);
     if (!is_confirmation) co_await add_history(facts);

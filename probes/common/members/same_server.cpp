@@ -63,13 +63,13 @@ std::string_view SameServer::representative(std::string_view member) const {
   const auto found = std::ranges::find(members_, member, &Member::name);
   if (found == members_.end() || found->identity->value.empty()) return member;
   return std::ranges::find_if(
-             members_, [&](const Member& one) { return one.identity->value == found->identity->value; })
+             members_, [&](const Member& other) { return other.identity->value == found->identity->value; })
       ->name;
 }
 
 void SameServer::join(Facts& facts) const {
   std::set<std::string_view> unreachable;
-  for (const auto& one : facts.unanswered) unreachable.insert(one.member);
+  for (const auto& failure : facts.unanswered) unreachable.insert(failure.member);
   NewNames names;
   std::set<std::string> answered_for;
   for (const auto& member : members_) {
@@ -85,11 +85,14 @@ void SameServer::join(Facts& facts) const {
         first));
   }
   if (names.empty()) return;
-  std::erase_if(facts.unanswered, [&](const Unanswered& one) { return answered_for.contains(one.member); });
+
+  std::erase_if(facts.unanswered,
+                [&](const Unanswered& failure) { return answered_for.contains(failure.member); });
   for (auto& claim : facts.claims) {
     if (claim.follows) claim.follows = representative(*claim.follows);
   }
   for (auto& position : facts.positions) position.reported_by = representative(position.reported_by);
+
   rename(facts.claims, names);
   rename(facts.memberships, names);
   rename(facts.views, names);

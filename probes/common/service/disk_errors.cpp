@@ -14,7 +14,7 @@ DiskFault disk_fault_in(std::string_view server_text) {
        {"ead-only file system", DiskFault::failed},
        {"nput/output error", DiskFault::failed}}};
   const auto* const found = std::ranges::find_if(
-      kTexts, [server_text](const auto& one) { return server_text.contains(one.first); });
+      kTexts, [server_text](const auto& entry) { return server_text.contains(entry.first); });
   return found == kTexts.end() ? DiskFault::none : found->second;
 }
 

@@ -9,10 +9,11 @@ Task<void> PeriodicEvidence::run(std::vector<ReadCheck::Member> members, ReadChe
   const auto count = members.size();
   Facts found;
   co_await schedule_.run(std::move(members), std::move(request), found, deadline);
-  std::erase_if(found.service, [](const auto& one) { return one.outcome != ServiceOutcome::refused; });
-  for (const auto& one : found.service) {
-    into.service.push_back(reported_refusal(one.member, one.asked, Operation::write,
-                                            one.essential || found.service.size() == count, one.reason));
+  std::erase_if(found.service, [](const auto& result) { return result.outcome != ServiceOutcome::refused; });
+  for (const auto& result : found.service) {
+    into.service.push_back(reported_refusal(result.member, result.asked, Operation::write,
+                                            result.essential || found.service.size() == count,
+                                            result.reason));
   }
 }
 

@@ -44,29 +44,30 @@ void FaultTexts::note(std::string_view what, Subject subject, std::string_view t
     if (ended == texts.end()) return;
     texts.erase(ended);
   }
-  auto& one = texts[std::move(subject)];
-  if (std::exchange(one.current, true)) return;
+  auto& state = texts[std::move(subject)];
+  if (std::exchange(state.current, true)) return;
   auto safe = sanitize(text);
-  if (one.exported.empty()) one.exported = safe;
-  one.candidate_rounds = safe == one.candidate ? one.candidate_rounds + 1 : 1;
-  one.candidate = std::move(safe);
-  const bool is_due = std::exchange(one.absent_rounds, 0) > 0 || one.candidate_rounds >= kRoundsToChange;
-  if (one.candidate == one.exported || !is_due || one.changes == kMaxChanges) return;
-  one.exported = one.candidate;
-  ++one.changes;
+  if (state.exported.empty()) state.exported = safe;
+  state.candidate_rounds = safe == state.candidate ? state.candidate_rounds + 1 : 1;
+  state.candidate = std::move(safe);
+  const bool is_due = std::exchange(state.absent_rounds, 0) > 0 || state.candidate_rounds >= kRoundsToChange;
+  if (state.candidate == state.exported || !is_due || state.changes == kMaxChanges) return;
+  state.exported = state.candidate;
+  ++state.changes;
 }
 
 void FaultTexts::report(const Facts& facts, bool success, Samples& out) {
-  for (const auto& one : facts.unanswered) note("member_up", {{"member", one.member}}, one.error.message());
+  for (const auto& failure : facts.unanswered)
+    note("member_up", {{"member", failure.member}}, failure.error.message());
   if (success) {
-    for (const auto& one : facts.warnings) {
-      if (one.reason != GapReason::none)
-        note("target_incomplete", {{"member", one.member}, {"part", one.part}}, one.text);
+    for (const auto& warning : facts.warnings) {
+      if (warning.reason != GapReason::none)
+        note("target_incomplete", {{"member", warning.member}, {"part", warning.part}}, warning.text);
     }
     constexpr std::string_view kPrefix = "quorumwatch_";
-    for (const auto& one : facts.readings) {
-      if (!one.detail.empty() && one.family->name.starts_with(kPrefix) && is_fault_reading(one))
-        note(one.family->name.substr(kPrefix.size()), one.labels, one.detail);
+    for (const auto& reading : facts.readings) {
+      if (!reading.detail.empty() && reading.family->name.starts_with(kPrefix) && is_fault_reading(reading))
+        note(reading.family->name.substr(kPrefix.size()), reading.labels, reading.detail);
     }
   }
   for (auto& [what, texts] : kinds_) {

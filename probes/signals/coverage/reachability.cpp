@@ -40,7 +40,7 @@ void Reachability::note(const std::string& member, const Error* failure, SteadyT
 
 /// Only a member's own reply counts. Positions and scoped claims are often one member's report about another.
 void Reachability::observe(const Facts& facts, SteadyTime now) {
-  for (const auto& one : facts.unanswered) note(one.member, &one.error, now);
+  for (const auto& failure : facts.unanswered) note(failure.member, &failure.error, now);
   // Such a Pod serves no clients and blocks its replacement. It is still probed, since it may accept writes.
   for (const auto& pod : facts.traits.pods) {
     if (!pod.overdue || members_[pod.member].probed) continue;

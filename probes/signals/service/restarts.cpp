@@ -39,13 +39,14 @@ void Restarts::observe(const Facts& facts) {
     member.last_probed = process.asked.received;
     member.is_listed = true;
   }
-  for (const auto& one : facts.responded) {
-    if (const auto known = members_.find(one.member); known != members_.end()) known->second.is_listed = true;
+  for (const auto& responded : facts.responded) {
+    if (const auto known = members_.find(responded.member); known != members_.end())
+      known->second.is_listed = true;
   }
-  for (const auto& one : facts.unanswered) {
-    const auto known = members_.find(one.member);
+  for (const auto& failure : facts.unanswered) {
+    const auto known = members_.find(failure.member);
     if (known == members_.end()) continue;
-    known->second.last_probed = one.asked.received;
+    known->second.last_probed = failure.asked.received;
     known->second.is_listed = true;
   }
 }

@@ -80,6 +80,7 @@ void Service::observe(const Facts& facts) {
     if (!state.failure) continue;
     state.failure->interrupted = !std::exchange(state.failure->current, false);
   }
+
   SteadyTime now;
   for (const auto& result : facts.service) {
     now = std::max(now, result.asked.received);
@@ -93,6 +94,7 @@ void Service::observe(const Facts& facts) {
   }
   for (const auto& result : stalled)
     add_failure(result, kStallLimit + failover_allowance(result, facts.traits), kByStall);
+
   for (const auto& result : facts.service) {
     if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMaxServiceStates) continue;
     auto& state = states_[{result.operation, result.member}];
@@ -104,6 +106,7 @@ void Service::observe(const Facts& facts) {
     if (whole != states_.end() && whole->second.failure && !whole->second.failure->current)
       whole->second.failure.reset();
   }
+
   for (const auto& trip : facts.round_trips) now = std::max(now, trip.asked.received);
   forget(facts, now);
   for (const auto operation : {Operation::read, Operation::write}) judge(operation, facts);
@@ -114,6 +117,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
   if (states_.size() >= kMaxServiceStates && !states_.contains(key)) return;
   auto& state = states_[key];
   state.success.reset();
+
   // A check also times out if the daemon itself is paused, so one result must not prove an outage.
   const bool is_timeout_of_check = rank == kByTimeout && !result.reported;
   const auto began = is_timeout_of_check ? std::max(result.asked.sent, result.asked.received - kOutageLimit)
@@ -127,6 +131,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
     failure.essential = failure.checked = false;
     failure.disk = DiskFault::none;
   }
+
   failure.last = std::max(failure.last, result.asked.received);
   // The metric is a fault only while it is not 0.
   failure.lasted = std::max({failure.lasted, result.asked.received - began, Nanoseconds(1)});
@@ -134,6 +139,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
   failure.essential = failure.essential || result.essential;
   failure.checked = failure.checked || !result.reported;
   if (result.disk != DiskFault::none) failure.disk = result.disk;
+
   // The reason is a label value, so it changes only for a better one.
   if (rank <= failure.rank) return;
   failure.rank = rank;
@@ -143,13 +149,14 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
 void Service::forget(const Facts& facts, SteadyTime now) {
   if (states_.empty()) return;
   std::set<std::string_view> responded;
-  for (const auto& one : facts.responded) responded.insert(one.member);
+  for (const auto& response : facts.responded) responded.insert(response.member);
   std::set<Key> with_result;
   std::set<Key> skipped;
   for (const auto& result : facts.service) {
     (result.outcome == ServiceOutcome::skipped ? skipped : with_result)
         .emplace(result.operation, result.member);
   }
+
   for (auto entry = states_.begin(); entry != states_.end();) {
     auto& [key, state] = *entry;
     const auto& [operation, member] = key;
@@ -179,6 +186,7 @@ void Service::judge(Operation operation, const Facts& facts) {
     if (state.failure && state.failure->current) failing.emplace_back(key.second, &*state.failure);
   }
   if (failing.empty()) return;
+
   const auto name = name_of(operation);
   for (const auto& [member, failure] : failing) {
     std::vector<std::pair<std::string, std::string>> labels{{"operation", name}};
@@ -193,25 +201,27 @@ void Service::judge(Operation operation, const Facts& facts) {
                   1,
                   failure->reason};
     // Reads and writes may fail for the same reason.
-    const auto is_same = [&fault](const Reading& one) {
-      return one.family == fault.family && one.labels == fault.labels;
+    const auto is_same = [&fault](const Reading& reading) {
+      return reading.family == fault.family && reading.labels == fault.labels;
     };
     if (std::ranges::none_of(readings_, is_same)) readings_.push_back(std::move(fault));
   }
 
-  const auto is_essential = [](const auto& one) { return one.second->essential; };
-  const auto overdue = [](const auto& one) { return one.second->lasted - one.second->limit; };
+  const auto is_essential = [](const auto& entry) { return entry.second->essential; };
+  const auto overdue = [](const auto& entry) { return entry.second->lasted - entry.second->limit; };
   auto decisive = failing.begin();
   if (std::ranges::any_of(failing, is_essential)) {
     std::erase_if(failing, std::not_fn(is_essential));
     decisive = std::ranges::max_element(failing, {}, overdue);
   } else {
     // A member that makes no statement may be healthy, and so may an unreachable one.
-    const bool covers_all = failing.size() >= facts.responded.size() ||
-                            std::ranges::all_of(failing, [](const auto& one) { return one.second->checked; });
+    const bool covers_all =
+        failing.size() >= facts.responded.size() ||
+        std::ranges::all_of(failing, [](const auto& entry) { return entry.second->checked; });
     if (any_succeeds || !covers_all || failing.size() <= facts.unanswered.size()) return;
     decisive = std::ranges::min_element(failing, {}, overdue);
   }
+
   const auto& [member, failure] = *decisive;
   readings_.push_back({&kServiceOutage,
                        {{"operation", name}},

@@ -103,7 +103,9 @@ Task<Result<void>> RedisCluster::query_node(RedisConnection& connection, const R
 /// A node that is cut off, or new, knows less than the others: its list counts only when there is no better.
 void RedisCluster::observe_list(const std::string& member, Report report,
                                 std::vector<wire::RedisClusterNode> nodes) {
-  const auto rank = [](const Report& one) { return std::tuple(one.info.current_epoch, one.info.slots_ok); };
+  const auto rank = [](const Report& candidate) {
+    return std::tuple(candidate.info.current_epoch, candidate.info.slots_ok);
+  };
   auto& known = reports_[member];
   if (given_.contains(member) && known.self.id != report.self.id) {
     const auto before = std::ranges::find(nodes, known.self.id, &wire::RedisClusterNode::id);
@@ -121,8 +123,8 @@ void RedisCluster::learn(std::span<const RedisResponse> responses, SteadyTime no
   if (now >= next_try_) refusal_.reset();
   if (directory_.empty()) return;
   std::set<std::string> unreachable;
-  for (const auto& one : responses) {
-    if (const auto* const none = std::get_if<Unanswered>(&one)) unreachable.insert(none->member);
+  for (const auto& response : responses) {
+    if (const auto* const none = std::get_if<Unanswered>(&response)) unreachable.insert(none->member);
   }
   // A node's own report overrides what others report about it. The last report of an unreachable master keeps
   // it in its shard while its successor has the slots.

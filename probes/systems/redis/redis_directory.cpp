@@ -31,7 +31,7 @@ std::set<net::HostPort> RedisDirectory::nodes() const {
   // The master of a Sentinel that belongs to another cluster would look like a split brain.
   std::map<std::string_view, unsigned> votes;
   for (const auto& [sentinel, listing] : listings_) ++votes[listing.master_name];
-  const auto common = std::ranges::max_element(votes, {}, [](const auto& one) { return one.second; });
+  const auto common = std::ranges::max_element(votes, {}, [](const auto& entry) { return entry.second; });
   std::set<net::HostPort> out;
   for (const auto& [sentinel, listing] : listings_) {
     if (listing.master_name == common->first) out.insert(listing.nodes.begin(), listing.nodes.end());

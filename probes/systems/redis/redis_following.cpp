@@ -38,8 +38,8 @@ bool RedisFollowing::is_direct(const RedisNodeState& replica, std::string_view l
 
 void RedisFollowing::record_aliases(RedisNames& names) const {
   std::map<std::string, std::set<std::string>> followers;  // of each leader, those that are linked to it
-  for (const RedisResponse& one : responses_) {
-    const auto* replica = std::get_if<RedisNodeState>(&one);
+  for (const RedisResponse& response : responses_) {
+    const auto* replica = std::get_if<RedisNodeState>(&response);
     const auto* master = replica && is_linked(*replica) ? master_with(replica->info.replid) : nullptr;
     if (!master) continue;
     const std::string leader = names_.server_of(master->member);
@@ -47,13 +47,13 @@ void RedisFollowing::record_aliases(RedisNames& names) const {
     followers[leader].insert(names_.server_of(replica->member));
     names.learn_leader(replica->info.master_host, replica->info.master_port, leader);
   }
-  const auto is_unreachable = [](const RedisResponse& one) {
-    return std::holds_alternative<Unanswered>(one);
+  const auto is_unreachable = [](const RedisResponse& response) {
+    return std::holds_alternative<Unanswered>(response);
   };
   const bool complete =
       responses_.size() == names.count() && std::ranges::none_of(responses_, is_unreachable);
-  for (const RedisResponse& one : responses_) {
-    const auto* master = std::get_if<RedisNodeState>(&one);
+  for (const RedisResponse& response : responses_) {
+    const auto* master = std::get_if<RedisNodeState>(&response);
     if (!master || !master->leads()) continue;
     std::vector<std::string> listed;
     for (const wire::RedisReplica& row : master->info.replicas) {
@@ -64,8 +64,8 @@ void RedisFollowing::record_aliases(RedisNames& names) const {
 }
 
 const RedisNodeState* RedisFollowing::find(std::string_view member) const {
-  for (const RedisResponse& one : responses_) {
-    const auto* node = std::get_if<RedisNodeState>(&one);
+  for (const RedisResponse& response : responses_) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
     if (node && node->member == member) return node;
   }
   return nullptr;
@@ -74,8 +74,8 @@ const RedisNodeState* RedisFollowing::find(std::string_view member) const {
 /// The only master with this replication ID. Several addresses of one server count once.
 const RedisNodeState* RedisFollowing::master_with(const std::string& replid) const {
   const RedisNodeState* found = nullptr;
-  for (const RedisResponse& one : responses_) {
-    const auto* node = std::get_if<RedisNodeState>(&one);
+  for (const RedisResponse& response : responses_) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
     if (!node || !node->leads() || replid.empty() || node->info.replid != replid) continue;
     if (found && names_.server_of(found->member) != names_.server_of(node->member)) return nullptr;
     if (!found) found = node;

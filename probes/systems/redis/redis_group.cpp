@@ -58,10 +58,10 @@ std::optional<std::string> RedisGroup::find_renamed(const RedisSentinelState& se
 }
 
 void RedisGroup::learn(std::vector<RedisResponse>& responses) {
-  for (const RedisResponse& one : responses) {
-    if (const auto* node = std::get_if<RedisNodeState>(&one))
+  for (const RedisResponse& response : responses) {
+    if (const auto* node = std::get_if<RedisNodeState>(&response))
       names_.learn(node->member, {}, node->info.run_id);
-    else if (const auto* sentinel = std::get_if<RedisSentinelState>(&one))
+    else if (const auto* sentinel = std::get_if<RedisSentinelState>(&response))
       names_.learn(sentinel->member, {}, sentinel->run_id);
   }
   RedisFollowing(responses, names_).record_aliases(names_);

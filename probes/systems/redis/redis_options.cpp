@@ -18,12 +18,12 @@ std::vector<RedisKey> read_redis_keys(config::Fields& fields, std::string_view n
   std::vector<RedisKey> keys;
   doc += " Each item is a key in database 0, or a mapping.";
   fields.short_list(name, "key", doc, [&keys](config::Fields& inner) {
-    RedisKey one;
-    inner.required("key", &one.key, "The key.");
-    inner.optional("database", &one.database,
+    RedisKey item;
+    inner.required("key", &item.key, "The key.");
+    inner.optional("database", &item.database,
                    "Number of the key's database. Any other than 0 needs +select, and the queue is then "
                    "named dbNUMBER/KEY.");
-    if (std::ranges::find(keys, one) == keys.end()) keys.push_back(std::move(one));
+    if (std::ranges::find(keys, item) == keys.end()) keys.push_back(std::move(item));
   });
   return keys;
 }

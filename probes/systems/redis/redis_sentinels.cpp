@@ -21,12 +21,12 @@ bool watches_member(const RedisSentinelState& state, const RedisNames& names) {
 /// that other Sentinels locate among the members.
 void forget_foreign_masters(std::span<RedisResponse> responses, const RedisNames& names) {
   std::set<std::string> ours;
-  for (RedisResponse& one : responses) {
-    const auto* sentinel = as_sentinel(one);
+  for (RedisResponse& response : responses) {
+    const auto* sentinel = as_sentinel(response);
     if (sentinel && sentinel->master && watches_member(*sentinel, names)) ours.insert(sentinel->master->name);
   }
-  for (RedisResponse& one : responses) {
-    auto* const sentinel = as_sentinel(one);
+  for (RedisResponse& response : responses) {
+    auto* const sentinel = as_sentinel(response);
     if (!sentinel || !sentinel->master || ours.empty()) continue;
     if (!ours.contains(sentinel->master->name) && !watches_member(*sentinel, names)) sentinel->master.reset();
   }
@@ -35,12 +35,12 @@ void forget_foreign_masters(std::span<RedisResponse> responses, const RedisNames
 /// Corrects each Sentinel's CKQUORUM result for Sentinels that would not vote.
 void count_votes(std::span<RedisResponse> responses, const RedisNames& names) {
   std::set<std::string> willing, idle;
-  for (RedisResponse& one : responses) {
-    if (const auto* sentinel = as_sentinel(one))
+  for (RedisResponse& response : responses) {
+    if (const auto* sentinel = as_sentinel(response))
       (sentinel->master ? willing : idle).insert(names.server_of(sentinel->member));
   }
-  for (RedisResponse& one : responses) {
-    auto* const sentinel = as_sentinel(one);
+  for (RedisResponse& response : responses) {
+    auto* const sentinel = as_sentinel(response);
     if (!sentinel) continue;
     if (!sentinel->master) sentinel->quorum = wire::SentinelQuorum{};
     if (idle.empty() || !sentinel->master || !sentinel->quorum || !sentinel->quorum->heard) continue;
@@ -58,12 +58,12 @@ void count_votes(std::span<RedisResponse> responses, const RedisNames& names) {
 /// Sentinels that monitor the master are voters.
 void count_voters(std::span<RedisResponse> responses, const RedisNames& names) {
   std::set<std::string> watching;
-  for (RedisResponse& one : responses) {
-    const auto* sentinel = as_sentinel(one);
+  for (RedisResponse& response : responses) {
+    const auto* sentinel = as_sentinel(response);
     if (sentinel && sentinel->master) watching.insert(names.server_of(sentinel->member));
   }
-  for (RedisResponse& one : responses) {
-    auto* const sentinel = as_sentinel(one);
+  for (RedisResponse& response : responses) {
+    auto* const sentinel = as_sentinel(response);
     if (!sentinel || !sentinel->master || !sentinel->master->other_sentinels) continue;
     auto& others = *sentinel->master->other_sentinels;
     others = std::max<std::uint64_t>(others, watching.size() - 1);
@@ -78,11 +78,11 @@ RedisSentinels::RedisSentinels(const std::vector<std::string>& members, const Pr
 void RedisSentinels::amend(std::span<RedisResponse> responses, const RedisNames& names) {
   forget_foreign_masters(responses, names);
   count_votes(responses, names);
-  for (RedisResponse& one : responses) {
-    if (const auto* sentinel = as_sentinel(one)) learn(*sentinel);
+  for (RedisResponse& response : responses) {
+    if (const auto* sentinel = as_sentinel(response)) learn(*sentinel);
   }
-  for (RedisResponse& one : responses) {
-    auto* const sentinel = as_sentinel(one);
+  for (RedisResponse& response : responses) {
+    auto* const sentinel = as_sentinel(response);
     if (sentinel && sentinel->master && !knows_epoch(*sentinel)) sentinel->master->config_epoch.reset();
   }
   count_voters(responses, names);

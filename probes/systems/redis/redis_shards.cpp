@@ -24,8 +24,8 @@ RedisShards::RedisShards(const std::vector<std::string>& members, const ProbeMem
 
 void RedisShards::learn(std::span<const RedisResponse> responses) {
   hidden_masters_ = 0;
-  for (const RedisResponse& one : responses) {
-    const auto* node = std::get_if<RedisNodeState>(&one);
+  for (const RedisResponse& response : responses) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
     if (!node) continue;
     if (node->info_refused) {
       hidden_masters_ += node->leads() ? 1 : 0;

@@ -84,7 +84,8 @@ bool RedisSlots::is_deposed(const std::string& id) const {
 }
 
 std::string RedisSlots::master_of(std::uint16_t slot) const {
-  const auto run = std::ranges::lower_bound(runs_, slot, {}, [](const Run& one) { return one.slots.last; });
+  const auto run =
+      std::ranges::lower_bound(runs_, slot, {}, [](const Run& candidate) { return candidate.slots.last; });
   return run != runs_.end() && run->slots.first <= slot ? run->master : "";
 }
 

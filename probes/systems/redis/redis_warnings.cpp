@@ -12,8 +12,8 @@ namespace {
 
 /// The master as any Sentinel reports it. Null if none monitors it.
 const wire::SentinelMaster* find_master(std::span<const RedisResponse> responses) {
-  for (const RedisResponse& one : responses) {
-    const auto* sentinel = std::get_if<RedisSentinelState>(&one);
+  for (const RedisResponse& response : responses) {
+    const auto* sentinel = std::get_if<RedisSentinelState>(&response);
     if (sentinel && sentinel->master) return &*sentinel->master;
   }
   return nullptr;
@@ -43,8 +43,8 @@ void add_warnings(std::span<const RedisResponse> responses, const RedisNames& na
                                 "configure one target per shard (a master and its replicas)"));
   }
   const auto* master = find_master(responses);
-  for (const RedisResponse& one : responses) {
-    const auto* sentinel = std::get_if<RedisSentinelState>(&one);
+  for (const RedisResponse& response : responses) {
+    const auto* sentinel = std::get_if<RedisSentinelState>(&response);
     if (!sentinel) continue;
     if (!sentinel->master) {
       add(sentinel->member, describe_missing_master(master));
