@@ -95,7 +95,8 @@ constexpr MetricFamily kSideInfo{
     metric::kSplitBrainSideInfo, gauge,
     "1 for each of two unfenced leaders, until 15 minutes after their overlap. state is keep or stop if the "
     "evidence agrees, and otherwise undecided or unreachable. It is save for a side that no longer accepts "
-    "writes, and rejoined or kept after the repair. reason is the evidence.",
+    "writes, and rejoined or kept after the repair. reason is the evidence. In a cluster without leaders, "
+    "one member stands for each side.",
     "member scope state reason"};
 constexpr MetricFamily kMemberLeftBehind{
     "quorumwatch_member_of_another_cluster", gauge,
@@ -155,6 +156,7 @@ Leadership& Leadership::operator=(Leadership&&) noexcept = default;
 
 void Leadership::begin() {
   state_->roster.begin();
+  for (auto& member : state_->roster.members()) member.holds_lock.reset();
   state_->elections.begin();
   state_->isolation.begin();
 }
@@ -170,6 +172,10 @@ void Leadership::observe(const Facts& facts) {
     if (!member) continue;
     if (none_serves) member->said.claim = Claim::not_leader;
     if (copies_its_epoch(claim, s.roster, s.traits)) member->epoch.reset();
+    if (claim.holds_lock.has_value()) member->holds_lock = claim.holds_lock;
+    for (const auto& lock : facts.lock_claims) {
+      if (lock.member == claim.member) member->holds_lock = lock.holds;
+    }
     s.elections.hear(*member);
   }
   for (const auto& membership : facts.memberships) s.roster.hear(membership);

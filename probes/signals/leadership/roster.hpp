@@ -21,6 +21,7 @@ struct Member {
   unsigned quorum = 0;    ///< as in Membership
   std::optional<unsigned> heard_from;      ///< how many of them it hears from, by what it said in this round
   ErrorKind failure = ErrorKind::timeout;  ///< of the last probe that failed
+  std::optional<bool> holds_lock;          ///< in this round; nothing if unknown
 
   std::optional<Reign> reign;     ///< the last one, ended or not
   std::optional<Reign> previous;  ///< the one before

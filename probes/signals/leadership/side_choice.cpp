@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <vector>
+
 namespace qw::signals {
 namespace {
 
@@ -9,13 +11,15 @@ namespace {
 /// they stay with the old leader after a manual failover.
 bool is_favoured(const SideEvidence& side, const SideEvidence& rival) {
   using enum SideEvidence::Traffic;
-  if (rival.traffic != idle || rival.has_followers || side.is_named == false) return false;
+  if (rival.traffic != idle || rival.has_followers != false) return false;
+  if (side.is_named == false || side.holds_lock == false || rival.holds_lock == true) return false;
   if (rival.since_fork == ClientWrites::some && side.since_fork != ClientWrites::some) return false;
-  return side.traffic == steady || side.is_named == true;
+  return side.traffic == steady || side.is_named == true || side.holds_lock == true;
 }
 
 std::string_view describe_side_writes(const SideEvidence& side) {
   using enum SideEvidence::Traffic;
+  if (!side.has_log) return "acts as a leader";
   if (side.traffic == steady) return "is receiving writes";
   if (side.since_fork == ClientWrites::none) return "has had no writes since the split";
   if (side.since_fork == ClientWrites::some)
@@ -44,10 +48,18 @@ std::string describe_side(const SideEvidence& side, Fencing fencing) {
   if (side.state == unreachable) return "does not report its role";
   if (side.state == stopped) return "no longer accepts writes";
   if (side.state == following) return "has rejoined the cluster";
-  const bool is_named = side.is_named == true;
-  return fmt::format("{}{} has {}{}{}", describe_side_writes(side), is_named ? "," : " and",
-                     side.has_followers ? "" : "no ", fencing == Fencing::fenced ? "followers" : "replicas",
-                     is_named ? " and is named by the failover manager" : "");
+
+  std::vector<std::string> clauses;
+  if (side.has_followers == true || (side.has_followers == false && side.has_log))
+    clauses.push_back(fmt::format("has {}{}", side.has_followers == true ? "" : "no ",
+                                  fencing == Fencing::fenced || !side.has_log ? "followers" : "replicas"));
+  if (side.is_named == true) clauses.emplace_back("is named by the failover manager");
+  if (side.holds_lock.has_value())
+    clauses.emplace_back(*side.holds_lock ? "holds the leader lock" : "does not hold the leader lock");
+
+  std::string out(describe_side_writes(side));
+  for (const auto& clause : clauses) out.append(&clause == &clauses.back() ? " and " : ", ").append(clause);
+  return out;
 }
 
 }  // namespace qw::signals

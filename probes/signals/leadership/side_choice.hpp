@@ -18,9 +18,11 @@ struct SideEvidence {
   State state = State::unreachable;
   ClientWrites since_fork = ClientWrites::possible;
   Traffic traffic = Traffic::unknown;
-  bool has_followers = false;
+  std::optional<bool> has_followers = false;  ///< nothing if a follower does not name its leader
   /// Whether the failover manager names this side. Nothing if the target has no manager.
   std::optional<bool> is_named = std::nullopt;
+  std::optional<bool> holds_lock = std::nullopt;
+  bool has_log = true;  ///< false for a leader that reports no data, such as an application or a resource
 };
 
 /// `leaders` counts all members that claim leadership now.

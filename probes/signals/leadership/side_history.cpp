@@ -1,6 +1,7 @@
 #include "probes/signals/leadership/side_history.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "probes/signals/leadership/quorum.hpp"
 
@@ -29,12 +30,16 @@ void find_side_support(SideHistory::Side& side, const Roster& roster, const Trai
   unsigned managers = 0, configured = 0, naming = 0;
   for (const auto& member : roster.members()) {
     const bool follows = member.denies() && member.said.follows == side.member;
+    if (member.name == side.member) evidence.holds_lock = member.holds_lock;
     if (is_failover_manager(member, traits)) {
       ++managers;
       configured = std::max(configured, member.voters);
       if (follows && !member.said.campaigning && !member.said.handing_over) ++naming;
     } else if (follows && !replication.activity_of(member.name).is_link_down) {
       evidence.has_followers = true;
+    } else if (member.denies() && !member.said.follows && !member.said.names_leader &&
+               evidence.has_followers == false) {
+      evidence.has_followers.reset();
     }
   }
   if (managers > 0) evidence.is_named = naming >= majority(std::max(managers, configured));
@@ -47,7 +52,8 @@ void track_side_traffic(SideHistory::Side& side, ClientWrites writes) {
   if (side.written.any()) {
     side.evidence.traffic = side.written.count() >= kRoundsOfEvidence ? steady : occasional;
   } else {
-    side.evidence.traffic = side.measured.count() >= kRoundsOfEvidence ? idle : unknown;
+    const auto latest = side.measured << (side.measured.size() - kRoundsOfEvidence);
+    side.evidence.traffic = latest.count() == kRoundsOfEvidence ? idle : unknown;
   }
 }
 
@@ -71,7 +77,15 @@ void SideHistory::update(const Roster& roster, const Traits& traits, const Repli
     evidence.state = state_of_side(roster.find(side.member), replication);
     find_side_support(side, roster, traits, replication);
     const auto& rival = other_than(side).member;
-    const auto activity = replication.activity_of(side.member);
+    auto activity = replication.activity_of(side.member);
+    // A consensus log also grows without clients, so it can only show that a side is idle.
+    if (activity.is_source && std::exchange(side.position, activity.position) == activity.position &&
+        traits.fencing == Fencing::fenced)
+      activity.in_round = ClientWrites::none;
+    evidence.has_log = activity.has_position || side.position.has_value();
+    // A former leader without data has nothing to save.
+    if (evidence.state == stopped && !evidence.has_log) evidence.state = following;
+
     // A write check writes while it sees only one leader.
     track_side_traffic(side, both_were_leaders_ ? activity.in_round : ClientWrites::possible);
     if (!activity.is_source) continue;

@@ -23,6 +23,7 @@ class SideHistory {
     std::bitset<10> measured = {}, written = {};
     /// The length of its log after the fork, if this is the side that was promoted.
     std::optional<std::uint64_t> own_log = std::nullopt;
+    std::optional<std::uint64_t> position = std::nullopt;  ///< the last known end of its log
   };
 
   SideHistory(const std::string& first, const std::string& other)

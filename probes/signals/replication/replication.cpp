@@ -312,7 +312,7 @@ Replication::Activity Replication::activity_of(std::string_view member) const {
   const auto& members = state_->members;
   const auto found = std::ranges::find(members, member, &Standpoint::member);
   if (found == members.end()) return {};
-  if (!found->leads()) return {.is_link_down = !found->linked()};
+  if (!found->leads()) return {.has_position = true, .is_link_down = !found->linked()};
   const auto or_possible = [](ClientWrites writes) {
     return writes == ClientWrites::unreported ? ClientWrites::possible : writes;
   };
@@ -321,10 +321,12 @@ Replication::Activity Replication::activity_of(std::string_view member) const {
   };
   const auto& own = *found->own;
   return {
+      .has_position = true,
       .is_source = true,
       .in_round = or_possible(found->writes_in_round),
       .as_leader = or_possible(found->writes_as_leader),
       .after_fork = own.forked_from ? own.position - std::min(own.position, own.forked_from->position) : 0,
+      .position = own.position,
       .has_unprobed_replicas = std::ranges::any_of(members, is_its_replica)};
 }
 

@@ -36,10 +36,12 @@ class Replication {
 
   /// What this probe round shows about one member.
   struct Activity {
+    bool has_position = false;
     bool is_source = false;  ///< it writes its own log, even if it is read-only
     ClientWrites in_round = ClientWrites::possible;
     ClientWrites as_leader = ClientWrites::possible;  ///< since it was last a replica
     std::uint64_t after_fork = 0;                     ///< the length of its log since its promotion
+    std::uint64_t position = 0;
     bool is_link_down = false;
     bool has_unprobed_replicas = false;  ///< it reports a connected replica that did not respond itself
   };

@@ -10,10 +10,16 @@ namespace qw::probes {
 /// because checkpoints and hint bits advance it too.
 class PostgresWrites {
  public:
-  /// `has_write_check`: the write check has a session on the server.
+  /// `has_write_check`: this daemon's write check has a session on the server.
   ClientWrites observe(const PostgresSaid& server, bool has_write_check);
 
  private:
+  /// Whether clients can have caused a transaction that ended since the previous poll.
+  ClientWrites find_author(const PostgresSaid& server, bool has_write_check);
+
+  std::optional<std::uint64_t> sessions_, idle_clients_;
+  bool were_clients_idle_ = false;
+  bool has_background_rows_ = false;  ///< since it was a standby
   std::optional<std::uint64_t> transactions_;
   /// The changed rows while it was a standby. Nothing once they have grown.
   std::optional<std::uint64_t> rows_as_standby_;

@@ -33,7 +33,7 @@ TEST(SideChoice, StopsOnlyAnIdleSideWithoutFollowersWhileTheOtherLeads) {
       if (advise_side(side, other, 2) != SplitAdvice::stop) continue;
       ++stops;
       ASSERT_EQ(side.traffic, SideEvidence::Traffic::idle);
-      ASSERT_FALSE(side.has_followers);
+      ASSERT_EQ(side.has_followers, false);
       ASSERT_EQ(other.state, SideEvidence::State::leading);
       ASSERT_NE(other.is_named, false);
       ASSERT_EQ(advise_side(other, side, 2), SplitAdvice::keep);
@@ -65,6 +65,7 @@ class PromotedStandby : public testing::Test {
       auto look = next().leads("a", 1).without_vote().leads("b", 2).without_vote();
       look.stands("a", Role::leader, "1", 900).facts().positions.back().writes = on_a;
       look.stands("b", Role::leader, "2", 130).forked("1", 100).facts().positions.back().writes = on_b;
+      look.facts().claims.back().holds_lock = b_holds_lock;
       story.round({look, Look(now_ + 3, now_ + 4).leads("a", 1).without_vote()});
     }
   }
@@ -81,6 +82,7 @@ class PromotedStandby : public testing::Test {
   std::optional<double> lost() const { return story.value("split_brain_diverged_bytes"); }
 
   Story story{Traits()};
+  std::optional<bool> b_holds_lock;
 
  private:
   double now_ = 0;
@@ -136,10 +138,59 @@ TEST_F(PromotedStandby, RecommendsNothingWithoutMeasuredWrites) {
   EXPECT_EQ(advice(), "undecided undecided");
 }
 
+TEST_F(PromotedStandby, TheLockDecidesUnlessTheClientsAreOnTheOtherSide) {
+  b_holds_lock = true;
+  split(4, none, none);
+  EXPECT_EQ(advice(), "stop keep");
+  split(4, some, none);
+  EXPECT_EQ(advice(), "undecided undecided");
+  b_holds_lock.reset();
+  split(1, some, none);
+  EXPECT_EQ(advice(), "keep stop");
+}
+
+TEST_F(PromotedStandby, ASideThatMayHaveJustBeenWrittenToIsNotIdle) {
+  split(5, some, none);
+  split(1, some, possible);
+  EXPECT_EQ(advice(), "undecided undecided");
+}
+
 TEST_F(PromotedStandby, ARestoredPrimaryIsStillARegression) {
   replicate("b", "a", 2);
   replicate("b", "a", 1);
   EXPECT_EQ(story.value("leader_epoch_regressions_total"), 1);
+}
+
+TEST(SideChoice, DescribesOnlyWhatTheSystemReports) {
+  using enum SideEvidence::State;
+  EXPECT_EQ(describe_side({.state = leading, .holds_lock = true, .has_log = false}, Fencing::unfenced),
+            "acts as a leader and holds the leader lock");
+  EXPECT_EQ(describe_side({.state = leading, .has_followers = std::nullopt}, Fencing::fenced),
+            "may have had writes since the split");
+}
+
+TEST(SideChoice, DescribesTheComponentsOfAClusterWithoutLeaders) {
+  Story story{Traits()};
+  for (unsigned round = 0; round < 5; ++round) {
+    Look look(round * 10'000.0, (round * 10'000.0) + 2);
+    for (const std::string member : {"a", "b", "c"}) {
+      const bool is_alone = member == "c";
+      look.facts().views.push_back({.member = member,
+                                    .asked = asked(look.end() - 2, look.end()),
+                                    .source = "galera",
+                                    .alive = is_alone ? 1U : 2U,
+                                    .accepts_writes = true,
+                                    .side = is_alone ? "x" : "y",
+                                    .committed = is_alone ? 0U : round});
+    }
+    story.round({look});
+  }
+  EXPECT_EQ(story.value("split_brain_side_info{member=a,reason=is in a primary component with b, and is "
+                        "committing transactions,state=undecided}"),
+            1);
+  EXPECT_EQ(story.value("split_brain_side_info{member=c,reason=is alone in its primary component, and is "
+                        "idle,state=undecided}"),
+            1);
 }
 
 }  // namespace

@@ -37,5 +37,39 @@ TEST(PostgresWrites, TheWriteCheckIsNoClient) {
   EXPECT_EQ(writes.observe(server_with_counters(13, {}), false), ClientWrites::some);
 }
 
+ClientWrites observe_commit(PostgresWrites& writes, PostgresSaid& server) {
+  server.activity.write_transactions = server.activity.write_transactions.value_or(0) + 1;
+  return writes.observe(server, false);
+}
+
+TEST(PostgresWrites, ATransactionWhileAllClientsAreIdleIsABackgroundWrite) {
+  PostgresWrites writes;
+  auto server = server_with_counters(10, 0);
+  server.activity.sessions = 5;
+  server.activity.idle_clients = 77;
+  observe_commit(writes, server);
+  EXPECT_EQ(observe_commit(writes, server), ClientWrites::some) << "it may have raced with the first poll";
+  EXPECT_EQ(observe_commit(writes, server), ClientWrites::none);
+
+  server.activity.sessions = 6;
+  EXPECT_EQ(observe_commit(writes, server), ClientWrites::some) << "a client connected and left";
+  observe_commit(writes, server);
+  server.activity.idle_clients = 78;
+  EXPECT_EQ(observe_commit(writes, server), ClientWrites::some);
+
+  server.activity.sessions.reset();
+  observe_commit(writes, server);
+  observe_commit(writes, server);
+  EXPECT_EQ(observe_commit(writes, server), ClientWrites::possible);
+}
+
+TEST(PostgresWrites, TheWriteCheckOfAnotherDaemonIsNoClient) {
+  PostgresWrites writes;
+  auto server = server_with_counters(10, 0);
+  server.activity.write_checks = 1;
+  observe_commit(writes, server);
+  EXPECT_EQ(observe_commit(writes, server), ClientWrites::possible);
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -1,0 +1,15 @@
+#pragma once
+#include <functional>
+#include <vector>
+
+#include "daemon/core/model/round.hpp"
+#include "probes/systems/postgres/postgres_cluster.hpp"
+
+namespace qw::probes {
+
+/// If there are several primaries, sets LeadershipClaim::holds_lock from a Patroni target that has a `lock`.
+/// The lock must have the cluster's name, and its holder must run on the host of exactly one member.
+void add_patroni_lock(const std::vector<PostgresOutcome>& outcomes,
+                      const std::function<std::vector<RoundPtr>()>& last_rounds, Facts& into);
+
+}  // namespace qw::probes
