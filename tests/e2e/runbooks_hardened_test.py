@@ -22,7 +22,7 @@ from support.waiting import until
 PAGES = runbook_pages.pages()
 PASSWORD = "hardened-password"
 PATIENCE = 60
-NOT_HERE = re.compile(r"\$(KAFKA|ZOOKEEPER|MYSQL_OLD|CLOCK_|ON_|PEER|ALERTMANAGER)")
+NOT_HERE = re.compile(r"\$(KAFKA|ZOOKEEPER|MYSQL_OLD|MYSQL_NEW|CLOCK_|ON_|PEER|ALERTMANAGER)")
 # A line, with the body of its loop.
 COMMAND = re.compile(r"^\S.*(?:\n(?: |done|fi$|else).*)*", re.M)
 # curl, redis-cli and loops end with 0 when they are turned away.
@@ -319,7 +319,9 @@ targets:
             """$ETCD_CURL "$ETCD_MEMBER/v3/maintenance/alarm" -d '{"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": "1"}'"""
         )
         self.assertIn("NOSPACE", self.said("etcdctl alarm list"))
-        printed = self.repair("AlarmActive")
+        printed = self.paste(
+            "".join(block.text for block in PAGES["QuorumwatchAlarmActive"].blocks if block.drill)
+        ).stdout
         self.assertEqual(printed.count("Finished defragmenting"), 2, printed)
         self.assertEqual(self.said("etcdctl alarm list"), "")
 

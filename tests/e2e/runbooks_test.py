@@ -18,7 +18,7 @@ from support import runbook_pages
 DEMO = demo_test.DEMO
 # A command may meet a server just as it starts again, or an election; after a break the system takes its time to notice.
 PATIENCE, PATIENCE_BROKEN, SETTLING = 10, 40, 60
-# To abort a transaction over six partitions starts a JVM 14 times, each some 5 s.
+# Each of Kafka's tools starts a JVM, which is slow on a busy machine.
 COMMAND_LIMIT = 180
 # Kafka's tools take longer than all other commands together. runbooks_hardened_test.py runs those that only read in every test run.
 KAFKA_TOOLS = bool(os.environ.get("QW_DEEP"))

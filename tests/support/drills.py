@@ -62,6 +62,7 @@ class Drill(unittest.TestCase):
         self.work.mkdir()
         self.work.chmod(0o777)
         self.addCleanup(self.lab, "down")
+        self.settings = {}  # further keys of the configuration
         self.numbers, self.written, self.names, self.pages = itertools.count(1), set(), {}, {}
 
     def lab(self, *words):
@@ -81,6 +82,7 @@ class Drill(unittest.TestCase):
         target = {"system": self.system, "name": "shop", "members": list(map(self.member, servers)), **keys}
         config = {
             "defaults": {"interval": "1s", "timeout": "1s"},
+            **self.settings,
             "targets": [target, *other_targets],
             "rules": {"files": [runbook_pages.RULES], "interval": "1s"},
         }

@@ -59,7 +59,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: 4kiB were written only to a:1, which is no longer a leader. b:1 does not have them. This was detected 3 min ago. A member discards such writes when it becomes a replica."
-              first_step: "a:1 has rejoined the cluster, so no server needs a repair. Give any copy of its data to the data's owner."
+              first_step: "a:1 has rejoined the cluster, so no server needs a repair. The discarded writes remain only in a copy, if one was made."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
               summary: "Writes reached only one side of a split brain."
   - name: daemons that share observations raise one alert for their rival leaders

@@ -1,11 +1,13 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
-"""Repair drills for MySQL's runbooks, on MariaDB. They run only with QW_DEEP=1."""
+"""Repair drills for MariaDB and MySQL. They run only with QW_DEEP=1."""
 
 import os
 import subprocess
 import unittest
+from types import MappingProxyType
 
 from support import drills, watching
+from support.lab.qwlab import conda
 from support.lab.qwlab.mysql import sql
 
 
@@ -25,6 +27,7 @@ def client(program, server, *arguments, user="lab", text=""):
 class MariaDB(drills.Drill):
     system, title, port = "mysql", "MySQL", 3306
     administrator = "export MYSQL_USER=lab MYSQL_PWD=lab"
+    options, keys = (), MappingProxyType({})
 
     def insert(self, server, number):
         client("mariadb", server, user="shop", text=f"INSERT INTO lab.t VALUES ({number})")
@@ -32,60 +35,108 @@ class MariaDB(drills.Drill):
     def rows(self, server):
         return set(map(int, client("mariadb", server, "-N", text="SELECT id FROM lab.t").split()))
 
-    def split(self):
-        old, new = servers = self.up("mysql", "--members", "2")
-        sql(old, "CREATE USER shop IDENTIFIED BY 'lab'; GRANT INSERT ON lab.* TO shop")
-        self.write(old)
-        self.replicated(new)
+    def start(self, members=2):
+        servers = self.up("mysql", "--members", str(members), *self.options)
+        sql(servers[0], "CREATE USER shop IDENTIFIED BY 'lab'; GRANT INSERT ON lab.* TO shop")
+        self.write(servers[0])
+        self.replicated(*servers)
         (self.home / "password").write_text("lab")
-        self.watch(servers, username="lab", password_file="password")
-        sql(new, "STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = OFF")
+        self.watch(servers, username="lab", password_file="password", **self.keys)
         return servers
 
-    def repair(self, old, new, **variables):
-        """Returns the rows in the copy. The rebuild is the vendor's procedure, to which the runbook links."""
+    def promote(self, server):
+        sql(server, "STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = OFF")
+
+    def sides(self, old, new):
+        return {"MYSQL_OLD": self.member(old), "MYSQL_NEW": self.member(new)}
+
+    def repair(self, old, **variables):
         self.refuses("SplitBrain", "copy", "not read-only", **variables)
+        self.refuses("SplitBrain", "discard", "not read-only", **variables)
         self.take("SplitBrain", "stop", **variables)
         self.assertRaisesRegex(AssertionError, "read-only", self.write, old)
+        self.refuses("SplitBrain", "discard", "no intact copy", **variables)
         self.take("SplitBrain", "copy", **variables)
-        (copy,) = self.work.glob("mysql-old-*.sql")
-        client("mariadb", old, text="SET sql_log_bin = 0; DROP DATABASE lab;\n" + copy.read_text())
-        saved = self.rows(old)
-        dump = client("mariadb-dump", new, "--gtid", "--master-data", "--single-transaction", "--databases", "lab")
-        client(
-            "mariadb",
-            old,
-            text=f"RESET MASTER; SET sql_log_bin = 0;\n{dump}\nCHANGE MASTER TO master_host = '{new}', "
-            "master_user = 'lab', master_password = 'lab', master_use_gtid = slave_pos; START REPLICA",
-        )
-        return saved
+        self.take("SplitBrain", "discard", **variables)
+
+    def saved_rows(self):
+        """Restores the first copy into another server."""
+        (server,) = self.up("mysql", "--members", "1", *self.options)
+        client("mariadb", server, text=min(self.work.glob("mysql-old-*.sql")).read_text())
+        return self.rows(server)
 
     def test_mistaken_promotion(self):
         """Without a write of its own, the promoted server would only be a replica whose link is down."""
-        primary, stray = self.split()
+        primary, stray = self.start()
+        self.promote(stray)
         self.write(stray)
         application = self.application(primary)
         self.recommends(primary)
-        self.refuses(
-            "SplitBrain",
-            "stop",
-            "only MYSQL_OLD is receiving writes",
-            MYSQL_OLD=self.member(primary),
-            MYSQL_NEW=self.member(stray),
-        )
-        saved = self.repair(stray, primary)
+        self.refuses("SplitBrain", "stop", "only MYSQL_OLD is receiving writes", **self.sides(primary, stray))
+        self.repair(stray)
         application.stop()
-        self.assert_repaired(primary, [stray], saved)
+        self.assert_repaired(primary, [stray], self.saved_rows())
 
-    def test_failover_with_writes_on_both_sides(self):
-        old, new = self.split()
+    def test_failover_with_a_late_write(self):
+        old, new = self.start()
+        self.promote(new)
+        application = self.application(new)
+        self.recommends(new)
+        self.take("SplitBrain", "stop")
+        self.take("SplitBrain", "copy")
+        (copy,) = self.work.glob("mysql-old-*.sql")
+        complete = copy.read_bytes()
+        copy.write_bytes(complete[:-100])
+        self.refuses("SplitBrain", "discard", "no intact copy")
+        copy.write_bytes(complete)
+        sql(old, "INSERT INTO lab.t VALUES (1000000); CREATE DATABASE `only here`")
+        self.written.add(1000000)
+        self.refuses("SplitBrain", "discard", "no intact copy")
+
+        copy.unlink()
+        self.take("SplitBrain", "copy")
+        self.take("SplitBrain", "discard")
+        application.stop()
+        self.assertEqual(sql(old, "SHOW DATABASES"), sql(new, "SHOW DATABASES"))
+        self.assert_repaired(new, [old], self.saved_rows())
+
+    def test_writes_on_both_sides(self):
+        old, replica, new = self.start(3)
+        self.promote(new)
         moving, staying = self.application(old), self.application(new)
         self.recommends_neither()
         moving.stop()
-        self.recommends(new)
-        saved = self.repair(old, new)
+        self.repair(old, **self.sides(old, new))
+        self.take("SplitBrain", "copy", **self.sides(replica, new))
+        self.take("SplitBrain", "discard", **self.sides(replica, new))
         staying.stop()
-        self.assert_repaired(new, [old], saved)
+        self.assert_repaired(new, [old, replica], self.saved_rows())
+
+    def test_dead_primary(self):
+        primary, behind, best = self.start(3)
+        self.open_runbook("NoLeader")
+        self.refuses("NoLeader", "promote", "has lost its source", MYSQL_NEW=self.member(best))
+        sql(behind, "STOP REPLICA IO_THREAD")
+        self.refuses("NoLeader", "promote", "has lost its source", MYSQL_NEW=self.member(behind))
+        self.write(primary)
+        self.replicated(best)
+        self.lab("kill", primary)
+        self.daemon.expect_values("q_replication_link_up", 0, 0)
+        self.refuses("NoLeader", "promote", "that MYSQL_NEW lacks", MYSQL_NEW=self.member(behind))
+        self.take("NoLeader", "promote", MYSQL_NEW=self.member(best))
+        self.refuses("NoLeader", "promote", "has lost its source", MYSQL_NEW=self.member(behind))
+        self.assert_repaired(best, [behind], **drills.DEAD)
+
+
+class MySQL(MariaDB):
+    options = ("--version", "9.6.0")
+    keys = MappingProxyType({"tls": {"insecure_skip_verify": True}})
+
+    def setUp(self):
+        """The served commands prefer MariaDB's clients, so the shell must not find them."""
+        super().setUp()
+        clients = os.path.dirname(conda.program("mysql-client", "9.6.0", "mysql"))
+        self.administrator += f" PATH={clients}:$PATH; command() {{ false; }}"
 
 
 if __name__ == "__main__":

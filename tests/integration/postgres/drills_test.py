@@ -149,6 +149,21 @@ class Manual(PostgresDrill):
         self.daemon.expect_values('q_split_brain_side_info{state="stop",reason=~"has had no writes.*"}', 1)
         self.assertEqual(self.daemon.alerts("DivergedWrites"), [])
 
+    @unittest.skipUnless(os.environ.get("QW_DEEP"), "set QW_DEEP=1")
+    def test_partitioned_host_has_the_only_primary(self):
+        voters = self.up("etcd", "--pre-vote")
+        timeouts = ("--set", "wal_sender_timeout=5s", "--set", "wal_receiver_timeout=5s")
+        primary, *standbys = servers = self.up("postgres", "--standbys", "2", *timeouts)
+        self.settings["hosts"] = {f"db-{index + 1}": [servers[index], voters[index]] for index in range(3)}
+        self.open_shop(servers, "forks", {"system": "etcd", "name": "control", "members": voters})
+        application = self.application(primary)
+        self.lab("cut", primary)
+        self.lab("cut", voters[0])
+        self.first_step("HostPartitioned", "routes of db-1. Leave it in service")
+        self.lab("heal")
+        application.stop()
+        self.assert_repaired(primary, standbys)
+
     def test_dead_primary(self):
         primary, behind, best = self.start(2, "--slots")
         self.open_runbook("NoLeader")

@@ -92,6 +92,14 @@ class Manual(RedisDrill):
         self.assert_repaired(primary, [stray])
         self.refuses("SplitBrain", "stop", "not two primaries", **self.sides(primary, stray))
 
+    def test_promotion_that_is_undone_without_the_runbook(self):
+        primary, stray = self.start(1)
+        redis(stray, "REPLICAOF", "NO", "ONE")
+        self.write(primary)
+        self.daemon.expect_alert("DivergedWrites")
+        redis(stray, "REPLICAOF", primary, 6379)
+        self.assert_repaired(primary, [stray])
+
     def test_failover_with_a_late_write(self):
         old, new = self.start(1)
         redis(new, "REPLICAOF", "NO", "ONE")
@@ -99,8 +107,7 @@ class Manual(RedisDrill):
         application = self.application(new)
         self.recommends(new)
         self.refuses("SplitBrain", "discard", "no intact copy")
-        self.open_runbook("DivergedWrites", "export REDIS_OLD")
-        self.take("DivergedWrites", "copy")
+        self.take("SplitBrain", "copy")
         self.write(old)
         self.refuses("SplitBrain", "discard", "no intact copy")
         self.take("SplitBrain", "stop")
@@ -176,6 +183,17 @@ class WithSentinel(RedisDrill):
         self.lab("heal")
         application.stop()
         self.assert_repaired(primary, [stray])
+
+    def test_failover(self):
+        old, new = self.start_pair()
+        self.fail_over(old, new)
+        self.write(old)
+        application = self.application(new)
+        self.recommends(new)
+        self.repair()
+        self.lab("heal")
+        application.stop()
+        self.assert_repaired(new, [old], self.saved_rows(), **drills.LOSS)
 
     def test_failover_with_writes_on_both_sides(self):
         old, new = self.start_pair()
