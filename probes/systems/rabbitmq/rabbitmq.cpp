@@ -29,7 +29,7 @@ struct RabbitmqOptions {
   QueueOptions queues;
   std::string clock_profile = "queues";
   bool write_check = false;
-  std::string write_vhost = "/";
+  std::string write_vhost;
 };
 
 struct RabbitmqState {
@@ -42,14 +42,13 @@ struct RabbitmqState {
 
 class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
  public:
-  Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
-           const RabbitmqOptions& options)
+  Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, const RabbitmqOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         same_(options.access, context.memory),
         queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)),
         vhosts_(context.clock),
-        write_check_(WriteCheck::make(context, options.write_check, WriteCheck::Path::any_member)),
-        write_(std::bind_front(&check_rabbitmq_write, std::move(writers), options.write_vhost)) {
+        write_check_(context, options.write_check),
+        check_queue_(context.memory.keep<RabbitmqCheckQueue>(options.write_vhost, options.write_vhost)) {
     // Nodes detect a lost peer within net_ticktime, which is one minute.
     traits_ = {.fencing = Fencing::fenced,
                .consumers = options.queues.detail,
@@ -199,23 +198,32 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   Task<void> check_service(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
     std::vector<ReadCheck::Member> nodes;
     std::vector<std::string> publishers;
-    bool is_partitioned = false;
     for (const auto& [member, times, state] : answers) {
       nodes.push_back({member});
       publishers.push_back(member);
       const auto self = std::ranges::find(state.nodes, state.self, &wire::RabbitmqNode::name);
       if (self == state.nodes.end()) continue;
-      is_partitioned = is_partitioned || !self->partitions.empty();
       if (self->uptime && names_.contains(state.self))
         into.processes.push_back({.member = member, .asked = times, .uptime = self->uptime});
     }
-    if (is_partitioned) publishers.clear();
+
     into.service.push_back(not_verified(Operation::read, "a read would take a message from a queue"));
     const auto request = [this](const std::string& node, SteadyTime until) {
       return check_rabbitmq_vhosts(&client_of(node), until);
     };
     co_await vhosts_.run(std::move(nodes), request, into, half_way(deadline));
-    co_await write_check_->run(std::move(publishers), write_, into, deadline);
+
+    if (write_check_.is_enabled() && !answers.empty()) {
+      const auto& answer = answers.front();
+      co_await check_queue_->inspect(&client_of(answer), answer.state.nodes, clock().steady(),
+                                     half_way(deadline));
+    }
+    const auto& obstacle = check_queue_->obstacle();
+    auto route = obstacle ? WriteRoute::none(*obstacle) : WriteRoute::any_of(std::move(publishers));
+    const WriteCheck::Connect connect = [this](const std::string& node) -> WriteCheck::Write {
+      return std::bind_front(&RabbitmqCheckQueue::publish, check_queue_, client_of(node).sibling());
+    };
+    co_await write_check_.run(std::move(route), connect, into, deadline);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
@@ -230,8 +238,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   SameServer same_;
   std::shared_ptr<RabbitmqQueues> queues_;
   PeriodicEvidence vhosts_;
-  std::shared_ptr<WriteCheck> write_check_;
-  WriteCheck::Write write_;
+  WriteCheck write_check_;
+  std::shared_ptr<RabbitmqCheckQueue> check_queue_;
   bool in_round_ = false;                     ///< stays set if the round is canceled
   std::map<std::string, std::string> names_;  ///< member names, by node
   std::set<std::string> running_;             ///< nodes, in the latest view of the largest partition
@@ -253,15 +261,15 @@ ProbeMaker read_rabbitmq(config::Fields& fields) {
   options.write_check =
       write_check_field(fields, "publishing a persistent message to the exchange `quorumwatch.write_check`",
                         [&options](config::Fields& inner) {
-                          inner.optional("vhost", &options.write_vhost, "The virtual host of the exchange.");
+                          inner.optional("vhost", &options.write_vhost,
+                                         "The virtual host of the exchange. The default is `quorumwatch`, or "
+                                         "`/` if the check's queue exists only there.");
                         });
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto token = HttpMember::Token::basic(options.login.username, options.login.password.value);
     auto members = HttpMember::make(context, options.access, token);
     if (!members) return std::unexpected(members.error());
-    auto writers = HttpWriters::make(options.write_check, context, options.access, token);
-    if (!writers) return std::unexpected(writers.error());
-    return std::make_unique<Rabbitmq>(context, std::move(*members), std::move(*writers), options);
+    return std::make_unique<Rabbitmq>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }

@@ -96,6 +96,7 @@ class RabbitmqRequests {
     if (!seen) co_return;
     auto vhosts = std::make_shared<RabbitmqVhosts>();
     std::ranges::set_difference(all->value, seen->value, std::back_inserter(vhosts->hidden));
+    std::erase(vhosts->hidden, wire::kRabbitmqCheckVhost);
     vhosts->all = std::move(all->value);
     into_.vhosts = std::move(vhosts);
     into_.layout_took += clock_.steady() - started;

@@ -2,41 +2,130 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/net/url.hpp"
-#include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 
 namespace qw::probes {
+namespace {
+
+constexpr std::string_view kRabbitmqSetup =
+    "run the write check's setup from the RabbitMQ page of the manual";
+constexpr Nanoseconds kCheckQueueInterval = std::chrono::seconds(15);
+
+std::optional<CheckResult> find_publish_obstacle(const wire::RabbitmqQueue& queue) {
+  const auto correction = fmt::format("{}, and leave write_check.vhost unset", kRabbitmqSetup);
+  if (queue.dead_letter_exchange && queue.vhost != wire::kRabbitmqCheckVhost)
+    return CheckResult::harmful(
+        fmt::format("its queue in the virtual host {} dead-letters every message to the exchange '{}'",
+                    queue.vhost, *queue.dead_letter_exchange),
+        correction);
+  if (queue.rejects_overflow)
+    return CheckResult::impossible(GapReason::unsupported,
+                                   "the check's queue rejects messages when it is full: exclude it from the "
+                                   "policy that sets 'overflow', or " +
+                                       correction);
+  return std::nullopt;
+}
+
+}  // namespace
 
 Task<CheckResult> check_rabbitmq_vhosts(HttpMember* node, SteadyTime deadline) {
   const auto reply =
       co_await node->exchange(net::HttpRequest("GET", "/api/health/checks/virtual-hosts"), deadline);
   if (!reply || reply->status != 503) co_return CheckResult::succeeded();
-  const auto stopped = wire::parse_rabbitmq_stopped_vhosts(reply->body);
+  auto stopped = wire::parse_rabbitmq_stopped_vhosts(reply->body);
+  if (stopped) std::erase(*stopped, wire::kRabbitmqCheckVhost);
   if (!stopped || stopped->empty()) co_return CheckResult::succeeded();
   co_return CheckResult::refused("stopped virtual hosts refuse all clients: " + name_some(*stopped));
 }
 
-Task<CheckResult> check_rabbitmq_write(std::shared_ptr<HttpWriters> writers, std::string vhost,
-                                       std::string node, SteadyTime deadline) {
-  constexpr std::string_view kSetup = "run the write check's setup from the RabbitMQ page of the manual";
-  auto& member = writers->to(node);
-  net::HttpRequest publish("POST", fmt::format("/api/exchanges/{}/{}/publish", net::encode_part(vhost),
+RabbitmqCheckQueue::RabbitmqCheckQueue(std::string vhost)
+    : candidates_(vhost.empty() ? std::vector<std::string>{std::string(wire::kRabbitmqCheckVhost), "/"}
+                                : std::vector{std::move(vhost)}),
+      vhost_(candidates_.front()) {}
+
+Task<void> RabbitmqCheckQueue::inspect(HttpMember* node, std::vector<wire::RabbitmqNode> nodes,
+                                       SteadyTime now, SteadyTime deadline) {
+  lacks_replicas_ =
+      replicas_.size() < std::min<std::size_t>(nodes.size(), 3) &&
+      std::ranges::any_of(
+          nodes,
+          [this](const auto& peer) { return !peer.running && std::ranges::count(replicas_, peer.name) > 0; });
+  if (now < next_inspection_) co_return;
+
+  for (const auto& vhost : candidates_) {
+    const auto path = fmt::format("/api/queues/{}/{}?columns={}", net::encode_part(vhost),
+                                  wire::kRabbitmqWriteCheck, wire::kRabbitmqColumns);
+    const auto queue = co_await node->get(path, &wire::parse_rabbitmq_queue, deadline);
+    const auto status = queue ? 200U : codes::http_status(queue.error()).value_or(0U);
+    if (status == 404) continue;
+    // Only in an application's virtual host can a new policy do harm at any time.
+    if (!queue || vhost == wire::kRabbitmqCheckVhost) next_inspection_ = now + kCheckQueueInterval;
+    // The login is valid, but the user has no permissions on this virtual host.
+    if (status == 401) {
+      node->cancel_backoff();
+      continue;
+    }
+
+    // A queue without a leader can block the request, but a missing queue does not.
+    if (!queue) {
+      if (replicas_.empty()) vhost_ = vhost;
+      co_return;
+    }
+    const auto& placement = *queue->value.placement;
+    replicas_ = placement.members.empty() ? std::vector{placement.node} : placement.members;
+    // The policy is reported with the statistics, which a restarted queue does not have yet.
+    auto obstacle = find_publish_obstacle(queue->value);
+    if (obstacle || queue->value.messages || vhost != vhost_) obstacle_ = std::move(obstacle);
+    vhost_ = vhost;
+    co_return;
+  }
+  obstacle_.reset();
+}
+
+Task<CheckResult> RabbitmqCheckQueue::publish(std::shared_ptr<RabbitmqCheckQueue> self,
+                                              std::shared_ptr<HttpMember> node, SteadyTime deadline) {
+  net::HttpRequest request("POST", fmt::format("/api/exchanges/{}/{}/publish", net::encode_part(self->vhost_),
                                                wire::kRabbitmqWriteCheck));
-  publish.body =
+  request.body =
       R"({"properties":{"delivery_mode":2},"routing_key":"","payload":"","payload_encoding":"string"})";
-  publish.headers.emplace_back("Content-Type", "application/json");
-  const auto reply = co_await member.exchange(std::move(publish), deadline);
-  if (!reply) co_return http_check_failure(reply.error(), kSetup);
+  request.headers.emplace_back("Content-Type", "application/json");
+  const auto reply = co_await node->exchange(std::move(request), deadline);
+  // The probe has just logged in, so status 401 concerns only this request.
+  if (reply && reply->status == 401) node->cancel_backoff();
+
+  auto result = self->result_of(*node, reply);
+  if (reply || reply.error().kind() != ErrorKind::canceled)
+    self->is_unconfirmed_ = result.outcome == ServiceOutcome::unavailable;
+  if (self->is_unconfirmed_ && self->lacks_replicas_)
+    co_return CheckResult::impossible(GapReason::unavailable,
+                                      "the check's queue has too few replicas to tolerate a stopped node: "
+                                      "add replicas with rabbitmq-queues add_member");
+  co_return result;
+}
+
+CheckResult RabbitmqCheckQueue::result_of(const HttpMember& node, const Result<net::HttpReply>& reply) const {
+  if (!reply) return http_check_failure(reply.error(), kRabbitmqSetup);
   // A negative confirmation has the same status as an invalid request.
-  if (reply->status == 400 && reply->body.contains("Unable to publish message"))
-    co_return CheckResult::unavailable("the broker does not confirm the message");
-  if (reply->status != 200) co_return http_check_failure(member.refusal_in(*reply), kSetup);
+  const bool is_negative = reply->status == 400 && reply->body.contains("Unable to publish message");
+  // Each unconfirmed message holds one of the user's connections, so an outage can exhaust them.
+  const bool is_at_limit = reply->status == 401 && reply->body.contains("Access refused.");
+  if (is_negative || (is_at_limit && is_unconfirmed_))
+    return CheckResult::unavailable("the broker does not confirm the message");
+  if (is_at_limit)
+    return CheckResult::impossible(
+        GapReason::limit,
+        "the broker refuses the connection: check max-connections of the user and of the virtual host");
+  if (reply->status != 200) return http_check_failure(node.refusal_in(*reply), kRabbitmqSetup);
+
   const auto routed = wire::parse_rabbitmq_routed(reply->body);
-  if (!routed) co_return CheckResult::from(routed.error());
-  co_return *routed ? CheckResult::succeeded()
-                    : CheckResult::impossible(GapReason::missing,
-                                              fmt::format("no queue is bound to the exchange: {}", kSetup));
+  if (!routed) return CheckResult::from(routed.error());
+  if (*routed) return CheckResult::succeeded();
+  return CheckResult::impossible(GapReason::missing,
+                                 fmt::format("no queue is bound to the exchange: {}", kRabbitmqSetup));
 }
 
 }  // namespace qw::probes

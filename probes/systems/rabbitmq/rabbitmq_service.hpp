@@ -1,16 +1,43 @@
 #pragma once
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "probes/common/service/http_checks.hpp"
+#include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 
 namespace qw::probes {
 
 /// Returns a refusal if a virtual host is stopped on the node.
 Task<CheckResult> check_rabbitmq_vhosts(HttpMember* node, SteadyTime deadline);
 
-/// The management API publishes with a confirmation.
-Task<CheckResult> check_rabbitmq_write(std::shared_ptr<HttpWriters> writers, std::string vhost,
-                                       std::string node, SteadyTime deadline);
+/// The write check's queue: where it is, and whether its settings are safe.
+class RabbitmqCheckQueue {
+ public:
+  /// If `vhost` is empty, the queue is looked up in the check's own virtual host, and then in "/".
+  explicit RabbitmqCheckQueue(std::string vhost);
+
+  /// Keeps the previous findings if the node does not respond. `nodes` is that node's view of the cluster.
+  Task<void> inspect(HttpMember* node, std::vector<wire::RabbitmqNode> nodes, SteadyTime now,
+                     SteadyTime deadline);
+  /// Why nothing may be published.
+  const std::optional<CheckResult>& obstacle() const { return obstacle_; }
+
+  /// The management API publishes with a confirmation.
+  static Task<CheckResult> publish(std::shared_ptr<RabbitmqCheckQueue> self, std::shared_ptr<HttpMember> node,
+                                   SteadyTime deadline);
+
+ private:
+  CheckResult result_of(const HttpMember& node, const Result<net::HttpReply>& reply) const;
+
+  std::vector<std::string> candidates_;
+  std::string vhost_;
+  SteadyTime next_inspection_;
+  std::optional<CheckResult> obstacle_;
+  std::vector<std::string> replicas_;
+  bool lacks_replicas_ = false;  ///< it has too few to tolerate the loss of a node that is now down
+  bool is_unconfirmed_ = false;  ///< the last message
+};
 
 }  // namespace qw::probes

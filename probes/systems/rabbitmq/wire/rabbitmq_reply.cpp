@@ -23,6 +23,7 @@ void read_queue_settings(JsonReader& from, RabbitmqQueue& out) {
   out.expires = arguments.has("x-expires");
   out.limited = arguments.has("x-max-length") || arguments.has("x-max-length-bytes") ||
                 policy.has("max-length") || policy.has("max-length-bytes");
+  out.rejects_overflow = text("overflow").value_or("").starts_with("reject-publish");
   for (const auto limit : {policy.if_count("delivery-limit"), arguments.if_count("x-delivery-limit"),
                            from.if_count("delivery_limit")}) {
     if (limit) out.delivery_limit = limit;

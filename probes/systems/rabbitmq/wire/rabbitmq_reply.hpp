@@ -37,6 +37,8 @@ Result<bool> parse_rabbitmq_routed(std::string_view body);
 
 /// The name of the write check's exchange and queue.
 inline constexpr std::string_view kRabbitmqWriteCheck = "quorumwatch.write_check";
+/// The virtual host that holds nothing else.
+inline constexpr std::string_view kRabbitmqCheckVhost = "quorumwatch";
 
 /// The type of a queue and the nodes that it runs on. Most queues share theirs with many others.
 struct RabbitmqPlacement {
@@ -64,6 +66,7 @@ struct RabbitmqQueue {
   std::optional<std::string> dead_letter_exchange, dead_letter_key;
   std::optional<std::uint64_t> ttl;  ///< of its messages, in milliseconds
   bool limited = false;              ///< it has a maximum length
+  bool rejects_overflow = false;
   std::optional<std::uint64_t> delivery_limit;
 };
 struct RabbitmqQueues {

@@ -396,7 +396,7 @@ TEST(Rabbitmq, AStoppedVirtualHostRefusesWrites) {
 }
 
 TEST(Rabbitmq, TheWriteCheckNeedsARoutedMessageAndItsQueueIsNotMonitored) {
-  const std::string publish = "POST /api/exchanges/%2F/quorumwatch.write_check/publish HTTP/1.1";
+  const std::string publish = "POST /api/exchanges/quorumwatch/quorumwatch.write_check/publish HTTP/1.1";
   auto node = broker(
       R"({"name":"quorumwatch.write_check","vhost":"/","type":"quorum","messages":1,"messages_ready":1})");
   node[publish] = http(R"({"routed":true})");
@@ -406,6 +406,23 @@ TEST(Rabbitmq, TheWriteCheckNeedsARoutedMessageAndItsQueueIsNotMonitored) {
   one.member(0)[publish] = http(R"({"routed":false})");
   one.run_round();
   EXPECT_THAT(one.warnings(), HasSubstr("no queue is bound"));
+}
+
+TEST(Rabbitmq, AQueueInTheDefaultVirtualHostIsUsedUntilItDeadLetters) {
+  const std::string lookup = "GET /api/queues/%2F/quorumwatch.write_check";
+  const std::string queue = R"({"name":"quorumwatch.write_check","vhost":"/","type":"quorum","messages":1)";
+  auto node = broker("");
+  node["GET /api/queues/quorumwatch/quorumwatch.write_check"] = http("{}", "404 Not Found");
+  node[lookup] = http(queue + "}");
+  node["POST /api/exchanges/%2F/quorumwatch.write_check/publish HTTP/1.1"] = http(R"({"routed":true})");
+  TextCluster cluster(kRabbitmq, {node}, "username: u, write_check: true");
+  EXPECT_EQ(cluster.value("quorumwatch_service_up", "operation", "write"), 1);
+
+  cluster.member(0)[lookup] =
+      http(queue + R"(,"effective_policy_definition":{"dead-letter-exchange":"failed"}})");
+  cluster.run_round();
+  EXPECT_THAT(cluster.warnings(), HasSubstr("dead-letters every message to the exchange 'failed'"));
+  EXPECT_EQ(cluster.value("quorumwatch_target_incomplete", "part", "write_check"), 1);
 }
 
 }  // namespace
