@@ -44,16 +44,14 @@ struct Options {
 
 class Cluster final : public MemberProbe<HttpMember, Status> {
  public:
-  Cluster(const ProbeContext& context, std::deque<HttpMember> members, std::shared_ptr<HttpWriters> writers,
-          const Options& options)
+  Cluster(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
       : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access, context.memory),
         nodes_(options.access.member_names(), context.memory),
         positions_(options.shard_interval),
         read_check_(context.clock, options.read_check),
-        write_check_(WriteCheck::make(context, options.write_check, WriteCheck::Path::any_member)),
-        writers_(std::move(writers)) {}
+        write_check_(context, options.write_check) {}
 
  private:
   /// The cluster state does not identify the node that sent it, so the second request is needed for the claim
@@ -131,13 +129,17 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
       if (clusters.insert(cluster.cluster_uuid).second)
         into.histories.push_back({.member = answer.member, .identity = cluster.cluster_uuid});
     }
-    if (clusters.size() > 1) coordinators.clear();
+
     const auto request = [this](const std::string& node, SteadyTime until) {
       return check_read(&client_of(node), until);
     };
-    co_await read_check_.run(std::move(readers), request, into, writers_ ? half_way(deadline) : deadline);
-    const WriteCheck::Write write = std::bind_front(&check_write, writers_);
-    co_await write_check_->run(std::move(coordinators), write, into, deadline);
+    co_await read_check_.run(std::move(readers), request, into,
+                             write_check_.is_enabled() ? half_way(deadline) : deadline);
+
+    const WriteCheck::Connect connect = [this](const std::string& node) -> WriteCheck::Write {
+      return std::bind_front(&check_write, client_of(node).sibling(), privileges_);
+    };
+    co_await write_check_.run(WriteRoute::any_of(std::move(coordinators)), connect, into, deadline);
   }
 
   /// A node without a master still reports its shards in their old roles.
@@ -166,8 +168,8 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   ShardHealth health_;
   ShardPositions positions_;
   ReadCheck read_check_;
-  std::shared_ptr<WriteCheck> write_check_;
-  std::shared_ptr<HttpWriters> writers_;  ///< null without the write check
+  WriteCheck write_check_;
+  std::shared_ptr<WritePrivileges> privileges_ = std::make_shared<WritePrivileges>();
 };
 
 HttpMember::Token token_of(const Options& options) {
@@ -194,13 +196,11 @@ ProbeMaker read_options(config::Fields& fields) {
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "a request that it forwards to the master");
   options.write_check =
-      write_check_field(fields, "replacing one document in the index `quorumwatch-write-check`");
+      write_check_field(fields, "deleting an absent document from the index `quorumwatch-write-check`");
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, token_of(options));
     if (!members) return std::unexpected(members.error());
-    auto writers = HttpWriters::make(options.write_check, context, options.access, token_of(options));
-    if (!writers) return std::unexpected(writers.error());
-    return std::make_unique<Cluster>(context, std::move(*members), std::move(*writers), options);
+    return std::make_unique<Cluster>(context, std::move(*members), options);
   };
   return with_certificates(options.access.tls, make);
 }
@@ -242,9 +242,8 @@ const ProbeKind kElasticsearch{
     .asks =
         "GET /_cluster/state?local=true and /_nodes/_local/stats on every node, and "
         "/_cluster/health?local=true on the master when the cluster state has changed (cluster privilege "
-        "`monitor`; no index privileges). The read check gets /_cluster/health. The write check indexes one "
-        "document over a second "
-        "connection (privilege `index` on quorumwatch-write-check).",
+        "`monitor`; no index privileges). The read check gets /_cluster/health. The write check deletes an "
+        "absent document over a second connection (privilege `delete` on quorumwatch-write-check).",
     .metrics = elasticsearch::kFamilies,
     .read = elasticsearch::read_options,
     .programs = elasticsearch::kPrograms,

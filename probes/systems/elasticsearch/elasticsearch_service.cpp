@@ -1,6 +1,45 @@
 #include "probes/systems/elasticsearch/elasticsearch_service.hpp"
 
 namespace qw::probes::elasticsearch {
+namespace {
+
+/// Catch-all templates and wildcard searches do not apply to a hidden index.
+constexpr const char* kCheckIndexSettings =
+    R"({"settings":{"number_of_shards":1,"auto_expand_replicas":"0-2","hidden":true}})";
+
+net::HttpRequest check_index_request(const char* method, const char* path, const char* body = "") {
+  net::HttpRequest request(method, std::string("/quorumwatch-write-check") + path);
+  request.body = body;
+  if (*body != '\0') request.headers.emplace_back("Content-Type", "application/json");
+  return request;
+}
+
+bool has_error(const Result<net::HttpReply>& reply, std::string_view text) {
+  return reply && reply->status >= 400 && reply->body.contains(text);
+}
+
+CheckResult result_of_write(const HttpMember& node, Result<net::HttpReply> reply) {
+  if (!reply) return http_check_failure(reply.error());
+  if (reply->status == 200 || reply->status == 201 || has_error(reply, R"("result":"not_found")"))
+    return CheckResult::succeeded();
+  if (has_error(reply, "a following engine") || has_error(reply, "cross-cluster-replication"))
+    return CheckResult::not_applicable("the check's index is replicated from another cluster");
+
+  // A block has the same status as a missing privilege.
+  const bool is_blocked = reply->status == 403 && has_error(reply, "cluster_block_exception");
+  const bool is_index_setting = has_error(reply, "FORBIDDEN/5/") || has_error(reply, "FORBIDDEN/8/") ||
+                                has_error(reply, "index_closed_exception");
+  if (auto reason = wire::elasticsearch::parse_error_reason(reply->body)) reply->body = std::move(*reason);
+  const auto error = node.refusal_in(*reply);
+  if (is_index_setting)
+    return CheckResult::impossible(
+        GapReason::unsupported,
+        error.message() + ": make the check's index writable, and exclude it from lifecycle policies");
+  if (is_blocked) return CheckResult::refused(error.message());
+  return http_check_failure(error, "run the write check's setup from the Elasticsearch page of the manual");
+}
+
+}  // namespace
 
 void add_node_evidence(const Answer<Status>& answer, Facts& into) {
   const auto& node = answer.state.node;
@@ -26,21 +65,28 @@ Task<CheckResult> check_read(HttpMember* node, SteadyTime deadline) {
   return check_http_read(node, "/_cluster/health/quorumwatch-no-index*?filter_path=status", deadline);
 }
 
-Task<CheckResult> check_write(std::shared_ptr<HttpWriters> writers, std::string node, SteadyTime deadline) {
-  auto& member = writers->to(node);
-  net::HttpRequest put("PUT", "/quorumwatch-write-check/_doc/1?timeout=3s");
-  put.body = "{}";
-  put.headers.emplace_back("Content-Type", "application/json");
-  auto reply = co_await member.exchange(std::move(put), deadline);
-  if (!reply) co_return http_check_failure(reply.error());
-  if (reply->status == 200 || reply->status == 201) co_return CheckResult::succeeded();
-  // A block has the same status as a missing privilege.
-  const bool is_blocked = reply->status == 403 && reply->body.contains("cluster_block_exception");
-  if (auto reason = wire::elasticsearch::parse_error_reason(reply->body)) reply->body = std::move(*reason);
-  const auto error = member.refusal_in(*reply);
-  co_return is_blocked
-      ? CheckResult::refused(error.message())
-      : http_check_failure(error, "run the write check's setup from the Elasticsearch page of the manual");
+Task<CheckResult> check_write(std::shared_ptr<HttpMember> node, std::shared_ptr<WritePrivileges> privileges,
+                              SteadyTime deadline) {
+  if (privileges->may_delete) {
+    auto reply = co_await node->exchange(check_index_request("DELETE", "/_doc/1?timeout=3s"), deadline);
+    if (has_error(reply, "index_not_found_exception")) {
+      reply =
+          co_await node->exchange(check_index_request("PUT", "?timeout=3s", kCheckIndexSettings), deadline);
+      if (!reply || (reply->status != 200 && !has_error(reply, "resource_already_exists_exception"))) {
+        const auto failure = result_of_write(*node, std::move(reply));
+        co_return CheckResult::impossible(GapReason::missing,
+                                          "cannot create the check's index: " + failure.reason);
+      }
+      reply = co_await node->exchange(check_index_request("DELETE", "/_doc/1?timeout=3s"), deadline);
+    }
+    if (!has_error(reply, "security_exception") || reply->status != 403)
+      co_return result_of_write(*node, std::move(reply));
+  }
+
+  auto reply = co_await node->exchange(check_index_request("PUT", "/_doc/1?timeout=3s&pipeline=_none", "{}"),
+                                       deadline);
+  privileges->may_delete = has_error(reply, "security_exception");
+  co_return result_of_write(*node, std::move(reply));
 }
 
 }  // namespace qw::probes::elasticsearch

@@ -11,6 +11,14 @@ namespace qw::probes::elasticsearch {
 void add_node_evidence(const Answer<Status>& answer, Facts& into);
 
 Task<CheckResult> check_read(HttpMember* node, SteadyTime deadline);
-Task<CheckResult> check_write(std::shared_ptr<HttpWriters> writers, std::string node, SteadyTime deadline);
+
+/// Shared by the write check's connections, so that a denied request is not repeated in each round.
+struct WritePrivileges {
+  bool may_delete = true;
+};
+/// Deletes an absent document, which every copy of the shard records in its translog. An account that has
+/// only the privilege `index` replaces the document instead.
+Task<CheckResult> check_write(std::shared_ptr<HttpMember> node, std::shared_ptr<WritePrivileges> privileges,
+                              SteadyTime deadline);
 
 }  // namespace qw::probes::elasticsearch

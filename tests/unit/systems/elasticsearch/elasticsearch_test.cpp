@@ -420,8 +420,10 @@ TEST(ElasticsearchReply, AFieldThatIsNotNeededMayHaveAnyType) {
 TEST(Elasticsearch, ABlockRefusesWritesButAMissingPrivilegeIsAGap) {
   const std::string put = "PUT /quorumwatch-write-check/_doc/1";
   auto server = node({.nodes = "a", .voters = "a"});
+  server["DELETE /quorumwatch-write-check/_doc/1"] =
+      http(R"({"error":{"type":"security_exception"}})", "403 Forbidden");
   server[put] =
-      http(R"({"error":{"type":"cluster_block_exception","reason":"index read-only"}})", "403 Forbidden");
+      http(R"({"error":{"type":"cluster_block_exception","reason":"cluster read-only"}})", "403 Forbidden");
   TextCluster one(kElasticsearch, {server}, "write_check: true");
   EXPECT_EQ(one.value("quorumwatch_service_outage_limit_seconds", "operation", "write"), 8);
   one.member(0)[put] =
@@ -443,6 +445,22 @@ TEST(Elasticsearch, QueuedWritesAndTheUptimeAreReported) {
   EXPECT_TRUE(facts.pending_work[0].essential);
   EXPECT_EQ(facts.processes.at(0).uptime, std::chrono::seconds(9));
   EXPECT_EQ(facts.histories.at(0).identity, "one");
+}
+
+TEST(Elasticsearch, TheStateOfTheChecksOwnIndexIsNoOutage) {
+  const auto check = [](std::string_view body, std::string_view status) {
+    auto server = node({.nodes = "a", .voters = "a"});
+    server["DELETE /quorumwatch-write-check/_doc/1"] = http(body, status);
+    const TextCluster cluster(kElasticsearch, {server}, "write_check: true");
+    return std::pair(cluster.value("quorumwatch_service_up", "operation", "write").value_or(-1),
+                     cluster.warnings().contains("write_check"));
+  };
+  EXPECT_EQ(check(R"({"result":"not_found"})", "404 Not Found"), std::pair(1.0, false));
+  EXPECT_EQ(check(R"({"error":{"type":"cluster_block_exception","reason":"FORBIDDEN/8/index write"}})",
+                  "403 Forbidden"),
+            std::pair(-1.0, true));
+  EXPECT_EQ(check(R"({"error":{"reason":"a following engine does not accept operations"}})", "403 Forbidden"),
+            std::pair(-1.0, false));
 }
 
 }  // namespace
