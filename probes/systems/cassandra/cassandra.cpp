@@ -34,7 +34,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
         clock_profile_(options.clock_profile),
         same_(options.access),
         staleness_(context.memory.keep<CassandraStaleness>(options.table, options.table)),
-        write_check_(WriteCheck::make(context, options.write_check, WriteCheck::Path::any_member)) {}
+        write_check_(context, options.write_check) {}
 
  private:
   using NodeAnswer = Answer<CassandraState>;
@@ -112,12 +112,11 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
     into.service.push_back(not_verified(Operation::read, "the monitoring role can read no replicated table"));
     std::vector<std::string> coordinators;
     for (const auto& answer : answers) coordinators.push_back(answer.member);
-    const WriteCheck::Write write = [this](const std::string& node, SteadyTime until) {
-      auto& writer = writers_[node];
-      if (!writer) writer = std::make_shared<CassandraConnection>(client_of(node).sibling("write check"));
-      return check_cassandra_write(writer, until);
+    const WriteCheck::Connect connect = [this](const std::string& node) -> WriteCheck::Write {
+      return std::bind_front(&check_cassandra_write,
+                             std::make_shared<CassandraConnection>(client_of(node).sibling("write check")));
     };
-    co_await write_check_->run(std::move(coordinators), write, into, deadline);
+    co_await write_check_.run(WriteRoute::any_of(std::move(coordinators)), connect, into, deadline);
   }
 
   void finish(Facts& facts, bool /*is_confirmation*/) override { same_.join(facts); }
@@ -126,8 +125,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
   SameServer same_;
   Balancers balancers_;
   std::shared_ptr<CassandraStaleness> staleness_;
-  std::shared_ptr<WriteCheck> write_check_;
-  std::map<std::string, std::shared_ptr<CassandraConnection>> writers_;  ///< by member
+  WriteCheck write_check_;
 };
 
 ProbeMaker read_cassandra(config::Fields& fields) {

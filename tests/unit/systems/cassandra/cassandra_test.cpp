@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 #include "probes/systems/cassandra/cassandra_ring.hpp"
+#include "probes/systems/cassandra/cassandra_write_check.hpp"
 #include "tests/support/cpp/signal_rounds.hpp"
 
 namespace qw::probes {
@@ -113,6 +114,20 @@ TEST_F(CassandraNodes, ARefusedWriteIsNoOutageWhileAllNodesAreUp) {
   lacks_replicas_ = true;
   poll();
   EXPECT_EQ(seen_("quorum_failures_tolerated"), 0);
+}
+
+TEST(CassandraKeyspace, MustFitTheDataCenter) {
+  const auto mistake = [](const std::string& factors, std::uint64_t nodes) {
+    return find_keyspace_mistake(R"({"replication":{"class":"c",)" + factors + "}}", "east", nodes)
+        .value_or("");
+  };
+  EXPECT_EQ(mistake(R"("east":"3")", 9), "");
+  EXPECT_EQ(mistake(R"("east":"3")", 2), "");
+  EXPECT_EQ(mistake(R"("replication_factor":"1")", 1), "");
+  EXPECT_THAT(mistake(R"("east":"3")", 1), ::testing::HasSubstr("set the factor to 1"));
+  EXPECT_THAT(mistake(R"("east":"2")", 3), ::testing::HasSubstr("set the factor to 3"));
+  EXPECT_THAT(mistake(R"("west":"3")", 3), ::testing::HasSubstr("factor 0 in the data center east"));
+  EXPECT_FALSE(find_keyspace_mistake("no JSON", "east", 3));
 }
 
 }  // namespace
