@@ -1,6 +1,6 @@
 // Measures the primary, elections, voters, lag and majority commits of MongoDB replica sets and shards.
 // Sends `hello` to every member, and the commands in kMongodb.asks where the user has the privileges.
-// Also reports restarts and the replica set's ID. The optional write check updates one document.
+// Also reports restarts and the replica set's ID. The optional write check appends a no-op to the oplog.
 // Cannot see whether a rollback discarded client data, or the state of chunk migrations.
 #include <fmt/format.h>
 
@@ -39,9 +39,7 @@ class Mongodb final : public Probe {
         tls_(std::move(tls)),
         kept_(context.memory.keep<Kept>()),
         same_(options_.access, context.memory),
-        primary_writes_(WriteCheck::make(context, options_.write_check)),
-        router_writes_(
-            context.memory.keep<WriteCheck>("routers", context, true, WriteCheck::Path::any_member)) {
+        write_check_(context, options_.write_check) {
     for (const auto& address : options_.access.members) add_server(address).configured = true;
     update_servers();
   }
@@ -94,9 +92,8 @@ class Mongodb final : public Probe {
   };
   struct Server {
     std::unique_ptr<MongoMember> member = nullptr;
-    bool configured = false;                        ///< false: found through a router
-    std::string set = {};                           ///< its replica set, if the target is a sharded cluster
-    std::shared_ptr<MongoWriter> writer = nullptr;  ///< only while the write check uses this server
+    bool configured = false;  ///< false: found through a router
+    std::string set = {};     ///< its replica set, if the target is a sharded cluster
   };
   struct Replies {
     std::set<std::string> polled;
@@ -156,21 +153,14 @@ class Mongodb final : public Probe {
   }
 
   Task<void> check_writes(const std::vector<MongoReport>& reports, Facts& into, SteadyTime deadline) {
-    auto members = options_.write_check ? mongo_write_members(reports, into) : std::vector<std::string>();
-    std::erase_if(members, [this](const std::string& name) { return !servers_.contains(name); });
-    for (auto& [name, server] : servers_) {
-      if (std::ranges::find(members, name) == members.end()) server.writer.reset();
-    }
-    const WriteCheck::Write write = [this](const std::string& name, SteadyTime until) {
-      auto& server = servers_.at(name);
-      if (!server.writer) {
-        server.writer = std::make_shared<MongoWriter>(server.member->connection().sibling("write check"),
-                                                      options_.account);
-      }
-      return MongoWriter::write(server.writer, until);
+    auto route = mongo_write_route(reports, into);
+    std::erase_if(route.members, [this](const std::string& name) { return !servers_.contains(name); });
+    const WriteCheck::Connect connect = [this](const std::string& name) -> WriteCheck::Write {
+      auto connection = servers_.at(name).member->connection().sibling("write check");
+      return std::bind_front(&MongoWriter::write,
+                             std::make_shared<MongoWriter>(std::move(connection), options_.account));
     };
-    auto& check = options_.write_check && kept_->sharded ? *router_writes_ : *primary_writes_;
-    co_await check.run(std::move(members), write, into, deadline);
+    co_await write_check_.run(std::move(route), connect, into, deadline);
   }
 
   /// Adds and removes the servers that are not configured. Does not change kept state.
@@ -199,7 +189,7 @@ class Mongodb final : public Probe {
   std::map<std::string, Server> servers_;
   std::shared_ptr<Kept> kept_;
   SameServer same_;
-  std::shared_ptr<WriteCheck> primary_writes_, router_writes_;
+  WriteCheck write_check_;
   Balancers balancers_;
 };
 
@@ -279,7 +269,8 @@ const ProbeKind kMongodb{
     .asks =
         "hello (no login). With the actions of the same names: replSetGetStatus in every round, "
         "replSetGetConfig after a change, serverStatus once a minute, and getShardMap on mongos every 30 s. "
-        "The write check uses a second connection, and needs insert and update on quorumwatch.write_check.",
+        "The write check uses a second connection, and needs appendOplogNote, and insert and update on "
+        "quorumwatch.write_check.",
     .metrics = kMongoFamilies,
     .read = read_mongodb,
     .programs = kMongoPrograms,

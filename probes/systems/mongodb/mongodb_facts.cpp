@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/readings.hpp"
@@ -190,6 +191,21 @@ std::optional<Nanoseconds> lag_in_oplog(const wire::mongodb::OpTime& own, const 
   return std::nullopt;
 }
 
+/// An arbiter keeps the primary in office while too few members with data are left for a majority.
+bool depends_on_arbiter(const MongoReport& primary) {
+  if (!primary.status || !primary.config) return false;
+  std::size_t voters = 0, arbiters = 0, with_data = 0;
+  for (const auto& member : primary.config->members) {
+    if (!member.votes) continue;
+    ++voters;
+    const auto* const row = healthy_row(*primary.status, member.host);
+    if (row == nullptr) continue;
+    if (row->state == MongoState::arbiter) ++arbiters;
+    if (row->state == MongoState::primary || row->state == MongoState::secondary) ++with_data;
+  }
+  return arbiters > 0 && with_data <= voters / 2;
+}
+
 void add_oplog_position(const MongoReport& report, const LeadershipClaim& claim, const MongoPeers& peers,
                         Facts& into) {
   const auto applied = applied_by(report).value_or(wire::mongodb::OpTime());
@@ -200,6 +216,14 @@ void add_oplog_position(const MongoReport& report, const LeadershipClaim& claim,
   if (report.is_primary()) {
     const auto& committed = report.status ? report.status->committed : report.hello.committed;
     if (known && committed) out.committed = committed->timestamp;
+    // With w: 1, a write is committed once the primary has applied it.
+    if (known && report.writes.defaults_to_primary && depends_on_arbiter(report)) {
+      out.committed = applied.timestamp;
+      into.warnings.push_back(
+          hint("too few members with data are available for a majority, so writes that request w: "
+               "\"majority\" wait, although the default is w: 1; restore the secondary",
+               report.member));
+    }
   } else {
     out.link = link_of_secondary(report, claim);
     out.delay = report.hello.delay;

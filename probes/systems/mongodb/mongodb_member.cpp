@@ -25,7 +25,8 @@ Error error_of_command(const wire::mongodb::CommandError& error) {
 /// The whole of serverStatus is 150 KB. Versions that ignore `none` omit the large sections that are named.
 Builder oplog_request() {
   Builder out;
-  for (const char* const key : {"serverStatus", "none", "repl", "oplog"}) out.number(key, 1);
+  for (const char* const key : {"serverStatus", "none", "repl", "oplog", "sharding", "defaultRWConcern"})
+    out.number(key, 1);
   for (const char* const key : {"wiredTiger", "metrics", "locks", "tcmalloc"}) out.number(key, 0);
   return out;
 }
@@ -138,6 +139,7 @@ Task<void> MongoMember::poll_set_member(MongoReport& report, SteadyTime deadline
     report.oplog_window = oplog_window_;
     report.rollbacks = rollbacks_->count();
   }
+  report.writes = write_settings_;
   if (config_ && config_->version >= report.hello.set_version) report.config = config_;
 }
 
@@ -166,6 +168,7 @@ Task<void> MongoMember::poll_oplog(const MongoReport& report, SteadyTime deadlin
   oplog_window_ = oplog ? oplog->window : std::nullopt;
   if (!oplog) co_return;
   if (oplog->rollback_id) rollbacks_->observe(process_, *oplog->rollback_id);
+  write_settings_ = oplog->writes;
   oplog_term_ = term;
   next_oplog_ = clock_.steady() + kOplogInterval;
 }

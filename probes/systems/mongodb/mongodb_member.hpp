@@ -60,6 +60,7 @@ class MongoMember {
   std::optional<wire::mongodb::Config> config_;
   std::uint64_t config_generation_ = 0;  ///< of the connection on which it was read
   std::optional<Nanoseconds> oplog_window_;
+  wire::mongodb::WriteSettings write_settings_;
   std::optional<std::uint64_t> oplog_term_;  ///< in which it was read
   std::shared_ptr<MongoRollbacks> rollbacks_;
   std::optional<wire::mongodb::ShardMap> shards_;

@@ -89,7 +89,7 @@ MongoOptions read_mongo_options(config::Fields& fields) {
                "expected the name of a database; X.509, LDAP, Kerberos and AWS logins are not supported");
   clock_profile_field(fields, out.clock_profile);
   unused_read_check_field(fields);
-  out.write_check = write_check_field(fields, "updating one document in quorumwatch.write_check");
+  out.write_check = write_check_field(fields, "appending a no-op to the oplog");
   return out;
 }
 

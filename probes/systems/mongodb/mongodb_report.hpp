@@ -24,6 +24,7 @@ struct MongoReport {
   std::optional<Nanoseconds> oplog_window = std::nullopt;
   std::optional<std::uint64_t> rollbacks = std::nullopt;  ///< since the probe started
   std::optional<wire::mongodb::ShardMap> shards = std::nullopt;
+  wire::mongodb::WriteSettings writes = {};
 
   std::optional<Error> login_error = std::nullopt;  ///< only if it hides something
   std::vector<Warning> warnings = {};

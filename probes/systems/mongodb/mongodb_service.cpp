@@ -43,26 +43,32 @@ void add_mongo_service_facts(std::span<const MongoReport> reports, Facts& into) 
   }
 }
 
-std::vector<std::string> mongo_write_members(std::span<const MongoReport> reports, const Facts& facts) {
-  std::vector<std::string> members;
+WriteRoute mongo_write_route(std::span<const MongoReport> reports, const Facts& facts) {
+  std::vector<std::string> routers;
   for (const auto& report : reports) {
-    if (report.is_router()) members.push_back(report.member);
+    if (report.is_router()) routers.push_back(report.member);
   }
-  if (!members.empty()) {
+  if (!routers.empty()) {
     // A replica set without a primary has its own alert.
     const auto is_led = [&facts](const auto& fact) {
       return fact.scope.empty() || signals::agreed_leader(facts, fact.scope).has_value();
     };
-    if (!std::ranges::all_of(facts.claims, is_led) || !std::ranges::all_of(facts.unanswered, is_led))
-      members.clear();
-  } else if (auto primary = signals::agreed_leader(facts)) {
-    members.push_back(std::move(*primary));
-  } else if (facts.claims.empty() && facts.unanswered.empty() && reports.size() == 1 &&
-             is_mongo_standalone(reports.front())) {
-    // Beside other members, a standalone is a member in maintenance, and a write would make it diverge.
-    members.push_back(reports.front().member);
+    if (std::ranges::all_of(facts.claims, is_led) && std::ranges::all_of(facts.unanswered, is_led))
+      return WriteRoute::any_of(std::move(routers));
+    return WriteRoute::none(CheckResult::skipped("a replica set of the cluster has no agreed primary"));
   }
-  return members;
+
+  if (std::ranges::any_of(reports, [](const auto& report) { return !report.scope.empty(); }))
+    return WriteRoute::none(CheckResult::skipped("no mongos router responds"));
+  if (std::ranges::any_of(reports, [](const auto& report) { return report.writes.is_shard; }))
+    return WriteRoute::none(
+        CheckResult::not_applicable("clients must not write directly to a member of a sharded cluster: "
+                                    "enable the check on a target that lists the mongos routers"));
+  // Beside other members, a standalone is a member in maintenance, and a write would make it diverge.
+  if (facts.claims.empty() && facts.unanswered.empty() && reports.size() == 1 &&
+      is_mongo_standalone(reports.front()))
+    return WriteRoute::standalone(reports.front().member);
+  return WriteRoute::leader();
 }
 
 }  // namespace qw::probes

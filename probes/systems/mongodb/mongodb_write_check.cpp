@@ -6,26 +6,39 @@
 namespace qw::probes {
 namespace {
 
-/// A majority write waits for the journal, unless the replica set is configured otherwise.
-wire::bson::Builder mongo_checked_write() {
-  using wire::bson::Builder;
-  Builder update;
-  update.child("q", Builder().number("_id", 1))
-      .child("u", Builder().child("$currentDate", Builder().flag("written", true)))
-      .flag("upsert", true);
+using wire::bson::Builder;
+
+/// This and mongo_upsert() have no write concern, so the cluster's default applies.
+Builder mongo_oplog_note() {
   return Builder()
-      .text("update", "write_check")
-      .array_of_one("updates", update)
-      .child("writeConcern", Builder().text("w", "majority"));
+      .number("appendOplogNote", 1)
+      .child("data", Builder().text("msg", "quorumwatch write check"));
+}
+
+Builder mongo_update(std::int32_t id, bool upsert) {
+  Builder update;
+  update.child("q", Builder().number("_id", id))
+      .child("u", Builder().child("$currentDate", Builder().flag("written", true)))
+      .flag("upsert", upsert);
+  return Builder().text("update", "write_check").array_of_one("updates", update);
+}
+
+Builder mongo_upsert() {
+  return mongo_update(1, true);
+}
+
+/// Matches no document, but waits for a client's locks and for the journal, which a default of w: 1 does not.
+Builder mongo_journal_flush() {
+  return mongo_update(0, false).child("writeConcern", Builder().number("w", 1).flag("j", true));
 }
 
 CheckResult mongo_write_failure(std::uint64_t code, std::string message) {
   switch (code) {
     case 13:    // Unauthorized
     case 8000:  // AtlasError
-      return CheckResult::impossible(
-          GapReason::permission,
-          "grant the user the actions insert and update on the collection quorumwatch.write_check");
+      return CheckResult::impossible(GapReason::permission,
+                                     "grant the user the action appendOplogNote, and the actions insert and "
+                                     "update on the collection quorumwatch.write_check");
     case 11000:  // DuplicateKey: another daemon has just created the document
       return CheckResult::skipped(std::move(message));
     case 20:   // IllegalOperation: a read-only server
@@ -66,7 +79,10 @@ Task<CheckResult> MongoWriter::write(std::shared_ptr<MongoWriter> self, SteadyTi
   auto result = co_await self->write_once(deadline);
   result.reason = mask_secrets(result.reason, self->account_.login.password.value);
   // If the user was dropped and created again, only a new login restores its privileges.
-  if (result.gap != GapReason::none) self->connection_.close();
+  if (result.gap != GapReason::none) {
+    self->connection_.close();
+    self->appends_note_ = true;
+  }
   co_return result;
 }
 
@@ -77,10 +93,31 @@ Task<CheckResult> MongoWriter::write_once(SteadyTime deadline) {
     const auto login = co_await connection_.log_in(account_, deadline);
     if (!login) co_return CheckResult::from(login.error());
   }
-  const auto reply = co_await connection_.run(mongo_checked_write(), deadline, "quorumwatch");
+
+  if (appends_note_) {
+    constexpr std::uint64_t kLockFailed = 107;
+    const auto reply = co_await connection_.run(mongo_oplog_note(), deadline);
+    if (!reply) co_return CheckResult::from(reply.error());
+    // The command waits only 1 ms for its lock. The journal flush shows whether a client would get one.
+    if (auto error = wire::mongodb::read_write_error(reply->document); error && error->code != kLockFailed) {
+      auto failure = mongo_write_failure(error->code, std::move(error->message));
+      if (failure.gap == GapReason::none) co_return failure;
+      appends_note_ = false;
+    }
+  }
+  if (!appends_note_) {
+    const auto reply = co_await connection_.run(mongo_upsert(), deadline, "quorumwatch");
+    if (!reply) co_return CheckResult::from(reply.error());
+    if (auto error = wire::mongodb::read_write_error(reply->document))
+      co_return mongo_write_failure(error->code, std::move(error->message));
+  }
+
+  constexpr std::uint64_t kNoJournal = 2;  // BadValue
+  const auto reply = co_await connection_.run(mongo_journal_flush(), deadline, "quorumwatch");
   if (!reply) co_return CheckResult::from(reply.error());
   auto error = wire::mongodb::read_write_error(reply->document);
-  co_return error ? mongo_write_failure(error->code, std::move(error->message)) : CheckResult::succeeded();
+  if (!error || error->code == kNoJournal) co_return CheckResult::succeeded();
+  co_return mongo_write_failure(error->code, std::move(error->message));
 }
 
 }  // namespace qw::probes

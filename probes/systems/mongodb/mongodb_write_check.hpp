@@ -7,7 +7,8 @@
 
 namespace qw::probes {
 
-/// The write check's connection to one primary or router.
+/// The write check's connection to one primary or router. It appends a no-op to the oplog, which change
+/// streams do not show. Without an oplog or without that privilege, it updates one document instead.
 class MongoWriter {
  public:
   MongoWriter(MongoConnection connection, MongoAccount account)
@@ -20,6 +21,7 @@ class MongoWriter {
 
   MongoConnection connection_;
   MongoAccount account_;
+  bool appends_note_ = true;
 };
 
 }  // namespace qw::probes

@@ -142,6 +142,12 @@ Result<Config> read_config(const bson::Document& reply) {
 
 Result<Oplog> read_oplog(const bson::Document& reply) {
   Oplog out{.rollback_id = reply.child("repl").count("rbid")};
+  out.writes.is_shard = !reply.child("sharding").text("configsvrConnectionString").empty();
+  if (const auto defaults = reply.child("defaultRWConcern"); !defaults.empty()) {
+    const auto concern = defaults.child("defaultWriteConcern");
+    out.writes.defaults_to_primary = concern.empty() || concern.count("w") == 1U;
+  }
+
   const auto oplog = reply.child("oplog");
   // Older versions report an optime instead of a timestamp.
   const auto seconds_at = [&oplog](const char* key) {

@@ -105,10 +105,17 @@ struct Config {
 };
 Result<Config> read_config(const bson::Document& reply);
 
-/// The sections `repl` and `oplog` of serverStatus.
+/// The settings in serverStatus that decide how clients write.
+struct WriteSettings {
+  bool is_shard = false;             ///< or a config server
+  bool defaults_to_primary = false;  ///< the default write concern is known to wait for no secondary
+};
+
+/// The sections `repl`, `oplog`, `sharding` and `defaultRWConcern` of serverStatus.
 struct Oplog {
   std::optional<std::uint64_t> rollback_id = std::nullopt;
   std::optional<Nanoseconds> window = std::nullopt;
+  WriteSettings writes = {};
 };
 Result<Oplog> read_oplog(const bson::Document& reply);
 

@@ -18,6 +18,7 @@
 #include "probes/systems/mongodb/mongodb_facts.hpp"
 #include "probes/systems/mongodb/mongodb_horizons.hpp"
 #include "probes/systems/mongodb/mongodb_rollbacks.hpp"
+#include "probes/systems/mongodb/mongodb_service.hpp"
 #include "probes/systems/mongodb/mongodb_shards.hpp"
 #include "tests/unit/signals/story.hpp"
 
@@ -310,6 +311,28 @@ TEST(Mongodb, ConnectionStringsAreExplainedAndNeverQuoted) {
     EXPECT_THAT(mongodb_problems(keys), HasSubstr("mongodb+srv://NAME"));
     EXPECT_THAT(mongodb_problems(keys), Not(HasSubstr("hunter2")));
   }
+}
+
+TEST_F(MongodbSet, WithAnArbiterCommitsHangOnlyIfClientsWaitForAMajority) {
+  reports_.erase(reports_.begin() + 1, reports_.end());
+  reports_[0].status->rows[1].healthy = false;
+  reports_[0].status->rows[2].state = State::arbiter;
+  reports_[0].status->applied = optime(1019, 1);
+  round();
+  round();
+  EXPECT_EQ(story_.value("commits_hanging{member=A}"), 1);
+
+  reports_[0].writes.defaults_to_primary = true;
+  round();
+  EXPECT_EQ(story_.value("commits_hanging{member=A}"), 0);
+  EXPECT_THAT(facts_.warnings.at(0).text, HasSubstr("the default is w: 1"));
+}
+
+TEST_F(MongodbSet, AShardIsNotWrittenToDirectly) {
+  round();
+  EXPECT_EQ(mongo_write_route(reports_, facts_).kind, WriteRoute::Kind::leader);
+  reports_[1].writes.is_shard = true;
+  EXPECT_TRUE(mongo_write_route(reports_, facts_).why_not.deliberate);
 }
 
 }  // namespace
