@@ -11,6 +11,9 @@ enum class Greeting : std::uint8_t { none, postgres, mysql, smtp, imap, ldap };
 
 /// Requests the switch to TLS.
 Task<Result<void>> greet(Stream& plain, Greeting greeting, SteadyTime deadline);
+/// Performs the handshake on a stream that was connected without TLS, and verifies the certificate of `host`.
+Task<Result<void>> start_tls(Stream& plain, std::shared_ptr<TlsContext> tls, std::string host,
+                             SteadyTime deadline);
 /// Ends the session after the handshake, so that the server does not count it as aborted.
 Task<void> end_session(Stream& stream, Greeting greeting, SteadyTime deadline);
 

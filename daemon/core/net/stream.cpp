@@ -18,6 +18,7 @@
 #include "daemon/core/net/connection_limit.hpp"
 #include "daemon/core/net/socket_deadline.hpp"
 #include "daemon/core/net/socket_error.hpp"
+#include "daemon/core/net/starttls.hpp"
 #include "daemon/core/net/tcp_socket.hpp"
 #include "daemon/core/net/tls_context.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
@@ -45,6 +46,11 @@ class Connection final : public Stream {
 
   Task<Result<void>> open(tcp::endpoint to, SteadyTime deadline);
   Task<Result<void>> shake_hands(std::string host, SteadyTime deadline);
+  Task<Result<void>> upgrade(std::shared_ptr<TlsContext> context, std::string host, SteadyTime deadline) {
+    context_ = std::move(context);
+    heard_ = false;
+    return shake_hands(std::move(host), deadline);
+  }
   Task<Result<std::size_t>> read_some(std::span<char> into, SteadyTime deadline) override;
   Task<Result<void>> write(std::string_view bytes, SteadyTime deadline) override;
   /// On a plain connection, which is of no more use then.
@@ -317,6 +323,11 @@ Task<Result<std::string>> read_exactly(Stream& stream, std::size_t count, Steady
     at += *got;
   }
   co_return out;
+}
+
+Task<Result<void>> start_tls(Stream& plain, std::shared_ptr<TlsContext> tls, std::string host,
+                             SteadyTime deadline) {
+  return dynamic_cast<Connection&>(plain).upgrade(std::move(tls), std::move(host), deadline);
 }
 
 Task<Result<Served>> read_served(Net& net, ServedQuestion question, std::shared_ptr<TlsContext> tls,

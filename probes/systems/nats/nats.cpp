@@ -220,6 +220,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     for (const auto& answer : answers) {
       for (const auto& stream : answer.state.jetstream.streams)
         topics.push_back(answer.state.topic(stream.account, stream.name));
+      if (const auto& own = answer.state.check_stream)
+        topics.push_back(answer.state.topic(own->account, own->name));
     }
     if (const auto missing = options_.filter.missing_from(std::move(topics)); !missing.empty())
       facts.warnings.push_back(gap(GapPart::queues, GapReason::missing,
@@ -364,18 +366,19 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
 class Nats final : public Probe {
  public:
   Nats(const ProbeContext& context, std::deque<HttpMember> members,
-       const std::shared_ptr<net::TlsContext>& client_tls, const NatsOptions& options)
+       std::shared_ptr<net::TlsContext> client_tls, const NatsOptions& options)
       : servers_(context, std::move(members), options),
         listing_(context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)),
-        write_check_(WriteCheck::make(context, options.write_check.enabled, WriteCheck::Path::any_member)),
-        history_(context.memory.keep<NatsWriteHistory>()),
+        write_check_(context, options.write_check.enabled),
+        client_tls_(std::move(client_tls)),
+        login_(options.write_check.login),
+        check_stream_(context.memory.keep<NatsCheckStream>()),
         bookmarks_(context, "write_check") {
-    if (!write_check_->is_enabled()) return;
+    if (!write_check_.is_enabled()) return;
     for (const auto& member : options.access.members) {
       const net::HostPort to{.host = member.host,
                              .port = static_cast<std::uint16_t>(options.write_check.port)};
-      writers_[member.print()] = std::make_shared<NatsWriter>(
-          Connector(context.net, context.clock, to, client_tls), options.write_check, history_);
+      client_ports_.try_emplace(member.print(), context.net, context.clock, to, nullptr);
     }
   }
 
@@ -385,8 +388,14 @@ class Nats final : public Probe {
     NatsRound round;
     servers_.set_round(whole ? &round : nullptr);
     auto facts = co_await servers_.ask(std::move(question), deadline);
+    if (whole && facts) {
+      const auto is_unlisted = [&round](const auto& answer) {
+        return round.members.unlisted.contains(answer.member);
+      };
+      check_stream_->observe(round.answers, std::ranges::none_of(round.answers, is_unlisted));
+    }
     if (whole && facts) co_await listing_->add_backlogs(std::move(round), *facts, deadline);
-    if (whole && facts && write_check_->is_enabled()) co_await remember_stream(*facts);
+    if (whole && facts && write_check_.is_enabled()) co_await remember_stream(*facts);
     if (whole && facts) co_await check_writes(*facts, deadline);
     if (whole) in_round_ = false;
     co_return facts;
@@ -396,8 +405,8 @@ class Nats final : public Probe {
   /// Otherwise a daemon that restarts during an outage would report that the stream was never created.
   Task<void> remember_stream(Facts& into) {
     co_await bookmarks_.load();
-    if (history_->has_stream) bookmarks_.values()["stream"] = "responded";
-    history_->has_stream = bookmarks_.values().contains("stream");
+    if (check_stream_->has_responded) bookmarks_.values()["stream"] = "responded";
+    check_stream_->has_responded = bookmarks_.values().contains("stream");
     bookmarks_.save(into);
   }
 
@@ -412,19 +421,24 @@ class Nats final : public Probe {
           server.error.step() == ErrorStep::request)
         servers.push_back(server.member);
     }
-    const WriteCheck::Write write = [this](const std::string& member, SteadyTime until) {
-      return NatsWriter::write(writers_.at(member), until);
+
+    const WriteCheck::Connect connect = [this](const std::string& member) -> WriteCheck::Write {
+      return std::bind_front(
+          &NatsWriter::write,
+          std::make_shared<NatsWriter>(client_ports_.at(member), client_tls_, login_, check_stream_));
     };
-    co_await write_check_->run(std::move(servers), write, into, deadline);
+    co_await write_check_.run(WriteRoute::any_of(std::move(servers)), connect, into, deadline);
   }
 
   NatsServers servers_;
   std::shared_ptr<NatsListing> listing_;
-  std::shared_ptr<WriteCheck> write_check_;
-  std::shared_ptr<NatsWriteHistory> history_;
+  WriteCheck write_check_;
+  std::shared_ptr<net::TlsContext> client_tls_;
+  Login login_;
+  std::shared_ptr<NatsCheckStream> check_stream_;
   Bookmarks bookmarks_;
-  std::map<std::string, std::shared_ptr<NatsWriter>> writers_;  ///< by member
-  bool in_round_ = false;                                       ///< stays set if the round is canceled
+  std::map<std::string, Connector> client_ports_;  ///< by member
+  bool in_round_ = false;                          ///< stays set if the round is canceled
 };
 
 ProbeMaker read_nats(config::Fields& fields) {

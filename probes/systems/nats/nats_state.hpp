@@ -16,7 +16,8 @@ struct NatsState {
   bool with_consumers = false;  ///< `jetstream` includes them
   /// The ID of the only account with monitored streams, if there is just one.
   std::string only_account = {};
-  std::uint64_t to_list = 0;  ///< consumers in that account, or else in all
+  std::uint64_t to_list = 0;                                    ///< consumers in that account, or else in all
+  std::optional<wire::NatsStream> check_stream = std::nullopt;  ///< narrow() moves it here
 
   /// "ORDERS", in another account than the global one "shop/ORDERS".
   std::string topic(const std::string& account, const std::string& stream) const {

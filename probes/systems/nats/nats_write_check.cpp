@@ -4,9 +4,19 @@
 
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/random.hpp"
+#include "daemon/core/net/starttls.hpp"
 #include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
+namespace {
+
+constexpr const char* kNatsStreamMissing =
+    "no responding server has the check's stream: run the write check's setup from the NATS page of the "
+    "manual";
+/// A server with `handshake_first: true` sends no greeting, and waits 2 s for the handshake.
+constexpr Nanoseconds kNatsGreetingWait = std::chrono::milliseconds(700);
+
+}  // namespace
 
 NatsWriteOptions read_nats_write_options(config::Fields& fields) {
   NatsWriteOptions options;
@@ -22,12 +32,29 @@ NatsWriteOptions read_nats_write_options(config::Fields& fields) {
   return options;
 }
 
-NatsWriter::NatsWriter(Connector connector, const NatsWriteOptions& options,
-                       std::shared_ptr<NatsWriteHistory> history)
+void NatsCheckStream::observe(std::span<const Answer<NatsState>> answers, bool all_listed) {
+  mistake = all_listed && !answers.empty() ? kNatsStreamMissing : "";
+  for (const auto& answer : answers) {
+    const auto& stream = answer.state.check_stream;
+    if (!stream) continue;
+    name = stream->name;
+    const std::size_t servers = answer.state.jetstream.meta_size;
+    const auto replicas = stream->group ? stream->group->peers.size() + 1 : 1;
+    // A stream with a single replica is listed only while that server responds.
+    const bool is_fragile = replicas == 2 && servers > 2 && answers.size() < servers;
+    mistake = is_fragile
+                  ? "the check's stream has too few replicas to tolerate a stopped server: give it 3 replicas"
+                  : "";
+    if (!is_fragile) return;
+  }
+}
+
+NatsWriter::NatsWriter(Connector connector, std::shared_ptr<net::TlsContext> tls, Login login,
+                       std::shared_ptr<NatsCheckStream> check_stream)
     : connector_(std::move(connector)),
-      login_(options.login),
-      uses_tls_(options.tls.enabled),
-      history_(std::move(history)),
+      tls_(std::move(tls)),
+      login_(std::move(login)),
+      check_stream_(std::move(check_stream)),
       inbox_("_INBOX.quorumwatch." + random_name()) {}
 
 Task<Result<wire::NatsOperation>> NatsWriter::receive(SteadyTime deadline) {
@@ -45,22 +72,41 @@ Task<Result<wire::NatsOperation>> NatsWriter::receive(SteadyTime deadline) {
   }
 }
 
+Task<Result<wire::NatsOperation>> NatsWriter::open(SteadyTime deadline) {
+  auto stream = co_await connector_.connect(deadline);
+  if (!stream) co_return std::unexpected(stream.error());
+  stream_ = std::move(*stream);
+  input_.clear();
+
+  // A read would close the connection at its deadline, so the socket is polled.
+  const SteadyTime until = std::chrono::steady_clock::now() + kNatsGreetingWait;
+  while (tls_ && stream_->quiet() && std::chrono::steady_clock::now() < until) {
+    const bool slept =
+        co_await async::sleep_until(std::chrono::steady_clock::now() + std::chrono::milliseconds(10));
+    if (!slept) co_return fail(ErrorKind::canceled, "canceled");
+  }
+  Result<wire::NatsOperation> greeting = wire::NatsOperation();
+  if (!tls_ || !stream_->quiet()) greeting = co_await receive(deadline);
+  if (!tls_ || !greeting || greeting->kind == wire::NatsOperation::Kind::error) co_return greeting;
+
+  // Nothing that arrived in plain text may count as a reply.
+  input_.clear();
+  const auto secured = co_await net::start_tls(*stream_, tls_, connector_.address().host, deadline);
+  if (!secured) co_return std::unexpected(secured.error());
+  co_return greeting;
+}
+
 Task<Result<wire::NatsOperation>> NatsWriter::publish(SteadyTime deadline) {
   using Kind = wire::NatsOperation::Kind;
-  Secret request(wire::write_nats_publish("quorumwatch.write_check", inbox_));
+  Secret request(wire::write_nats_publish(check_stream_->name, inbox_));
   if (!stream_) {
-    auto stream = co_await connector_.connect(deadline);
-    if (!stream) co_return std::unexpected(stream.error());
-    stream_ = std::move(*stream);
-    input_.clear();
+    auto info = co_await open(deadline);
     // The password must not be sent in plain text to a server that requires TLS.
-    auto info = co_await receive(deadline);
-    if (!info || (info->kind == Kind::tls_required && !uses_tls_) || info->kind == Kind::error)
-      co_return info;
-    connector_.succeeded();
-    request = Secret(wire::write_nats_greeting(login_.username, login_.password.value.reveal(), inbox_)
-                         .append(request.reveal()));
+    if (!info || (info->kind == Kind::tls_required && !tls_) || info->kind == Kind::error) co_return info;
+    request = Secret(
+        wire::write_nats_connect(login_.username, login_.password.value.reveal()).append(request.reveal()));
   }
+
   auto written = co_await stream_->write(request.reveal(), deadline);
   constexpr int kMaxOperations = 1000;
   for (int i = 0; written && i < kMaxOperations; ++i) {
@@ -78,39 +124,44 @@ CheckResult NatsWriter::result_of(const wire::NatsOperation& reply) {
   using Kind = wire::NatsOperation::Kind;
   const auto text = mask_secrets(reply.text, login_.password.value);
   if (reply.kind == Kind::stored || reply.kind == Kind::rejected) {
-    history_->has_stream = true;
+    check_stream_->has_responded = true;
     return reply.kind == Kind::stored ? CheckResult::succeeded() : CheckResult::refused(text);
   }
+  if (reply.kind == Kind::unsuitable_stream)
+    return CheckResult::impossible(GapReason::unsupported,
+                                   text +
+                                       ": give the subject quorumwatch.write_check a stream of its own, as "
+                                       "the NATS page of the manual describes");
   if (reply.kind == Kind::no_responders) {
-    // A stream without a leader looks the same as one that does not exist.
-    if (history_->has_stream)
+    // A stream without a leader looks the same as one in another account.
+    if (check_stream_->has_responded)
       return CheckResult::unavailable("no stream responds on the subject quorumwatch.write_check");
-    return CheckResult::impossible(
-        GapReason::missing,
-        "no stream responds on the subject quorumwatch.write_check: create one if it does not exist");
+    return CheckResult::impossible(GapReason::missing,
+                                   "no stream responds on the subject quorumwatch.write_check: create one in "
+                                   "the user's account if it does not exist");
   }
-  stream_.reset();
+
   if (reply.kind == Kind::tls_required)
-    return CheckResult::impossible(
-        GapReason::permission,
-        "the client port requires TLS: set write_check.tls, and handshake_first on the servers");
-  if (reply.text.contains("Violation"))
+    return CheckResult::impossible(GapReason::permission,
+                                   "the client port requires TLS: set write_check.tls");
+  if (reply.text.contains("Violation") || reply.text.contains("Authentication"))
     return CheckResult::impossible(GapReason::permission,
                                    text + ": check write_check.username and its permissions");
+  if (reply.text.contains("maximum account") || reply.text.contains("maximum subscriptions"))
+    return CheckResult::impossible(GapReason::limit, text + ": raise the limit of the check's account");
   return CheckResult::unavailable(text);
 }
 
 Task<CheckResult> NatsWriter::write(std::shared_ptr<NatsWriter> self, SteadyTime deadline) {
-  const bool was_open = self->stream_ != nullptr;
-  auto reply = co_await self->publish(deadline);
-  // The server may have closed the connection since the last write.
-  if (was_open && !reply && reply.error().kind() == ErrorKind::refused) {
-    self->stream_.reset();
-    reply = co_await self->publish(deadline);
-  }
-  if (reply) co_return self->result_of(*reply);
-  self->stream_.reset();
-  co_return CheckResult::from(reply.error());
+  const auto reply = co_await self->publish(deadline);
+  reply ? self->connector_.succeeded() : self->connector_.failed(reply.error());
+  auto result = reply ? self->result_of(*reply) : CheckResult::from(reply.error());
+  if (result.outcome != ServiceOutcome::succeeded) self->stream_.reset();
+
+  const auto& mistake = self->check_stream_->mistake;
+  if (result.outcome == ServiceOutcome::unavailable && !mistake.empty())
+    co_return CheckResult::impossible(GapReason::missing, mistake);
+  co_return result;
 }
 
 }  // namespace qw::probes

@@ -1,12 +1,15 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/connector.hpp"
+#include "probes/common/members/member_probe.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/probe.hpp"
+#include "probes/systems/nats/nats_state.hpp"
 #include "probes/systems/nats/wire/nats_client.hpp"
 
 namespace qw::probes {
@@ -20,26 +23,36 @@ struct NatsWriteOptions {
 };
 NatsWriteOptions read_nats_write_options(config::Fields& fields);
 
-/// Kept across a change of members, and in bookmarks across a restart.
-struct NatsWriteHistory {
-  bool has_stream = false;  ///< it has responded to this daemon
+/// What the servers report about the write check's stream. Kept across a change of members.
+struct NatsCheckStream {
+  std::string name = "quorumwatch";
+  /// Why a failed write is no evidence of an outage, with the fix; empty if it is.
+  std::string mistake;
+  bool has_responded = false;  ///< to this daemon; kept in bookmarks across a restart
+
+  /// `all_listed`: these answers include their streams.
+  void observe(std::span<const Answer<NatsState>> answers, bool all_listed);
 };
 
 /// The write check's connection to one server's client port.
 class NatsWriter {
  public:
-  NatsWriter(Connector connector, const NatsWriteOptions& options, std::shared_ptr<NatsWriteHistory> history);
+  /// `connector` must not use TLS, because a server usually sends its greeting before the handshake.
+  NatsWriter(Connector connector, std::shared_ptr<net::TlsContext> tls, Login login,
+             std::shared_ptr<NatsCheckStream> check_stream);
   static Task<CheckResult> write(std::shared_ptr<NatsWriter> self, SteadyTime deadline);
 
  private:
+  /// Returns the server's greeting.
+  Task<Result<wire::NatsOperation>> open(SteadyTime deadline);
   Task<Result<wire::NatsOperation>> publish(SteadyTime deadline);
   Task<Result<wire::NatsOperation>> receive(SteadyTime deadline);
   CheckResult result_of(const wire::NatsOperation& reply);
 
   Connector connector_;
+  std::shared_ptr<net::TlsContext> tls_;
   Login login_;
-  bool uses_tls_;
-  std::shared_ptr<NatsWriteHistory> history_;
+  std::shared_ptr<NatsCheckStream> check_stream_;
   std::string inbox_, input_;
   std::unique_ptr<net::Stream> stream_;
 };

@@ -13,26 +13,32 @@ Result<NatsOperation> read_nats_acknowledgement(std::string_view message, std::s
   using enum NatsOperation::Kind;
   if (message.starts_with("NATS/1.0 503")) return NatsOperation{no_responders, bytes};
   auto reply = JsonReader::of(message.substr(std::min(message.find('{'), message.size())));
-  if (reply.has("error"))
-    return reply.finish(
-        NatsOperation{rejected, bytes, std::string(reply.inner("error").text("description"))});
+  if (reply.has("error")) {
+    const std::string text(reply.inner("error").text("description"));
+    const bool is_setting = text.contains("expected stream") || text.contains("sealed stream") ||
+                            text.starts_with("maximum messages") || text.starts_with("maximum bytes") ||
+                            text.starts_with("message size");
+    return reply.finish(NatsOperation{is_setting ? unsuitable_stream : rejected, bytes, text});
+  }
   if (!reply.has("seq")) reply.complain("seq", "a JetStream acknowledgement");
   return reply.finish(NatsOperation{stored, bytes});
 }
 
 }  // namespace
 
-std::string write_nats_greeting(std::string_view user, std::string_view password, std::string_view inbox) {
+std::string write_nats_connect(std::string_view user, std::string_view password) {
   json::object connect{
       {"name", "quorumwatch"}, {"verbose", false}, {"headers", true}, {"no_responders", true}};
   if (!user.empty()) connect["user"] = json::string_view(user.data(), user.size());
   if (!password.empty())
     connect[user.empty() ? "auth_token" : "pass"] = json::string_view(password.data(), password.size());
-  return fmt::format("CONNECT {}\r\nSUB {} 1\r\n", json::serialize(connect), inbox);
+  return fmt::format("CONNECT {}\r\n", json::serialize(connect));
 }
 
-std::string write_nats_publish(std::string_view subject, std::string_view inbox) {
-  return fmt::format("PUB {} {} 0\r\n\r\n", subject, inbox);
+std::string write_nats_publish(std::string_view stream, std::string_view inbox) {
+  const auto headers = fmt::format("NATS/1.0\r\nNats-Expected-Stream: {}\r\n\r\n", stream);
+  return fmt::format("SUB {1} 1\r\nUNSUB 1 1\r\nHPUB {0} {1} {2} {2}\r\n{3}\r\n", kNatsCheckSubject, inbox,
+                     headers.size(), headers);
 }
 
 Result<std::optional<NatsOperation>> read_nats_operation(std::string_view input) {

@@ -10,9 +10,12 @@
 /// As much of the NATS client protocol as one JetStream publication needs.
 namespace qw::wire {
 
-/// CONNECT and SUB. A password without a user is sent as a token.
-std::string write_nats_greeting(std::string_view user, std::string_view password, std::string_view inbox);
-std::string write_nats_publish(std::string_view subject, std::string_view inbox);
+inline constexpr std::string_view kNatsCheckSubject = "quorumwatch.write_check";
+
+/// A password without a user is sent as a token.
+std::string write_nats_connect(std::string_view user, std::string_view password);
+/// An empty message that no other stream than `stream` stores. Only the first reply is delivered.
+std::string write_nats_publish(std::string_view stream, std::string_view inbox);
 
 struct NatsOperation {
   enum class Kind : std::uint8_t {
@@ -22,7 +25,8 @@ struct NatsOperation {
     error,         ///< -ERR
     no_responders,
     stored,
-    rejected,  ///< a JetStream error
+    unsuitable_stream,  ///< a JetStream error that is due to the stream's own settings
+    rejected,           ///< any other JetStream error
   };
   Kind kind = Kind::other;
   std::size_t bytes = 0;  ///< that it takes up in the input

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/core/base/rfc3339.hpp"
+#include "probes/systems/nats/wire/nats_client.hpp"
 #include "probes/wire/foreign_time.hpp"
 #include "probes/wire/json_reader.hpp"
 
@@ -72,7 +73,11 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
   const auto first_at = parse_timestamp(from.if_inner("state").if_name("first_ts").value_or(""));
   if (out.messages > 0 && first_at && now) out.oldest = std::max(*now - *first_at, Nanoseconds{});
 
-  const auto config = from.if_inner("config");
+  auto config = from.if_inner("config");
+  // The limit is tested first, because other streams may have too many subjects to list.
+  out.is_write_check =
+      out.name == "quorumwatch" || (or_zero(config, "max_msgs") == 1 &&
+                                    config.names("subjects") == std::vector{std::string(kNatsCheckSubject)});
   out.max_age = bounded_time<Nanoseconds>(or_zero(config, "max_age"));
   out.limits_subjects = or_zero(config, "max_msgs_per_subject") > 0;
   out.work_queue = config.if_name("retention") == "workqueue";

@@ -67,7 +67,8 @@ struct NatsStream {
   std::uint64_t max_messages = 0, max_bytes = 0;
   Nanoseconds max_age{};
   bool limits_subjects = false, work_queue = false;
-  bool discards_new = false;  ///< at a limit it rejects new messages instead of deleting old ones
+  bool discards_new = false;    ///< at a limit it rejects new messages instead of deleting old ones
+  bool is_write_check = false;  ///< it has the name or the settings of the write check's stream
 };
 
 /// A server's JetStream memory or file storage, in bytes.

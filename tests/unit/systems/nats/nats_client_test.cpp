@@ -29,8 +29,17 @@ TEST(NatsClient, WaitsForAWholeMessageOfALimitedSize) {
 }
 
 TEST(NatsClient, APasswordCannotEndTheCommand) {
-  EXPECT_THAT(write_nats_greeting("u", "a\"\r\nb", "i"), ::testing::HasSubstr(R"("pass":"a\"\r\nb")"));
-  EXPECT_THAT(write_nats_greeting("", "t", "i"), ::testing::HasSubstr(R"("auth_token":"t")"));
+  EXPECT_THAT(write_nats_connect("u", "a\"\r\nb"), ::testing::HasSubstr(R"("pass":"a\"\r\nb")"));
+  EXPECT_THAT(write_nats_connect("", "t"), ::testing::HasSubstr(R"("auth_token":"t")"));
+}
+
+TEST(NatsClient, AnotherStreamOnTheSubjectStoresNothing) {
+  EXPECT_THAT(write_nats_publish("s", "i"),
+              ::testing::EndsWith(" i 37 37\r\nNATS/1.0\r\nNats-Expected-Stream: s\r\n\r\n\r\n"));
+  EXPECT_EQ(
+      nats_operation("MSG i 1 58\r\n{\"error\":{\"description\":\"expected stream does not match\"}}\r\n")
+          .kind,
+      Kind::unsuitable_stream);
 }
 
 }  // namespace
