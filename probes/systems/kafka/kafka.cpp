@@ -27,6 +27,7 @@
 #include "probes/systems/kafka/kafka_options.hpp"
 #include "probes/systems/kafka/kafka_reads.hpp"
 #include "probes/systems/kafka/kafka_reassignments.hpp"
+#include "probes/systems/kafka/kafka_write_check.hpp"
 
 namespace qw::probes {
 namespace {
@@ -68,10 +69,10 @@ class Kafka final : public Probe {
         brokers_(access_, options.bootstrap_at),
         broker_names_(context, "brokers"),
         controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory) {
-    // The canary learns the brokers from the cluster, so it needs a first address and the current password.
+    // The canary learns the brokers from the cluster, so it needs a first address and the current secrets.
     if (options.canary.enabled && !bootstrap_.empty())
-      canary_ = context.memory.keep<Canary>(std::to_string(stable_hash(options.sasl.password.value.reveal())),
-                                            kafka_canary(options));
+      canary_ =
+          context.memory.keep<Canary>(std::to_string(context.secrets_fingerprint), kafka_canary(options));
   }
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
@@ -115,7 +116,8 @@ class Kafka final : public Probe {
  private:
   /// Outlasts a change of the bootstrap addresses or the controllers.
   struct Kept {
-    Kept(const ProbeContext& context, const KafkaOptions& options) : cluster(options.topics) {
+    Kept(const ProbeContext& context, const KafkaOptions& options)
+        : cluster(options.topics, options.canary.topic) {
       for (const auto& topic : options.events) events.emplace_back(context, topic);
     }
     KafkaCluster cluster;
@@ -127,6 +129,7 @@ class Kafka final : public Probe {
   struct Canary : KafkaCanary {
     explicit Canary(KafkaCanaryOptions options) : KafkaCanary(std::move(options)) {}
     KafkaCanaryNews news;
+    KafkaWriteCheck write_check;
     bool started = false;
   };
 
@@ -224,10 +227,13 @@ class Kafka final : public Probe {
     if (cluster_.is_fresh() && !cluster_.id().empty())
       facts.histories.push_back({.member = {}, .identity = cluster_.id()});
     facts.service.push_back(not_verified(Operation::read, "a fetch needs the Read permission on a topic"));
-    facts.service.push_back(canary_ && checks_writes_
-                                ? canary_->write_result(clock_.steady())
-                                : not_verified(Operation::write, "write_check is not enabled"));
+    if (canary_ && checks_writes_) {
+      canary_->write_check.report(canary_->said(), cluster_, clock_.steady(), facts);
+    } else {
+      facts.service.push_back(not_verified(Operation::write, "write_check is not enabled"));
+    }
     if (!canary_) return;
+    add_canary_topic_hint(cluster_, facts);
     for (auto& reading : canary_->readings()) facts.readings.push_back(std::move(reading));
   }
 

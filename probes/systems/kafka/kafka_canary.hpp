@@ -90,8 +90,6 @@ class KafkaCanary {
   KafkaCanarySaid said() const;
   /// The same as readings of the families below.
   std::vector<Reading> readings() const;
-  /// The same as the result of the write check.
-  ServiceResult write_result(SteadyTime now) const;
 
  private:
   struct State;

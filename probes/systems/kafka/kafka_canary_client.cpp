@@ -65,7 +65,12 @@ void on_delivery(rd_kafka_t* /*client*/, const rd_kafka_message_t* message, void
 void on_error(rd_kafka_t* /*client*/, int error, const char* reason, void* opaque) {
   listener_in(opaque).on_complaint(
       fmt::format("{}: {}", words(static_cast<rd_kafka_resp_err_t>(error)), sanitize(reason)));
-  if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION) listener_in(opaque).on_login_failed();
+  // librdkafka's code for TLS errors also covers lost connections, so the text has to decide.
+  const std::string_view text(reason);
+  const bool is_certificate = text.contains("certificate verify failed") ||
+                              text.contains("alert bad certificate") || text.contains("alert certificate") ||
+                              text.contains("alert unknown ca");
+  if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION || is_certificate) listener_in(opaque).on_login_failed();
 }
 
 /// librdkafka uses the expiry only to request the next token, and the principal only in its log. We pass each
@@ -112,11 +117,9 @@ void add_security(const KafkaCanarySecurity& security, Settings& settings) {
 
 Settings common_settings(const KafkaCanaryOptions& options) {
   Settings settings{
-      {"bootstrap.servers", options.brokers},
-      {"client.id", "quorumwatch-canary"},
-      {"socket.timeout.ms", "10000"},
-      {"reconnect.backoff.max.ms", "2000"},
-      {"topic.metadata.refresh.interval.ms", "30000"},
+      {"bootstrap.servers", options.brokers}, {"client.id", "quorumwatch-canary"},
+      {"allow.auto.create.topics", "false"},  {"socket.timeout.ms", "10000"},
+      {"reconnect.backoff.max.ms", "2000"},   {"topic.metadata.refresh.interval.ms", "30000"},
   };
   add_security(options.security, settings);
   return settings;
@@ -174,7 +177,6 @@ Result<std::unique_ptr<KafkaCanaryClient>> KafkaCanaryClient::make(const KafkaCa
   std::unique_ptr<KafkaCanaryClient> made(new KafkaCanaryClient(options, idempotent, listener));
   Settings settings = common_settings(options);
   settings.emplace_back("enable.auto.commit", "false");
-  settings.emplace_back("allow.auto.create.topics", "false");
   // Where the position is gone (retention, an unclean election) nothing that is there is left out.
   settings.emplace_back("auto.offset.reset", "earliest");
   auto consumer = make_client(RD_KAFKA_CONSUMER, settings, options.security.password, listener);

@@ -2,7 +2,6 @@
 #include <utility>
 
 #include "daemon/core/model/metric_names.hpp"
-#include "probes/common/service/check_result.hpp"
 #include "probes/systems/kafka/kafka_canary.hpp"
 
 namespace qw::probes {
@@ -87,28 +86,6 @@ std::vector<Reading> KafkaCanary::readings() const {
   if (said.latency) add(kLatency, seconds(*said.latency));
   if (said.latency_max) add(kLatencyMax, seconds(*said.latency_max));
   return readings;
-}
-
-ServiceResult KafkaCanary::write_result(SteadyTime now) const {
-  constexpr Nanoseconds kSlowAcknowledgement = std::chrono::seconds(1);
-  const auto state = said();
-  // QuorumwatchCanaryFails reports a canary that cannot run.
-  if (state.partitions > 0 && state.unacknowledged_since &&
-      now - *state.unacknowledged_since >= kSlowAcknowledgement) {
-    return {.member = {},
-            .asked = {.sent = *state.unacknowledged_since, .received = now},
-            .operation = Operation::write,
-            .outcome = ServiceOutcome::unavailable,
-            .essential = true,
-            .reason = "a partition of the canary topic acknowledges no messages"};
-  }
-  if (state.partitions == 0 || !state.last_acknowledged)
-    return not_verified(Operation::write,
-                        "the canary is not running" + (state.problem.empty() ? "" : ": " + state.problem));
-  return {.member = {},
-          .asked = *state.last_acknowledged,
-          .operation = Operation::write,
-          .outcome = ServiceOutcome::succeeded};
 }
 
 std::span<const MetricFamily* const> kafka_canary_families() {

@@ -60,6 +60,9 @@ struct KafkaTopic {
   bool compacted = false;
   bool deletes = true;
   std::vector<KafkaPartition> partitions;  ///< by number
+
+  /// Whether a partition has no leader, or too few in-sync replicas for acks=all.
+  bool has_unwritable_partition() const;
 };
 
 struct TextHash {
@@ -78,7 +81,8 @@ struct KafkaAddress {
 /// What is known of a cluster from its metadata: who leads what. No I/O.
 class KafkaCluster {
  public:
-  explicit KafkaCluster(NameFilter topics) : filter_(std::move(topics)) {}
+  explicit KafkaCluster(NameFilter topics, std::string canary_topic = {})
+      : filter_(std::move(topics)), canary_topic_(std::move(canary_topic)) {}
 
   void begin_round() {
     ++round_;
@@ -124,6 +128,10 @@ class KafkaCluster {
   /// Those that groups have to do with in this round.
   const std::vector<KafkaTopic*>& wanted() const { return wanted_; }
 
+  /// The canary's topic if it cannot tolerate the loss of one replica; otherwise null. Such a topic can fail
+  /// while the application's topics work.
+  const KafkaTopic* fragile_canary() const;
+
   /// The logs of the wanted topics.
   void add_logs(Facts& into) const;
   /// Numbers of partitions; `name_of` an id is the broker's name. Only after update() in this round.
@@ -134,6 +142,7 @@ class KafkaCluster {
   void forget_deleted();
 
   NameFilter filter_;
+  std::string canary_topic_;
   std::uint64_t round_ = 0, listing_ = 0;
   std::uint64_t updated_ = 0;
   std::string id_;

@@ -82,17 +82,18 @@ struct Counts {
   std::map<std::int32_t, std::uint64_t> led;  ///< by broker
 };
 
-void count(const KafkaTopic& topic, const KafkaPartition& partition, Counts& counts) {
+void count(const KafkaTopic& topic, const KafkaPartition& partition, bool affects_clients, Counts& counts) {
   ++counts.partitions;
   if (partition.hidden) {
     ++counts.hidden;
   } else if (partition.leader < 0) {
-    ++counts.leaderless;
+    if (affects_clients) ++counts.leaderless;
   } else {
     ++counts.led[partition.leader];
     if (partition.preferred >= 0 && partition.preferred != partition.leader) ++counts.not_preferred;
   }
   if (partition.is_under_replicated()) ++counts.under_replicated;
+  if (!affects_clients) return;
   // Leaderless partitions are counted separately.
   if (!partition.lacks_replicas() || (partition.leader < 0 && !partition.hidden)) return;
   if (!topic.min_in_sync) {
@@ -104,12 +105,30 @@ void count(const KafkaTopic& topic, const KafkaPartition& partition, Counts& cou
 
 }  // namespace
 
+bool KafkaTopic::has_unwritable_partition() const {
+  return std::ranges::any_of(partitions, [this](const KafkaPartition& partition) {
+    return partition.leader < 0 || partition.in_sync < min_in_sync.value_or(1);
+  });
+}
+
+const KafkaTopic* KafkaCluster::fragile_canary() const {
+  const auto found = topics_.find(canary_topic_);
+  if (found == topics_.end()) return nullptr;
+  const auto& topic = found->second;
+  const auto has_no_spare = [&topic](const KafkaPartition& partition) {
+    return partition.replicas <= topic.min_in_sync.value_or(1);
+  };
+  return std::ranges::any_of(topic.partitions, has_no_spare) ? &topic : nullptr;
+}
+
 void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std::int32_t)>& name_of) const {
   Counts counts;
   for (const auto& broker : brokers_) counts.led[broker.id] = 0;
+  const auto* const canary = fragile_canary();
   for (const auto& [name, topic] : topics_) {
-    for (const auto& partition : topic.partitions) count(topic, partition, counts);
+    for (const auto& partition : topic.partitions) count(topic, partition, &topic != canary, counts);
   }
+
   const auto add = [&into](const MetricFamily& family, std::uint64_t value) {
     into.readings.push_back({&family, {}, static_cast<double>(value)});
   };

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "probes/systems/kafka/kafka_write_check.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -107,6 +109,28 @@ TEST(KafkaClusterTest, APartitionNumberOutOfBoundsIsNoPartition) {
   cluster.begin_round();
   cluster.update(reply);
   EXPECT_EQ(cluster.find("orders", 0), nullptr);
+}
+
+TEST(KafkaClusterTest, AnOfflineCanaryTopicIsAnOutageOnlyIfItIsReplicated) {
+  for (const bool is_replicated : {false, true}) {
+    KafkaCluster cluster{NameFilter(), "orders"};
+    auto reply = saying(-1, 1);
+    reply.all_partitions[0].replicas = is_replicated ? 3 : 1;
+    cluster.begin_round();
+    cluster.update(reply);
+
+    KafkaCanarySaid canary;
+    canary.partitions = 1;
+    canary.unacknowledged_since = SteadyTime();
+    Facts facts;
+    cluster.add_readings(facts, [](std::int32_t) { return "broker"; });
+    KafkaWriteCheck().report(canary, cluster, SteadyTime(std::chrono::minutes(1)), facts);
+    EXPECT_EQ(std::ranges::find(facts.readings, &kKafkaLeaderless, &Reading::family)->value,
+              is_replicated ? 1 : 0);
+    EXPECT_EQ(facts.service.at(0).outcome,
+              is_replicated ? ServiceOutcome::unavailable : ServiceOutcome::skipped);
+    EXPECT_EQ(facts.warnings.empty(), is_replicated);
+  }
 }
 
 }  // namespace
