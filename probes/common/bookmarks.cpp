@@ -8,15 +8,12 @@
 #include <utility>
 
 #include "daemon/core/base/text.hpp"
-#include "daemon/core/files/file_series.hpp"
-#include "daemon/core/files/replace_file.hpp"
+#include "daemon/core/files/records.hpp"
 #include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 namespace {
 
-constexpr std::string_view kBookmarksHeader = "quorumwatch-bookmarks 1";
-constexpr std::size_t kMaxBookmarkBytes = 4U << 20U;
 /// Reads have a lane of their own, so that they do not wait for the fsync of other targets.
 constexpr const char* kBookmarkReads = "bookmark reads";
 constexpr const char* kBookmarkWrites = "bookmark writes";
@@ -27,34 +24,33 @@ constexpr Nanoseconds kFirstLoadWait = std::chrono::milliseconds(50);
 
 /// Shared with the disk workers. The mutex is never held during I/O.
 struct Bookmarks::File {
-  explicit File(std::string path_) : path(std::move(path_)) {}
+  explicit File(std::string path) : file(std::move(path), kFormat) {}
 
   void read() {
-    std::string text;
-    const auto outcome = storage::read_file(path, [&text](std::string_view block) {
-      if (text.size() < kMaxBookmarkBytes) text += block;
-    });
-    auto values = outcome ? parse(text) : Values();
+    auto outcome = file.read(parse, print);
     const std::scoped_lock lock(mutex);
-    stored = std::move(values);
+    read_failed = !outcome;
+    if (outcome) stored = std::move(outcome->value).value_or(Values());
   }
 
   void write() {
     std::unique_lock lock(mutex);
     const auto values = *std::exchange(queued, std::nullopt);
     lock.unlock();
-    auto text = fmt::format("{}\n", kBookmarksHeader);
-    for (const auto& [key, value] : values) text += fmt::format("{} {}\n", key, value);
+
     std::error_code reported_by_the_write;
-    std::filesystem::create_directory(std::filesystem::path(path).parent_path(), reported_by_the_write);
-    auto outcome = storage::replace_file(path, text);
+    std::filesystem::create_directory(std::filesystem::path(file.path()).parent_path(),
+                                      reported_by_the_write);
+    auto outcome = file.write(print(values));
+
     lock.lock();
     last_write = std::move(outcome);
     unwritten_since = queued ? std::optional(queued_at) : std::nullopt;
   }
 
-  const std::string path;
+  storage::StoredFile file;
   std::mutex mutex;
+  bool read_failed = false;
   std::optional<Values> stored;  ///< set by read()
   std::optional<Values> queued;  ///< for the one write that has not started; newer values replace them
   SteadyTime queued_at;
@@ -81,16 +77,19 @@ Bookmarks::Values& Bookmarks::values() {
   return state_->values;
 }
 
-Bookmarks::Values Bookmarks::parse(std::string_view text) {
-  const auto lines = split(text, '\n');
-  Values out;
-  if (lines.empty() || trim(lines.front()) != kBookmarksHeader) return out;
-  // Text after the last line break is incomplete.
-  for (std::size_t i = 1; i + 1 < lines.size(); ++i) {
-    const auto words = split(trim(lines[i]), ' ');
-    if (words.size() == 2) out.emplace(words[0], words[1]);
-  }
-  return out;
+storage::Parsed<Bookmarks::Values> Bookmarks::parse(std::string_view text) {
+  Values values;
+  auto damage = storage::read_records(text, kFormat.name, ' ', [&values](storage::Record words) {
+    if (words.size() == 2 && !words[0].empty() && !words[1].empty()) values.emplace(words[0], words[1]);
+    return words.size() == 2;
+  });
+  return {.value = std::move(values), .damage = std::move(damage)};
+}
+
+std::string Bookmarks::print(const Values& values) {
+  auto text = fmt::format("{} 1\n", kFormat.name);
+  for (const auto& [key, value] : values) text += fmt::format("{} {}\n", key, value);
+  return text;
 }
 
 Task<bool> Bookmarks::load() {
@@ -107,14 +106,19 @@ Task<bool> Bookmarks::load() {
       [[maybe_unused]] const auto in_time = co_await std::move(read);
     }
   }
+
   if (state.file && !state.read_ended) {
     const std::scoped_lock lock(state.file->mutex);
     if (auto stored = std::exchange(state.file->stored, std::nullopt)) {
       state.submitted = *stored;
       stored->merge(state.values);
       state.values = std::move(*stored);
-    } else if (clock_->steady() - *state.read_started < disk_->timeout()) {
+    } else if (disk_ != nullptr && clock_->steady() - *state.read_started < disk_->timeout()) {
+      if (std::exchange(state.file->read_failed, false))
+        disk_->post([file = state.file] { file->read(); }, kBookmarkReads);
       co_return false;
+    } else {
+      state.file->file.give_up("no read succeeded in time");
     }
     state.read_ended = true;
   }
@@ -126,6 +130,7 @@ void Bookmarks::save(Facts& into) {
   auto& state = *state_;
   // Before the file has been read, a write would destroy its values.
   if (!state.file || !state.read_ended) return;
+
   auto& file = *state.file;
   const auto now = clock_->steady();
   std::unique_lock lock(file.mutex);
@@ -145,6 +150,7 @@ void Bookmarks::save(Facts& into) {
       lock.lock();
     }
   }
+
   const bool hangs = file.unwritten_since && now - *file.unwritten_since > disk_->timeout();
   if (!hangs && file.last_write) return;
   into.warnings.push_back(

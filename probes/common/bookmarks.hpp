@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "daemon/core/files/stored_file.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -19,15 +20,17 @@ class Bookmarks {
   Bookmarks(const ProbeContext& context, std::string_view what);
 
   /// Call it in every round. Returns true once, when the stored values have been added to values(). That is
-  /// the first call unless the disk is slow. A file that is missing, damaged or not read in time has no
-  /// values.
+  /// the first call unless the disk is slow. A file that is missing or not read in time has no values.
   Task<bool> load();
   bool is_loaded() const { return loaded_; }
   Values& values();
   /// Starts to write the values if they have changed. Adds a warning if writing fails or hangs.
   void save(Facts& into);
 
-  static Values parse(std::string_view text);
+  static constexpr storage::Format kFormat{"quorumwatch-bookmarks",
+                                           [](std::string_view) { return 4UZ << 20U; }};
+  static storage::Parsed<Values> parse(std::string_view text);
+  static std::string print(const Values& values);
 
  private:
   struct File;

@@ -21,7 +21,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                                                      qw::wire::read_event(record, outside);
                                                    });
   if (read.until < 0) std::abort();
-  qw::probes::Bookmarks::parse(text);
+  using qw::probes::Bookmarks;
+  const auto values = Bookmarks::parse(text).value;
+  if (!values || Bookmarks::parse(Bookmarks::print(*values)).value != values) std::abort();
   qw::wire::RespReader reader;
   reader.feed(text);
   const auto reply = reader.next().value_or(std::nullopt).value_or(qw::wire::RespValue());

@@ -43,7 +43,7 @@ void check(const members::PodSet& pods) {
   }
   hold(size == pods.size());
   const std::string query = members::query_key({});
-  const auto again = members::parse_pod_state(members::print_pod_state({{query, pods}}));
+  const auto again = members::parse_pod_state(members::print_pod_state({{query, pods}})).value;
   hold(again && again->at(query).groups() == pods.groups());
 }
 
@@ -62,7 +62,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   check(pods);
   static_cast<void>(wire::parse_status_message(text));
-  if (const auto saved = members::parse_pod_state(text))
-    hold(members::parse_pod_state(members::print_pod_state(*saved)).has_value());
+  if (const auto saved = members::parse_pod_state(text).value)
+    hold(members::parse_pod_state(members::print_pod_state(*saved)).damage.empty());
   return 0;
 }

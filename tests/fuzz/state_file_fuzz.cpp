@@ -24,7 +24,9 @@ std::uint32_t crc32c(std::string_view bytes) {
 
 void look(std::string_view bytes) {
   auto state = qw::rules::decode_state(bytes);
+  const auto declared = qw::rules::declared_state_size(bytes);
   if (!state) return;
+  if (declared != bytes.size()) std::abort();
   if (qw::rules::encode_state(*state) != bytes) std::abort();
   qw::rules::resume_state(*state, 1'700'000'000'000, "boot", 5);
 }

@@ -33,24 +33,21 @@ StateKeeper::StateKeeper(Parts parts, StateStore store)
 Task<std::optional<rules::SavedState>> StateKeeper::restore() {
   if (!store_.keeps()) co_return std::nullopt;
   auto loading = async::run(&parts_.disk, [store = store_] { return store.load(); },
-                            {.lane = store_.file(), .timeout = kRestoreTimeout});
+                            {.lane = store_.file().path(), .timeout = kRestoreTimeout});
   auto loaded = co_await std::move(loading);
   restored_ = true;
   if (!loaded) {
     // The file is probably valid, so a restart can still use it until it is outdated.
     if (loaded.error().kind() == ErrorKind::timeout)
       keep_file_until_ = parts_.clock.steady() + milliseconds(rules::kResolvedRetention);
-    log::error("cannot read the alert state; starting without it", {{"reason", loaded.error().message()}});
+    store_.file().give_up(loaded.error().message());
     co_return std::nullopt;
   }
+
   auto& read = *loaded;
-  if (!read.set_aside.empty()) {
-    parts_.metrics.state_was_corrupt();
-    log::error("the alert state file is corrupt and was moved aside; starting without it",
-               {{"file", store_.file()}, {"reason", read.set_aside}});
-  }
-  if (read.state) rules::resume_state(*read.state, parts_.now(), boot_id(), boot_time());
-  co_return std::move(read.state);
+  if (!read.damage.empty()) parts_.metrics.state_was_corrupt();
+  if (read.value) rules::resume_state(*read.value, parts_.now(), boot_id(), boot_time());
+  co_return std::move(read.value);
 }
 
 void StateKeeper::want_save() {
@@ -98,14 +95,16 @@ Task<void> StateKeeper::save() {
       return fail(ErrorKind::too_large, "out of memory");
     }
   };
+
   Result<void> saved;
   if (started < keep_file_until_) {
     saved =
         fail(ErrorKind::timeout, "the previous state was not read in time, and is kept until it is outdated");
   } else {
-    auto saving = async::run(&parts_.disk, std::move(write), {.lane = store_.file()});
+    auto saving = async::run(&parts_.disk, std::move(write), {.lane = store_.file().path()});
     saved = co_await std::move(saving);
   }
+
   const auto ended = parts_.clock.steady();
   if (saved) {
     saved_ = started;

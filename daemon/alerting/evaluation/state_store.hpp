@@ -1,12 +1,10 @@
 #pragma once
-#include <cstdint>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 
 #include "daemon/alerting/rules/state_file.hpp"
-#include "daemon/core/base/error.hpp"
+#include "daemon/core/files/stored_file.hpp"
 
 namespace qw {
 
@@ -19,30 +17,28 @@ rules::Millis boot_time();
 class StateStore {
  public:
   /// `folder` must be there; empty: nothing is kept.
-  explicit StateStore(std::string folder) : folder_(std::move(folder)) {}
+  explicit StateStore(const std::string& folder)
+      : shared_(folder.empty() ? nullptr : std::make_shared<Shared>(folder + "/alerts.state")) {}
 
-  bool keeps() const { return !folder_.empty(); }
-  std::string file() const { return folder_ + "/alerts.state"; }
+  /// The other methods require this.
+  bool keeps() const { return shared_ != nullptr; }
+  storage::StoredFile& file() const { return shared_->file; }
 
   /// Whatever happens, even a power cut, the file is then the old state or the new one: temporary file,
   /// fsync, rename, fsync of the folder. Copies take turns, and a state older than the saved one is dropped:
   /// at a stop, the last save may meet one that is still under way.
   Result<void> save(const rules::SavedState& state) const;
-
-  struct Loaded {
-    std::optional<rules::SavedState> state;  ///< nothing: there is none
-    std::string set_aside;                   ///< why the file was renamed; empty: it was good, or not there
-  };
-  /// A file that is no good is renamed to alerts.state.corrupt-SECONDS. Errors: it cannot be read.
-  Result<Loaded> load() const;
+  Result<storage::Parsed<rules::SavedState>> load() const;
 
  private:
-  struct Written {
+  struct Shared {
+    explicit Shared(const std::string& path)
+        : file(path, {"quorumwatch-alerts", rules::declared_state_size}) {}
+    storage::StoredFile file;
     std::mutex mutex;
-    rules::Millis at = 0;
+    rules::Millis saved_at = 0;
   };
-  std::string folder_;
-  std::shared_ptr<Written> last_ = std::make_shared<Written>();
+  std::shared_ptr<Shared> shared_;
 };
 
 }  // namespace qw

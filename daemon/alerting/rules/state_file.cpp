@@ -8,6 +8,8 @@
 #include <boost/crc.hpp>
 #include <cmath>
 
+#include "daemon/core/base/text.hpp"
+
 namespace qw::rules {
 namespace {
 
@@ -182,6 +184,13 @@ std::string encode_state(const SavedState& state) {
   Writer([&out](std::string_view bytes) { out += bytes; }).body(state);
   out.insert(0, fmt::format("{}{:08x} {:016x}\n", kMagic, crc32c(out), out.size()));
   return out;
+}
+
+std::size_t declared_state_size(std::string_view head) {
+  // More than 50,000 alerts with long annotations.
+  constexpr std::size_t kMaxBody = 256U << 20U;
+  const auto size = head.size() < kHeader ? std::nullopt : parse_hex_uint64(head.substr(kHeader - 17, 16));
+  return size && *size <= kMaxBody ? kHeader + *size : 0;
 }
 
 Result<SavedState> decode_state(std::string_view bytes) {

@@ -35,6 +35,8 @@ inline constexpr Millis kMostDowntime = 3'600'000;
 /// A text with version, length and CRC32C, so that nothing torn or foreign is ever taken for a state.
 std::string encode_state(const SavedState& state);
 Result<SavedState> decode_state(std::string_view bytes);
+/// The size of the encoded state that begins with `head`, or 0 if `head` has no plausible size.
+std::size_t declared_state_size(std::string_view head);
 
 /// Moves the state to the time line of this run: `now` is the present on it, `boot_id` and `boot_time` those
 /// of the machine. Within one boot the downtime is exact whatever the wall clock did; otherwise it is the

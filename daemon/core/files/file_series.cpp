@@ -11,6 +11,7 @@
 #include <system_error>
 #include <vector>
 
+#include "daemon/core/base/log.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/files/replace_file.hpp"
 
@@ -25,25 +26,8 @@ constexpr std::size_t kLeastFile = 64U << 10U;
 /// directory.
 constexpr Nanoseconds kDropEvery = std::chrono::hours(1);
 
-std::unexpected<Error> failed(std::string_view what, const std::string& path, int error) {
-  return fail(ErrorKind::internal,
-              fmt::format("{} {}: {}", what, path, std::generic_category().message(error)));
-}
-
 WallTime time_of(const timespec& time) {
   return WallTime(std::chrono::seconds(time.tv_sec) + Nanoseconds(time.tv_nsec));
-}
-
-/// Returns the number of bytes written, and the error if that was not all.
-std::pair<std::size_t, int> write_all(int file, std::string_view bytes) {
-  std::size_t done = 0;
-  while (done < bytes.size()) {
-    const auto written = ::write(file, bytes.data() + done, bytes.size() - done);
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return {done, errno};
-    done += static_cast<std::size_t>(written);
-  }
-  return {done, 0};
 }
 
 }  // namespace
@@ -53,9 +37,9 @@ Result<std::vector<SeriesFile>> list_files(const std::string& directory, std::st
   std::error_code error;
   std::filesystem::directory_iterator at(directory, error);
   if (error == std::errc::no_such_file_or_directory) return out;
-  if (error) return failed("read", directory, error.value());
+  if (error) return io_error("read", directory, error.value());
   for (const auto end = std::filesystem::directory_iterator(); at != end; at.increment(error)) {
-    if (error) return failed("read", directory, error.value());
+    if (error) return io_error("read", directory, error.value());
     const auto name = at->path().filename().string();
     if (name.size() != kDigits + suffix.size() || !name.ends_with(suffix)) continue;
     const auto number = parse_uint64(std::string_view(name).substr(0, kDigits));
@@ -74,7 +58,7 @@ Result<void> read_file(const std::string& path, const std::function<void(std::st
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
   // The file may have been deleted since the directory was listed.
   if (file < 0 && errno == ENOENT) return {};
-  if (file < 0) return failed("open", path, errno);
+  if (file < 0) return io_error("open", path, errno);
   std::vector<char> block(64U << 10U);
   for (;;) {
     const auto size = ::read(file, block.data(), block.size());
@@ -82,7 +66,7 @@ Result<void> read_file(const std::string& path, const std::function<void(std::st
     if (size <= 0) {
       const int error = errno;
       ::close(file);
-      if (size < 0) return failed("read", path, error);
+      if (size < 0) return io_error("read", path, error);
       return {};
     }
     take({block.data(), static_cast<std::size_t>(size)});
@@ -115,7 +99,7 @@ bool FileSeries::is_gone() const {
 }
 
 Result<void> FileSeries::open_newest() {
-  if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return failed("mkdir", directory_, errno);
+  if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return io_error("mkdir", directory_, errno);
   const auto found = list_files(directory_, suffix_);
   if (!found) return std::unexpected(found.error());
   sizes_.clear();
@@ -128,7 +112,7 @@ Result<void> FileSeries::open_newest() {
   if (content_ == Content::blocks) return open_next();
   const auto path = path_of(number_);
   const int file = ::open(path.c_str(), O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
-  if (file < 0) return failed("open", path, errno);
+  if (file < 0) return io_error("open", path, errno);
   descriptor_ = file;
   char last = '\n';
   const auto size = sizes_[number_];
@@ -141,7 +125,7 @@ Result<void> FileSeries::open_next() {
   ++number_;
   const auto path = path_of(number_);
   const int file = ::open(path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (file < 0) return failed("open", path, errno);
+  if (file < 0) return io_error("open", path, errno);
   descriptor_ = file;
   sizes_[number_] = 0;
   torn_ = false;
@@ -165,7 +149,15 @@ void FileSeries::drop_old(const Limits& limits) {
   if (sizes_.size() < 2) return;
   struct stat status{};
   if (::stat(path_of(sizes_.begin()->first).c_str(), &status) != 0) return;
-  if (clock.wall() - time_of(status.st_mtim) > limits.max_age) remove_oldest();
+
+  const auto age = clock.wall() - time_of(status.st_mtim);
+  if (age <= limits.max_age || age - limits.max_age < kImplausibleAge) {
+    doubted_.reset();
+  } else if (!doubted_) {
+    doubted_ = clock.steady();
+    log::warning("the clock is far ahead of the stored files; keeping them", {{"directory", directory_}});
+  }
+  if ((doubted_ ? clock.steady() - *doubted_ : age) > limits.max_age) remove_oldest();
 }
 
 Result<void> FileSeries::append(std::string_view added, const Limits& limits) {
@@ -191,7 +183,7 @@ Result<void> FileSeries::append(std::string_view added, const Limits& limits) {
     // A partial line could not be read.
     torn_ = written > 0 && ::ftruncate(descriptor_, static_cast<off_t>(before)) != 0;
     sizes_[number_] = torn_ ? before + written : before;
-    return failed("write", path_of(number_), error);
+    return io_error("write", path_of(number_), error);
   }
   torn_ = false;
   sizes_[number_] = before + whole.size();

@@ -14,6 +14,9 @@
 /// are deleted first. All calls block, so they run on a worker or in a command.
 namespace qw::storage {
 
+/// Data that is this much older than expected suggests that the clock is wrong, or was.
+inline constexpr Nanoseconds kImplausibleAge = std::chrono::days(300);
+
 struct SeriesFile {
   std::uint64_t number = 0;
   std::string path;
@@ -69,6 +72,7 @@ class FileSeries {
   std::map<std::uint64_t, std::size_t> sizes_;  ///< of all files, the open one among them
   bool torn_ = false;                           ///< the last line has no end
   std::optional<SteadyTime> dropped_;
+  std::optional<SteadyTime> doubted_;  ///< since when the age of the oldest file is implausible
 };
 
 }  // namespace qw::storage

@@ -11,11 +11,6 @@
 namespace qw::storage {
 namespace {
 
-std::unexpected<Error> failed(std::string_view what, const std::string& path, int error) {
-  return fail(ErrorKind::internal,
-              fmt::format("{} {}: {}", what, path, std::generic_category().message(error)));
-}
-
 /// A descriptor that is closed whatever happens.
 class File {
  public:
@@ -33,23 +28,35 @@ class File {
 
 Result<void> write_synced(const std::string& path, std::string_view bytes) {
   const File file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (file.get() < 0) return failed("open", path, errno);
-  while (!bytes.empty()) {
-    const auto written = ::write(file.get(), bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return failed("write", path, errno);
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-  }
-  if (::fsync(file.get()) != 0) return failed("fsync", path, errno);
+  if (file.get() < 0) return io_error("open", path, errno);
+  if (const int error = write_all(file.get(), bytes).second; error != 0)
+    return io_error("write", path, error);
+  if (::fsync(file.get()) != 0) return io_error("fsync", path, errno);
   return {};
 }
 
 }  // namespace
 
+std::unexpected<Error> io_error(std::string_view what, const std::string& path, int error) {
+  return fail(ErrorKind::internal,
+              fmt::format("{} {}: {}", what, path, std::generic_category().message(error)));
+}
+
+std::pair<std::size_t, int> write_all(int file, std::string_view bytes) {
+  std::size_t done = 0;
+  while (done < bytes.size()) {
+    const auto written = ::write(file, bytes.data() + done, bytes.size() - done);
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return {done, errno};
+    done += static_cast<std::size_t>(written);
+  }
+  return {done, 0};
+}
+
 Result<void> sync_directory(const std::string& path) {
   const File directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (directory.get() < 0) return failed("open", path, errno);
-  if (::fsync(directory.get()) != 0) return failed("fsync", path, errno);
+  if (directory.get() < 0) return io_error("open", path, errno);
+  if (::fsync(directory.get()) != 0) return io_error("fsync", path, errno);
   return {};
 }
 
@@ -60,7 +67,7 @@ Result<void> replace_file(const std::string& path, std::string_view bytes) {
     ::unlink(temporary.c_str());
     return written;
   }
-  if (::rename(temporary.c_str(), path.c_str()) != 0) return failed("rename", temporary, errno);
+  if (::rename(temporary.c_str(), path.c_str()) != 0) return io_error("rename", temporary, errno);
   const auto slash = path.rfind('/');
   return sync_directory(slash == std::string::npos ? "." : path.substr(0, std::max<std::size_t>(slash, 1)));
 }

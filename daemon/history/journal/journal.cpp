@@ -159,7 +159,7 @@ Task<Result<Found>> Journal::search(Search wanted) const {
   auto found = newest_of(*in_memory, wanted);
   if (!self.keeps()) co_return found;
   if (!in_memory->empty()) {
-    const auto whole_from = in_memory->front().at + kToldLate;
+    const auto whole_from = self.newest.front().at + kToldLate;
     const bool enough = found.older_than && *found.older_than >= whole_from;
     if (enough || wanted.since >= whole_from) co_return found;
   }

@@ -123,7 +123,8 @@ class Collector {
 
   bool take(std::string_view line) {
     auto event = decode_event(line);
-    if (!event) return true;
+    // Events from a time when the clock was years behind must not end the search.
+    if (!event || event->at < std::max(earliest(), WallTime()) - storage::kImplausibleAge) return true;
     oldest_ = event->at;
     const bool enough = events_.size() > search_.limit && event->at < events_[search_.limit].at - kToldLate;
     const bool too_many = events_.size() > 2 * search_.limit + kSpare;

@@ -44,17 +44,49 @@ Week::State worse_state(const Week::State& earlier, const Week::State& later) {
           .lag = std::max(earlier.lag, later.lag)};
 }
 
-void append_state(std::vector<Week::Run>& runs, std::uint32_t slot, Week::State state) {
-  if (!runs.empty() && runs.back().first + runs.back().length > slot) {
-    slot = runs.back().first + runs.back().length - 1;
-    state = worse_state(runs.back().state, state);
-    if (--runs.back().length == 0) runs.pop_back();
+std::uint32_t end_of_run(const Week::Run& run) {
+  return run.first + run.length;
+}
+
+/// The first sample of a slot replaces what was stored there before the clock was set back.
+void put_state(std::vector<Week::Run>& runs, WallTime time, Week::State state) {
+  const auto slot = slot_at(time);
+  auto next = std::ranges::upper_bound(runs, slot, {}, end_of_run);
+  if (next != runs.end() && next->first <= slot) {
+    const auto old = *next;
+    if (slot_at(time - History::kSlot) == slot) state = worse_state(old.state, state);
+    next = runs.erase(next);
+    if (end_of_run(old) > slot + 1)
+      next = runs.insert(next, {slot + 1, end_of_run(old) - slot - 1, old.state});
+    if (old.first < slot) next = runs.insert(next, {old.first, slot - old.first, old.state}) + 1;
   }
-  if (!runs.empty() && runs.back().first + runs.back().length == slot && runs.back().state == state) {
-    ++runs.back().length;
+
+  if (next != runs.begin() && end_of_run(next[-1]) == slot && next[-1].state == state) {
+    ++next[-1].length;
   } else {
-    runs.push_back({.first = slot, .length = 1, .state = state});
+    runs.insert(next, {.first = slot, .length = 1, .state = state});
   }
+}
+
+/// The runs of all targets, by descending end.
+std::vector<Week::Run> newest_runs_first(const Week& week) {
+  std::vector<Week::Run> runs;
+  for (const auto& [id, target] : week.targets)
+    runs.insert(runs.end(), target.runs.begin(), target.runs.end());
+  std::ranges::sort(runs, std::greater(), end_of_run);
+  return runs;
+}
+
+/// Goes back from `slot` by up to `count` slots that have data.
+std::uint32_t count_back(const std::vector<Week::Run>& newest_first, std::uint32_t slot,
+                         std::uint32_t count) {
+  for (const auto& run : newest_first) {
+    if (count == 0 || run.first >= slot) continue;
+    const auto end = std::min(end_of_run(run), slot);
+    slot = end - std::min(end - run.first, count);
+    count -= end - slot;
+  }
+  return slot;
 }
 
 /// Keeps the slots from `first` up to and including `last`, and the names that they use.
@@ -71,12 +103,17 @@ void keep_between(Week::Target& target, std::uint32_t first, std::uint32_t last)
   std::erase_if(target.runs, [](const Week::Run& run) { return run.length == 0; });
 }
 
-void drop_old_slots(Week& week, std::uint32_t newest) {
+void drop_old_slots(Week& week, const std::vector<Week::Run>& newest_first, std::uint32_t now) {
   constexpr std::uint32_t kSixHours = 72;
+  const auto newest = newest_first.empty() ? now : end_of_run(newest_first.front()) - 1;
+  week.updates_ahead = newest > now ? week.updates_ahead + 1 : 0;
+
   for (auto kept = Week::kSlots;; kept -= kSixHours) {
+    const auto first = count_back(newest_first, now, kept);
+    const auto last = week.updates_ahead > Week::kSlots || kept == kSixHours ? now : newest;
     std::size_t runs = 0;
     for (auto& [id, target] : week.targets) {
-      keep_between(target, newest - std::min(newest, kept), newest);
+      keep_between(target, first, last);
       runs += target.runs.size();
     }
     if (runs <= Week::kMaxRuns || kept == kSixHours) break;
@@ -137,14 +174,19 @@ std::optional<WallTime> oldest_sample(const History& history, WallTime end) {
 }  // namespace
 
 void add_history(Week& week, const History& history, WallTime end) {
-  const auto complete = end_of_slot(History::kSlots - 2, end);
-  // After a step of the clock, what lies in the future cannot be placed.
-  week.until = std::min(week.until, complete);
-  drop_old_slots(week, slot_at(complete));
+  const auto complete = std::max(end_of_slot(History::kSlots - 2, end), WallTime());
+  const auto runs = newest_runs_first(week);
+  drop_old_slots(week, runs, slot_at(complete));
+
+  // After the clock was set back, the whole history is added again at its new time.
+  if (week.until > complete + Week::kSlot) week.until = {};
   if (const auto oldest = oldest_sample(history, end); oldest && *oldest > week.until) {
-    week.stopped = week.until;
+    // `until` is before the newest data if the clock was behind at the last update.
+    const WallTime last_slot(Week::kSlot * count_back(runs, slot_at(*oldest) + 1, 1));
+    week.stopped = last_slot > *oldest ? week.until : std::max(week.until, last_slot);
     week.started = *oldest;
   }
+
   for (const auto& [id, recent] : history.targets) {
     if (week.targets.size() >= Week::kMaxTargets && !week.targets.contains(id)) continue;
     auto& target = week.targets[id];
@@ -158,7 +200,7 @@ void add_history(Week& week, const History& history, WallTime end) {
         const auto name = sanitize(name_of_leader(recent, recent.leader.at(i)), Week::kLongestName);
         state.leader.name = index_of_name(target.leader_names, name, Week::kMaxLeaderNames);
       }
-      append_state(target.runs, slot_at(middle), state);
+      put_state(target.runs, middle, state);
     }
   }
   week.until = complete;
@@ -172,11 +214,13 @@ History::Target history_of(const TargetId& target, const Week* week, const Histo
   const bool is_recent = history != nullptr && history->targets.contains(target);
   if (is_recent)
     fine_from -= std::min<Nanoseconds>(history->end - history->began, History::kSlot * History::kSlots);
+
   if (week != nullptr && week->targets.contains(target)) {
     const auto& kept = week->targets.at(target);
     for (const auto& [first, slots, state] : kept.runs) {
       const WallTime from(Week::kSlot * first);
-      const auto to = std::min<WallTime>({from + Week::kSlot * slots, fine_from, week->until});
+      auto to = std::min<WallTime>(from + Week::kSlot * slots, fine_from);
+      if (to - week->until <= Week::kSlot) to = std::min(to, week->until);
       for (const auto& [begins, ends] :
            {std::pair(from, std::min(to, week->stopped)), std::pair(std::max(from, week->started), to)}) {
         if (begins < ends)
@@ -185,6 +229,7 @@ History::Target history_of(const TargetId& target, const Week* week, const Histo
       }
     }
   }
+
   if (!is_recent) return std::move(plot.out);
   const auto& recent = history->targets.at(target);
   for (std::size_t i = 0; i < History::kSlots; ++i) {

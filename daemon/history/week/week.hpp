@@ -43,11 +43,13 @@ struct Week {
   std::map<TargetId, Target> targets;
   /// The time before this process started in which no daemon ran. It may be part of a slot. Not saved.
   WallTime stopped = {}, started = {};
+  std::uint32_t updates_ahead = 0;  ///< consecutive updates that found slots in the future; not saved
   bool operator==(const Week&) const = default;
 };
 using WeekPtr = std::shared_ptr<const Week>;
 
-/// Adds the complete slots of `history` that the week lacks. `end` is History::end as wall time.
+/// Adds the complete slots of `history` that the week lacks. `end` is History::end as wall time. The clock
+/// may be wrong, so old slots expire only as new ones are added, and future slots after a week of updates.
 void add_history(Week& week, const History& history, WallTime end);
 
 /// The `length` before `end` in 120 slots, each with the worst of the time that it covers. `week` and

@@ -1,18 +1,18 @@
 #pragma once
-#include <cstddef>
 #include <string>
 #include <string_view>
 
-#include "daemon/core/base/error.hpp"
+#include "daemon/core/files/stored_file.hpp"
 #include "daemon/history/week/week.hpp"
 
 /// The file `history` in the storage directory. daemon/web/pages/README.md describes its format.
 namespace qw::status {
 
-/// Above what the limits of a Week allow.
-inline constexpr std::size_t kMaxWeekBytes = 16U << 20U;
+/// The size is above what the limits of a Week allow.
+inline constexpr storage::Format kWeekFormat{"quorumwatch-history",
+                                             [](std::string_view) { return 16UZ << 20U; }};
 
 std::string print_week(const Week& week);
-Result<Week> parse_week(std::string_view text);
+storage::Parsed<Week> parse_week(std::string_view text);
 
 }  // namespace qw::status

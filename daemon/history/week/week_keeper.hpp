@@ -3,7 +3,7 @@
 #include <string>
 
 #include "daemon/core/async/worker.hpp"
-#include "daemon/history/week/week.hpp"
+#include "daemon/history/week/week_file.hpp"
 
 namespace qw {
 
@@ -28,10 +28,10 @@ class WeekKeeper {
   const status::WeekPtr& week() const { return week_; }
 
  private:
-  Task<void> load();
+  Task<void> load(SteadyTime deadline);
 
   Parts parts_;
-  std::string file_;
+  std::shared_ptr<storage::StoredFile> file_;
   status::WeekPtr week_;
 };
 

@@ -1,14 +1,10 @@
 #include "daemon/targets/discovery/pod_feeds.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "config/files.hpp"
 #include "daemon/core/base/log.hpp"
-#include "daemon/core/files/replace_file.hpp"
 
 namespace qw::members {
 namespace {
@@ -56,6 +52,7 @@ Task<Feeds> PodFeeds::prepare(const config::Config& config, Feeds before) {
     }
     feeds.push_back(std::move(feed));
   }
+
   std::vector<Task<bool>> lists;
   for (const auto& feed : added)
     lists.push_back(PodFeed::start(feed, tools_, tools_.clock.steady() + kFirstListTimeout));
@@ -89,26 +86,24 @@ Task<void> PodFeeds::stop() {
   for (const auto& tasks : ending) co_await tasks->join();
 }
 
-Task<SavedPods> PodFeeds::load() const {
+Task<SavedPods> PodFeeds::load() {
   if (tools_.storage.empty()) co_return SavedPods();
-  const auto path = fmt::format("{}/{}", tools_.storage, kPodStateFile);
-  auto job = [path]() -> Result<SavedPods> {
-    if (config::stamp_of(path) == config::FileStamp()) return SavedPods();
-    const auto text = config::read_text_file(path, kMaxPodStateBytes);
-    if (!text) return std::unexpected(text.error());
-    return parse_pod_state(*text);
-  };
+  auto job = [writer = writer_] { return writer->file.read(parse_pod_state, print_pod_state); };
   auto loading =
-      async::run(&tools_.disk, std::move(job), {.lane = "read " + path, .timeout = kPodStateTimeout});
+      async::run(&tools_.disk, std::move(job), {.lane = writer_->file.path(), .timeout = kPodStateTimeout});
   auto saved = co_await std::move(loading);
-  if (saved) co_return std::move(*saved);
-  log::warning("cannot read the saved Pod lists", {{"file", path}, {"reason", saved.error().message()}});
+  read_failed_ = !saved;
+  if (saved) co_return std::move(saved->value).value_or(SavedPods());
+  writer_->file.give_up(saved.error().message());
   co_return SavedPods();
 }
 
 void PodFeeds::save(const Feeds& feeds) {
-  if (tools_.storage.empty()) return;
-  const auto path = fmt::format("{}/{}", tools_.storage, kPodStateFile);
+  // Until the API server responds, an unread file is more useful than empty lists.
+  const auto is_empty = [](const auto& feed) { return feed->pods().groups().empty(); };
+  if (tools_.storage.empty() || (read_failed_ && std::ranges::all_of(feeds, is_empty))) return;
+
+  const auto& path = writer_->file.path();
   const auto note_failure = [writer = writer_, path](const std::string& why) {
     if (!writer->failed.exchange(true))
       log::warning("cannot save the Pod lists", {{"file", path}, {"reason", why}});
@@ -118,16 +113,18 @@ void PodFeeds::save(const Feeds& feeds) {
       note_failure("the file system does not respond");
     return;
   }
+
   decltype(saved_) revisions;
   for (const auto& feed : feeds) revisions.emplace(feed, feed->pods().revision());
   if (revisions == saved_ && !writer_->failed) return;
+
   SavedPods state;
   for (const auto& feed : feeds) state.emplace(query_key(feed->source()), feed->pods());
   saved_ = std::move(revisions);
   write_started_ = tools_.clock.steady();
   writer_->busy = true;
-  auto job = [writer = writer_, path, note_failure, state = std::move(state)] {
-    if (const auto written = storage::replace_file(path, print_pod_state(state))) {
+  auto job = [writer = writer_, note_failure, state = std::move(state)] {
+    if (const auto written = writer->file.write(print_pod_state(state))) {
       writer->failed = false;
     } else {
       note_failure(written.error().message());

@@ -37,17 +37,19 @@ class PodFeeds {
  private:
   /// Shared with the job that writes the state file.
   struct Writer {
+    explicit Writer(const std::string& directory) : file(directory + "/pods.state", kPodFormat) {}
+    storage::StoredFile file;
     std::atomic<bool> busy = false, failed = false;
   };
-  Task<SavedPods> load() const;
+  Task<SavedPods> load();
 
   Tools tools_;
   std::map<std::shared_ptr<PodFeed>, std::unique_ptr<async::TaskGroup>> running_;
   std::vector<std::unique_ptr<async::TaskGroup>> ending_;
   std::map<std::shared_ptr<PodFeed>, std::uint64_t> saved_;  ///< the revisions of the last write
-  std::shared_ptr<Writer> writer_ = std::make_shared<Writer>();
+  std::shared_ptr<Writer> writer_ = std::make_shared<Writer>(tools_.storage);
   SteadyTime write_started_;
-  bool stopped_ = false;
+  bool stopped_ = false, read_failed_ = false;
 };
 
 }  // namespace qw::members

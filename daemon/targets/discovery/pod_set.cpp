@@ -71,7 +71,7 @@ void PodSet::drop_old_groups(WallTime now) {
   }
   std::ranges::sort(empty, std::greater<>());
   for (std::size_t i = 0; i < empty.size(); ++i) {
-    if (i >= kMaxEmptyGroups || now - empty[i].first > config::kLongestForgetAfter)
+    if (i >= kMaxEmptyGroups || abs(now - empty[i].first) > config::kLongestForgetAfter)
       groups_.erase(empty[i].second);
   }
 }
@@ -96,7 +96,8 @@ std::vector<Pod> PodSet::members(std::string_view group, WallTime now) const {
 std::vector<std::string> PodSet::group_names(WallTime now, Nanoseconds forget_after) const {
   std::vector<std::string> out;
   for (const auto& [name, group] : groups_) {
-    if (!name.empty() && (!group.pods.empty() || now - group.emptied < forget_after)) out.push_back(name);
+    if (!name.empty() && (!group.pods.empty() || abs(now - group.emptied) < forget_after))
+      out.push_back(name);
   }
   return out;
 }

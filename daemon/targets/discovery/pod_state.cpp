@@ -4,18 +4,16 @@
 
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "daemon/core/base/kubernetes_names.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/files/records.hpp"
 
 namespace qw::members {
 namespace {
 
-constexpr std::string_view kPodStateHeader = "quorumwatch-pods 1";
-
-std::optional<wire::KubernetesPod> pod_in(const std::vector<std::string_view>& fields) {
+std::optional<wire::KubernetesPod> pod_in(storage::Record fields) {
   if (fields.size() < 7 || !kubernetes::is_object_name(fields[1])) return std::nullopt;
   wire::KubernetesPod pod;
   pod.name = fields[1];
@@ -35,7 +33,7 @@ std::string query_key(const config::PodSource& source) {
 }
 
 std::string print_pod_state(const SavedPods& saved) {
-  auto out = fmt::format("{}\n", kPodStateHeader);
+  auto out = fmt::format("{} 1\n", kPodFormat.name);
   for (const auto& [query, set] : saved) {
     out += fmt::format("query\t{}\n", query);
     for (const auto& [value, group] : set.groups()) {
@@ -50,36 +48,38 @@ std::string print_pod_state(const SavedPods& saved) {
   return out;
 }
 
-Result<SavedPods> parse_pod_state(std::string_view text) {
-  const auto lines = split(text, '\n');
-  if (lines.empty() || lines.front() != kPodStateHeader)
-    return fail(ErrorKind::protocol, fmt::format("the file does not begin with '{}'", kPodStateHeader));
+storage::Parsed<SavedPods> parse_pod_state(std::string_view text) {
   std::map<std::string, PodSet::Groups> queries;
   PodSet::Groups* groups = nullptr;
   PodSet::Groups::value_type* group = nullptr;
-  for (std::size_t i = 1; i < lines.size(); ++i) {
-    const auto fields = split(lines[i], '\t');
-    const auto invalid = [i] { return fail(ErrorKind::protocol, fmt::format("line {} is invalid", i + 1)); };
-    const auto record = fields.empty() ? std::string_view() : fields.front();
-    if (record == "query") {
-      if (fields.size() < 5) return invalid();
+  auto damage = storage::read_records(text, kPodFormat.name, '\t', [&](storage::Record fields) {
+    const auto record = fields.front();
+    if (record == "query" && fields.size() >= 5) {
       groups = &queries[fmt::format("{}\t{}\t{}\t{}", fields[1], fields[2], fields[3], fields[4])];
       group = nullptr;
     } else if (record == "group") {
+      group = nullptr;
       const auto emptied = fields.size() < 3 ? std::nullopt : parse_timestamp(fields[2]);
-      if (groups == nullptr || !emptied) return invalid();
+      if (groups == nullptr || !emptied) return false;
       group = &*groups->try_emplace(std::string(fields[1])).first;
       group->second.emptied = *emptied;
     } else if (record == "pod") {
       auto pod = pod_in(fields);
-      if (group == nullptr || !pod) return invalid();
+      if (group == nullptr || !pod) return false;
       pod->group = group->first;
       group->second.pods.insert_or_assign(pod->name, *pod);
+    } else if (record == "query" || !storage::is_well_formed(fields)) {
+      // The following Pods may belong to another cluster, and would look like a split brain in this one.
+      groups = nullptr;
+      group = nullptr;
+      return false;
     }
-  }
+    return true;
+  });
+
   SavedPods out;
   for (auto& [query, content] : queries) out.emplace(query, PodSet(std::move(content)));
-  return out;
+  return {.value = std::move(out), .damage = std::move(damage)};
 }
 
 }  // namespace qw::members

@@ -1,11 +1,10 @@
 #pragma once
-#include <cstddef>
 #include <map>
 #include <string>
 #include <string_view>
 
 #include "config/pod_source.hpp"
-#include "daemon/core/base/error.hpp"
+#include "daemon/core/files/stored_file.hpp"
 #include "daemon/targets/discovery/pod_set.hpp"
 
 /// The last Pod lists in the storage directory, so that a restart loses no member and no target while the API
@@ -19,14 +18,13 @@
 ///     pod    NAME  ADDRESS  NODE  STOPPED  GRACE_ENDS  FAILED_BEFORE_DELETION
 namespace qw::members {
 
-inline constexpr std::string_view kPodStateFile = "pods.state";
-inline constexpr std::size_t kMaxPodStateBytes = 32 << 20;
+inline constexpr storage::Format kPodFormat{"quorumwatch-pods", [](std::string_view) { return 32UZ << 20U; }};
 
 /// By query_key().
 using SavedPods = std::map<std::string, PodSet>;
 
 std::string query_key(const config::PodSource& source);
 std::string print_pod_state(const SavedPods& saved);
-Result<SavedPods> parse_pod_state(std::string_view text);
+storage::Parsed<SavedPods> parse_pod_state(std::string_view text);
 
 }  // namespace qw::members

@@ -139,15 +139,15 @@ TEST(StateStore, SetsAsideWhatIsDamaged) {
   const StateStore store(file.substr(0, file.rfind('/')));
   const auto damaged = store.load();
   ASSERT_TRUE(damaged);
-  EXPECT_FALSE(damaged->state);
-  EXPECT_EQ(damaged->set_aside, "not an alert state file, or an unsupported version");
+  EXPECT_FALSE(damaged->value);
+  EXPECT_EQ(damaged->damage, "not an alert state file, or an unsupported version");
   rules::SavedState state;
   state.at = 7;
   ASSERT_TRUE(store.save(state));
   ASSERT_TRUE(StateStore(store).save(rules::SavedState())) << "an older one, whose worker was slow";
   const auto read = store.load();
   ASSERT_TRUE(read);
-  EXPECT_EQ(*read->state, state);
+  EXPECT_EQ(*read->value, state);
   EXPECT_FALSE(StateStore("/nowhere/at/all").save(state));
 }
 

@@ -116,6 +116,28 @@ TEST_F(BookmarksOnDisk, AReadThatNeverEndsIsGivenUp) {
   EXPECT_TRUE(load(bookmarks));
 }
 
+TEST_F(BookmarksOnDisk, AFileThatWasGivenUpIsSetAsideBeforeTheNextWrite) {
+  auto before = loaded();
+  before.values()["identity"] = "stored";
+  save(before);
+  settle();
+
+  freeze();
+  auto restarted = start();
+  EXPECT_FALSE(load(restarted));
+  clock_.now += 2 * disk_.timeout();
+  EXPECT_TRUE(load(restarted));
+  restarted.values()["identity"] = "new";
+  save(restarted);
+  thaw();
+
+  std::vector<std::string> names;
+  for (const auto& entry : std::filesystem::directory_iterator(storage_ + "/bookmarks"))
+    names.push_back(entry.path());
+  EXPECT_THAT(names, testing::Contains(testing::HasSubstr(".unread-")));
+  EXPECT_EQ(loaded().values(), restarted.values());
+}
+
 TEST_F(BookmarksOnDisk, AFailedWriteIsReportedAndRepeated) {
   storage_ = scratch_.path("missing");
   auto bookmarks = loaded();

@@ -130,8 +130,9 @@ TEST(Events, HaveTheSameContentWhenOnlyTheSendTimeDiffers) {
 }
 
 TEST(Bookmarks, VersionOneIsReadButForALineThatWasCut) {
-  EXPECT_EQ(Bookmarks::parse("quorumwatch-bookmarks 1\r\n0 17\r\n1 2"), (Bookmarks::Values{{"0", "17"}}));
-  EXPECT_TRUE(Bookmarks::parse("0 17\n1 2\n").empty());
+  EXPECT_EQ(Bookmarks::parse("quorumwatch-bookmarks 1\r\n0 17\r\n1 2").value,
+            (Bookmarks::Values{{"0", "17"}}));
+  EXPECT_EQ(Bookmarks::parse("0 17\n1 2\n").damage, "line 1 is invalid (1 in total)");
 }
 
 }  // namespace

@@ -42,8 +42,8 @@ class StateKeeperTest : public testing::Test {
   /// The time in the state file. Empty if there is no file.
   std::optional<rules::Millis> saved_at() const {
     const auto loaded = StateStore(directory_).load();
-    if (!loaded || !loaded->state) return std::nullopt;
-    return loaded->state->at;
+    if (!loaded || !loaded->value) return std::nullopt;
+    return loaded->value->at;
   }
   double save_errors() const { return static_cast<double>(metrics_.save_errors); }
 
@@ -76,7 +76,7 @@ TEST_F(StateKeeperTest, AStateThatWasNotReadInTimeIsKeptUntilItIsOutdated) {
   before.at = 7;
   ASSERT_TRUE(StateStore(directory_).save(before));
   const auto keeper = this->keeper(directory_);
-  test::BlockedLane hung(pool_, StateStore(directory_).file());
+  test::BlockedLane hung(pool_, StateStore(directory_).file().path());
   std::optional<rules::SavedState> state;
   const auto began = clock_.steady();
   finish(restore(*keeper, state));
@@ -97,7 +97,7 @@ TEST_F(StateKeeperTest, ASaveThatTimesOutIsAnError) {
   const auto keeper = this->keeper(directory_, disk);
   std::optional<rules::SavedState> state;
   finish(restore(*keeper, state));
-  test::BlockedLane hung(disk, StateStore(directory_).file());
+  test::BlockedLane hung(disk, StateStore(directory_).file().path());
   finish(keeper->save());
   finish(keeper->save());
   EXPECT_EQ(save_errors(), 2);

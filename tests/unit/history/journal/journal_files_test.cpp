@@ -103,7 +103,7 @@ TEST(JournalFiles, OldFilesGoButNotAllAtOnce) {
   fs::create_directory(folder);
   for (const auto* name : {"00000001.jsonl", "00000002.jsonl", "00000003.jsonl"}) {
     std::ofstream(folder + "/" + name) << line(1);
-    fs::last_write_time(folder + "/" + name, fs::file_time_type::clock::now() - std::chrono::days(400));
+    fs::last_write_time(folder + "/" + name, fs::file_time_type::clock::now() - std::chrono::days(40));
   }
   JournalFiles files(folder);
   ASSERT_TRUE(files.append(line(2), {}));
@@ -111,6 +111,16 @@ TEST(JournalFiles, OldFilesGoButNotAllAtOnce) {
   files.touch({});
   EXPECT_FALSE(fs::exists(folder + "/00000001.jsonl"));
   EXPECT_TRUE(fs::exists(folder + "/00000002.jsonl")) << "a clock that is wrong must not empty the journal";
+}
+
+TEST(JournalFiles, AClockThatIsAYearAheadDeletesNothing) {
+  const Scratch scratch;
+  for (const auto* name : {"00000001.jsonl", "00000002.jsonl"}) {
+    std::ofstream(scratch.path(name)) << line(1);
+    fs::last_write_time(scratch.path(name), fs::file_time_type::clock::now() - std::chrono::days(365));
+  }
+  ASSERT_TRUE(JournalFiles(scratch.path("")).append(line(2), {}));
+  EXPECT_TRUE(fs::exists(scratch.path("00000001.jsonl")));
 }
 
 TEST(JournalFiles, AFolderThatIsDeletedIsMadeAgain) {

@@ -96,11 +96,12 @@ TEST(PodReplies, OtherJsonIsNoEmptyList) {
 }
 
 TEST(PodState, ReadsVersion1WithRecordsAndFieldsOfLaterReleases) {
-  const auto saved = parse_pod_state(
+  const auto [saved, damage] = parse_pod_state(
       "quorumwatch-pods 1\nquery\t\tshop\tapp=db\tcluster\ngroup\ta\t1970-01-01T00:00:00Z\n"
       "pod\ta-1\t10.0.0.1\tnode-a\t\t2026-01-01T11:00:00Z\t0\tmore\nfuture\tx\ngroup\tb\t2026-01-01T11:30:"
       "00Z\n");
   ASSERT_TRUE(saved);
+  EXPECT_EQ(damage, "");
   config::PodSource source;
   source.namespace_name = "shop";
   source.selector = "app=db";
@@ -111,8 +112,22 @@ TEST(PodState, ReadsVersion1WithRecordsAndFieldsOfLaterReleases) {
       set.members("a", kNoon),
       ElementsAre(
           Pod{.name = "a-1", .address = "10.0.0.1", .node = "node-a", .no_address = "", .overdue = true}));
-  EXPECT_EQ(parse_pod_state(print_pod_state(*saved)).value().at(query_key(source)).groups(), set.groups());
-  EXPECT_FALSE(parse_pod_state("quorumwatch-pods 1\npod\ta-1\n"));
+  EXPECT_EQ(parse_pod_state(print_pod_state(*saved)).value.value().at(query_key(source)).groups(),
+            set.groups());
+  EXPECT_NE(parse_pod_state("quorumwatch-pods 1\npod\ta-1\n").damage, "");
+  EXPECT_THAT(set.group_names(kNoon - hours(24 * 365), hours(1)), ElementsAre("a"))
+      << "emptied by a clock that was ahead";
+}
+
+TEST(PodState, ALostLineMovesNoPodToAnotherCluster) {
+  const std::string head =
+      "quorumwatch-pods "
+      "1\nquery\t\tshop\tapp=db\tcluster\ngroup\ta\t1970-01-01T00:00:00Z\npod\ta-1\t10.0.0.1\tn\t\t\t0\n";
+  for (const auto* lost : {"###\n", "group\tb\n", "query\t\n", "\xFF\ngroup\ta\t1970-01-01T00:00:00Z\n"}) {
+    const auto saved = parse_pod_state(head + lost + "pod\tb-1\t10.0.0.2\tn\t\t\t0\n").value;
+    ASSERT_TRUE(saved);
+    EXPECT_EQ(saved->begin()->second.size(), 1U) << lost;
+  }
 }
 
 TEST(PodSet, APodThatTerminatesForDaysIsProbedAgainAfterMinutes) {

@@ -37,7 +37,7 @@ class StatusWeek : public testing::Test {
   std::string shown(std::string_view range) const {
     View view;
     view.wall = now;
-    view.week = std::make_shared<const Week>(parse_week(print_week(week)).value());
+    view.week = std::make_shared<const Week>(parse_week(print_week(week)).value.value());
     Html html;
     write_target_history(view, id, range, html);
     EXPECT_THAT(read_markup(html.str()).problems, testing::IsEmpty());
@@ -84,15 +84,50 @@ TEST_F(StatusWeek, OneBadSampleMarksItsSlot) {
   EXPECT_THAT(shown("6h"), HasSubstr("degraded for"));
 }
 
-TEST_F(StatusWeek, TimeWithoutADaemonIsAGapAndAClockStepLosesOnlyTheFuture) {
+TEST_F(StatusWeek, TimeWithoutADaemonIsAGapAndAClockStepKeepsTheFuture) {
   pass(2h, "a:1");
   now += 2h;
   EXPECT_THAT(shown("30m"), HasSubstr("no data for this period"));
   now -= 3h;
   pass(5min, "b:1");
-  const auto& runs = week.targets.at(id).runs;
-  EXPECT_LE(WallTime(Week::kSlot * (runs.back().first + runs.back().length - 1)), now);
-  EXPECT_THAT(shown("6h"), HasSubstr("a:1"));
+  EXPECT_EQ(WallTime(Week::kSlot *
+                     (week.targets.at(id).runs.back().first + week.targets.at(id).runs.back().length)),
+            kNoon + 2h);
+  EXPECT_THAT(shown("6h"), AllOf(HasSubstr("a:1"), HasSubstr("b:1")));
+}
+
+TEST_F(StatusWeek, SurvivesAWrongClockThatIsCorrectedWithOrWithoutARestart) {
+  pass(1h, half_hour(History::Reach::none, "a:1", 0));
+  pass(6 * 24h, "b:1");
+  const auto before = week;
+  const auto then = now;
+  for (const int days : {-3650, -30, -3, 3, 30, 3650}) {
+    SCOPED_TRACE(days);
+    week = before;
+    now = then + days * 24h;
+    pass(1h, "b:1");
+    now -= days * 24h;
+    EXPECT_THAT(shown("7d"), HasSubstr("failing for"));
+    EXPECT_THAT(shown("6h"), HasSubstr("b:1"));
+
+    pass(5min, "c:1");
+    const auto running = history_of(id, &week, nullptr, now, 7 * 24h);
+    EXPECT_THAT(running.leader_names, testing::IsSupersetOf({"b:1", "c:1"}));
+    EXPECT_THAT(running.service, testing::Contains(History::Reach::none));
+    EXPECT_GE(std::ranges::count(running.service, History::Reach::all), 100);
+    EXPECT_EQ(parse_week(print_week(week)).damage, "");
+  }
+}
+
+TEST_F(StatusWeek, SlotsOfAWrongClockExpireAfterAWeek) {
+  for (const auto error : {-1000 * 24h, 2h, 1000 * 24h}) {
+    now += error;
+    pass(5min, half_hour(History::Reach::none, "misplaced:1", 0));
+    now -= error;
+  }
+  pass(7 * 24h + 1h, "a:1");
+  EXPECT_EQ(week.targets.at(id).runs.size(), 1U);
+  EXPECT_THAT(week.targets.at(id).leader_names, testing::ElementsAre("a:1"));
 }
 
 TEST_F(StatusWeek, IsBoundedHoweverOftenTargetsChange) {
@@ -115,15 +150,24 @@ TEST_F(StatusWeek, IsBoundedHoweverOftenTargetsChange) {
 
 TEST(WeekFile, ReadsVersion1WithRecordsAndFieldsOfLaterReleases) {
   const std::string head = "quorumwatch-history 1\nuntil\t1800000000\ntarget\tredis\tcache\nleader\ta:1\n";
-  const auto week = parse_week(head + "future\tx\nrun\t5999990\t10\t1\t1\t0\t6\tmore\n");
+  const auto [week, damage] = parse_week(head + "future\tx\nrun\t5999990\t10\t1\t1\t0\t6\tmore\n");
   ASSERT_TRUE(week);
+  EXPECT_EQ(damage, "");
   const Week::State state{
       .service = History::Reach::all, .leader = {.count = History::Leaders::one}, .lag = 6};
   EXPECT_THAT(week->targets.at({"redis", "cache"}).runs,
               testing::ElementsAre(Week::Run{.first = 5'999'990, .length = 10, .state = state}));
   for (const auto* run :
        {"run\t1\t1\t1\t1\t1\t0\n", "run\t1\t0\t1\t1\t0\t0\n", "run\t1\t1\t4\t1\t0\t0\n", "run\t1\t1\t1"})
-    EXPECT_THAT(parse_week(head + run).error().message(), HasSubstr("line 5")) << run;
+    EXPECT_THAT(parse_week(head + run).damage, HasSubstr("line 5")) << run;
+}
+
+TEST(WeekFile, ALostLineAttributesNothingToTheWrongTargetOrLeader) {
+  const std::string head = "quorumwatch-history 1\ntarget\tredis\tcache\nleader\ta:1\n";
+  const std::string first = "run\t10\t1\t1\t1\t0\t0\n", later = "run\t20\t1\t1\t1\t1\t0\n";
+  for (const auto& rest : {first + "###\nleader\tother:1\nrun\t20\t1\t1\t1\t0\t0\n",
+                           fmt::format("###\nleader\tc:1\n{}{}", first, later)})
+    EXPECT_EQ(parse_week(head + rest).value, parse_week(head + first).value) << rest;
 }
 
 }  // namespace
