@@ -12,6 +12,20 @@ std::tuple<std::string, std::string, std::string> key_of(const RuleGroup& group,
   return {group.name, rule.name, print_labels_of(rule)};
 }
 
+/// The group and index of the first alerting rule that `saved` belongs to. The group is null if there is
+/// none.
+std::pair<ActiveGroup*, std::size_t> find_saved_rule(const std::vector<std::shared_ptr<ActiveGroup>>& groups,
+                                                     const SavedRule& saved) {
+  for (const auto& group : groups) {
+    for (std::size_t i = 0; i < group->size(); ++i) {
+      const auto& states = group->alerts(i);
+      if (states && key_of(group->group(), states->rule()) == std::tie(saved.group, saved.rule, saved.labels))
+        return {group.get(), i};
+    }
+  }
+  return {nullptr, 0};
+}
+
 std::vector<ActiveAlert> alerts_of(const AlertStates& states) {
   std::vector<ActiveAlert> out;
   out.reserve(states.all().size());
@@ -247,14 +261,8 @@ void RuleEngine::adopt(SavedState state, const TargetId& target) {
   for (auto& rule : state.rules) {
     keep_those_of(target, rule.alerts);
     if (rule.alerts.empty()) continue;
-    for (const auto& group : groups_) {
-      for (std::size_t i = 0; i < group->size(); ++i) {
-        const auto& states = group->alerts(i);
-        if (!states || key_of(group->group(), states->rule()) != std::tie(rule.group, rule.rule, rule.labels))
-          continue;
-        group->adopt(i, std::exchange(rule.alerts, {}));
-      }
-    }
+    if (const auto [group, i] = find_saved_rule(groups_, rule); group)
+      group->adopt(i, std::move(rule.alerts));
   }
   std::erase_if(handed_over_, [&](const HandedOver& one) {
     return one.alert->system == target.system && one.alert->target == target.name;
@@ -263,19 +271,13 @@ void RuleEngine::adopt(SavedState state, const TargetId& target) {
 
 void RuleEngine::inherit(SavedState state) {
   for (auto& rule : state.rules) {
-    for (const auto& group : groups_) {
-      for (std::size_t i = 0; i < group->size() && !rule.alerts.empty(); ++i) {
-        const auto states = group->alerts(i);
-        if (!states || key_of(group->group(), states->rule()) != std::tie(rule.group, rule.rule, rule.labels))
-          continue;
-        std::erase_if(rule.alerts, [&states](const ActiveAlert& alert) {
-          const auto* const known = states->find(alert.labels);
-          return alert.state == AlertState::inactive ||
-                 (known != nullptr && known->state != AlertState::pending);
-        });
-        group->restore(i, std::exchange(rule.alerts, {}));
-      }
-    }
+    const auto [group, i] = find_saved_rule(groups_, rule);
+    if (group == nullptr || rule.alerts.empty()) continue;
+    std::erase_if(rule.alerts, [&states = *group->alerts(i)](const ActiveAlert& alert) {
+      const auto* const known = states.find(alert.labels);
+      return alert.state == AlertState::inactive || (known != nullptr && known->state != AlertState::pending);
+    });
+    group->restore(i, std::move(rule.alerts));
   }
   ++transitions_;
 }
