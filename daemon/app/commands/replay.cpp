@@ -13,7 +13,6 @@
 #include "daemon/app/commands/suggest.hpp"
 #include "daemon/app/commands/text_table.hpp"
 #include "daemon/core/base/duration.hpp"
-#include "daemon/core/base/escape.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
@@ -23,6 +22,7 @@
 #include "daemon/history/recording/files.hpp"
 #include "daemon/history/replay/replay.hpp"
 #include "daemon/targets/target_plan.hpp"
+#include "daemon/web/api/json_stream.hpp"
 
 namespace qw {
 namespace {
@@ -67,17 +67,17 @@ void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<
 
 /// One line for each alert.
 void print_fired_json(const std::vector<Fired>& all, std::ostream& out) {
-  const auto quoted = [](std::string_view text) {
-    std::string json;
-    append_json(json, text);
-    return json;
-  };
   for (const auto& fired : all) {
-    out << fmt::format(
-        R"({{"alert":{},"subject":{},"system":{},"target":{},"from":{},"to":{},"description":{},"first_step":{}}})",
-        quoted(fired.alert), quoted(fired.subject), quoted(fired.target.system), quoted(fired.target.name),
-        quoted(time_of(fired.from)), fired.to ? quoted(time_of(*fired.to)) : "null",
-        quoted(fired.description), quoted(fired.first_step));
+    out << exporting::json_object([&](exporting::JsonStream& line) {
+      line.key("alert").text(fired.alert);
+      line.key("subject").text(fired.subject);
+      line.key("system").text(fired.target.system);
+      line.key("target").text(fired.target.name);
+      line.key("from").text(time_of(fired.from));
+      line.key("to").value(fired.to ? boost::json::value(time_of(*fired.to)) : nullptr);
+      line.key("description").text(fired.description);
+      line.key("first_step").text(fired.first_step);
+    });
     out << '\n';
   }
 }

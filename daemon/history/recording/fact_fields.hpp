@@ -1,7 +1,6 @@
 #pragma once
 #include <array>
 #include <concepts>
-#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -16,6 +15,12 @@
 /// A field may be added anywhere. Existing fields must keep their name, order and default, because every
 /// later version reads old recordings (tests/unit/history/recording/old).
 namespace qw::recording {
+
+/// Between the elements of a list, and between the fields of one element, by how deep the list lies.
+inline constexpr std::string_view kBetweenElements = ",;";
+inline constexpr std::string_view kBetweenFields = ":/";
+/// These and all control characters are percent-encoded. The second set applies within lists.
+inline constexpr std::string_view kEscaped = " %", kEscapedInLists = " %,;:/";
 
 /// The kind of a text field, for anonymisation.
 enum class Text : std::uint8_t {
@@ -32,102 +37,62 @@ enum class Text : std::uint8_t {
 template <class T, class Fact>
 concept Is = std::same_as<std::remove_const_t<T>, Fact>;
 
-using Words = std::span<const std::string_view>;
-namespace words {
-inline constexpr std::array<std::string_view, 3> kClaim{"unknown", "not_leader", "leader"};
-inline constexpr std::array<std::string_view, 3> kRole{"unknown", "leader", "replica"};
-inline constexpr std::array<std::string_view, 3> kLink{"unknown", "up", "down"};
-inline constexpr std::array<std::string_view, 3> kUnit{"bytes", "entries", "timestamp"};
-inline constexpr std::array<std::string_view, 3> kReportedCause{"unknown", "planned", "unplanned"};
-inline constexpr std::array<std::string_view, 2> kFencing{"fenced", "unfenced"};
-inline constexpr std::array<std::string_view, 5> kConsumer{"unknown", "stable", "rebalancing", "empty",
-                                                           "dead"};
-inline constexpr std::array<std::string_view, 4> kAbout{"members", "offsets", "reads", "trains"};
-inline constexpr std::array<std::string_view, 6> kUse{"work",         "unread",   "parking",
-                                                      "dead_letters", "delaying", "reply"};
-inline constexpr std::array<std::string_view, 4> kUseBasis{"stated", "listed", "name", "settings"};
-inline constexpr std::array<std::string_view, 4> kQueueState{"up", "down", "gone", "unmeasured"};
-inline constexpr std::array<std::string_view, 4> kPeer{"unknown", "alive", "dead", "partitioned"};
-inline constexpr std::array<std::string_view, 3> kNameRecord{"ipv4", "ipv6", "alias"};
-inline constexpr std::array<std::string_view, 7> kHealth{"unknown", "up",       "failing",   "unchecked",
-                                                         "down",    "disabled", "unresolved"};
-inline constexpr std::array<std::string_view, 4> kExpectation{"automatic", "all_up", "one_up", "ignore"};
-inline constexpr std::array<std::string_view, 4> kBalancing{"unknown", "selections", "sessions", "nothing"};
-inline constexpr std::array<std::string_view, 4> kOutcome{"skipped", "succeeded", "refused", "unavailable"};
-inline constexpr std::array<std::string_view, 4> kClientWrites{"unreported", "none", "possible", "some"};
-}  // namespace words
-constexpr Words words_of(ClientWrites) {
-  return words::kClientWrites;
-}
-constexpr Words words_of(Operation) {
-  return kOperationNames;
-}
-constexpr Words words_of(DiskFault) {
-  return kDiskFaultNames;
-}
-constexpr Words words_of(Step) {
-  return kStepNames;
-}
-constexpr Words words_of(Outcome) {
-  return kOutcomeNames;
-}
-constexpr Words words_of(ServiceOutcome) {
-  return words::kOutcome;
-}
-constexpr Words words_of(NameRecordType) {
-  return words::kNameRecord;
-}
-constexpr Words words_of(ServerHealth) {
-  return words::kHealth;
-}
-constexpr Words words_of(BackendExpectation) {
-  return words::kExpectation;
-}
-constexpr Words words_of(Balancing) {
-  return words::kBalancing;
-}
-constexpr Words words_of(PeerState) {
-  return words::kPeer;
-}
-constexpr Words words_of(QueueUse) {
-  return words::kUse;
-}
-constexpr Words words_of(UseBasis) {
-  return words::kUseBasis;
-}
-constexpr Words words_of(QueueState) {
-  return words::kQueueState;
-}
-constexpr Words words_of(GapReason) {
-  return kGapReasonNames;
-}
-constexpr Words words_of(ErrorStep) {
-  return kErrorStepNames;
-}
-constexpr Words words_of(Claim) {
-  return words::kClaim;
-}
-constexpr Words words_of(ReportedCause) {
-  return words::kReportedCause;
-}
-constexpr Words words_of(Role) {
-  return words::kRole;
-}
-constexpr Words words_of(Link) {
-  return words::kLink;
-}
-constexpr Words words_of(PositionUnit) {
-  return words::kUnit;
-}
-constexpr Words words_of(Fencing) {
-  return words::kFencing;
-}
-constexpr Words words_of(ConsumerState) {
-  return words::kConsumer;
-}
-constexpr Words words_of(Look::About) {
-  return words::kAbout;
-}
+template <std::size_t size>
+using Words = std::array<std::string_view, size>;
+
+/// The words for the values of an enumeration, in order.
+template <class Enum>
+inline constexpr std::nullptr_t kWordsOf{};
+template <>
+inline constexpr Words<4> kWordsOf<ClientWrites>{"unreported", "none", "possible", "some"};
+template <>
+inline constexpr auto kWordsOf<Operation> = kOperationNames;
+template <>
+inline constexpr auto kWordsOf<DiskFault> = kDiskFaultNames;
+template <>
+inline constexpr auto kWordsOf<Step> = kStepNames;
+template <>
+inline constexpr auto kWordsOf<Outcome> = kOutcomeNames;
+template <>
+inline constexpr Words<4> kWordsOf<ServiceOutcome>{"skipped", "succeeded", "refused", "unavailable"};
+template <>
+inline constexpr Words<3> kWordsOf<NameRecordType>{"ipv4", "ipv6", "alias"};
+template <>
+inline constexpr Words<7> kWordsOf<ServerHealth>{"unknown", "up",       "failing",   "unchecked",
+                                                 "down",    "disabled", "unresolved"};
+template <>
+inline constexpr Words<4> kWordsOf<BackendExpectation>{"automatic", "all_up", "one_up", "ignore"};
+template <>
+inline constexpr Words<4> kWordsOf<Balancing>{"unknown", "selections", "sessions", "nothing"};
+template <>
+inline constexpr Words<4> kWordsOf<PeerState>{"unknown", "alive", "dead", "partitioned"};
+template <>
+inline constexpr Words<6> kWordsOf<QueueUse>{"work",         "unread",   "parking",
+                                             "dead_letters", "delaying", "reply"};
+template <>
+inline constexpr Words<4> kWordsOf<UseBasis>{"stated", "listed", "name", "settings"};
+template <>
+inline constexpr Words<4> kWordsOf<QueueState>{"up", "down", "gone", "unmeasured"};
+template <>
+inline constexpr auto kWordsOf<GapReason> = kGapReasonNames;
+template <>
+inline constexpr auto kWordsOf<ErrorStep> = kErrorStepNames;
+template <>
+inline constexpr Words<3> kWordsOf<Claim>{"unknown", "not_leader", "leader"};
+template <>
+inline constexpr Words<3> kWordsOf<ReportedCause>{"unknown", "planned", "unplanned"};
+template <>
+inline constexpr Words<3> kWordsOf<Role>{"unknown", "leader", "replica"};
+template <>
+inline constexpr Words<3> kWordsOf<Link>{"unknown", "up", "down"};
+template <>
+inline constexpr Words<3> kWordsOf<PositionUnit>{"bytes", "entries", "timestamp"};
+template <>
+inline constexpr Words<2> kWordsOf<Fencing>{"fenced", "unfenced"};
+template <>
+inline constexpr Words<5> kWordsOf<ConsumerState>{"unknown", "stable", "rebalancing", "empty", "dead"};
+template <>
+inline constexpr Words<4> kWordsOf<Look::About>{"members", "offsets", "reads", "trains"};
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{

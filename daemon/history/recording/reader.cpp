@@ -10,8 +10,8 @@
 
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/files/records.hpp"
 #include "daemon/history/recording/fact_fields.hpp"
-#include "daemon/history/recording/separators.hpp"
 #include "daemon/history/recording/writer.hpp"
 
 namespace qw::recording {
@@ -125,7 +125,7 @@ class Fields {
   template <class E>
     requires std::is_enum_v<E>
   static bool get(std::string_view text, E& value) {
-    const auto words = words_of(value);
+    const auto& words = kWordsOf<E>;
     const auto found = std::ranges::find(words, text);
     if (found == words.end()) return false;
     value = static_cast<E>(found - words.begin());
@@ -329,20 +329,8 @@ Reader::Reader(Parts parts) : impl_(std::make_unique<Impl>(std::move(parts))) {}
 Reader::~Reader() = default;
 
 void Reader::add(std::string_view text) {
-  auto& line = impl_->line_so_far;
-  while (!text.empty()) {
-    const auto end = text.find('\n');
-    const auto part = text.substr(0, end);
-    if (line.empty() && end != std::string_view::npos) {
-      impl_->take_line(part);
-    } else {
-      line.append(part.substr(0, kLongestLine - std::min(line.size(), kLongestLine)));
-      if (end == std::string_view::npos) return;
-      impl_->take_line(line);
-      line.clear();
-    }
-    text.remove_prefix(end + 1);
-  }
+  storage::split_lines(text, impl_->line_so_far, kLongestLine,
+                       [this](std::string_view line) { impl_->take_line(line); });
 }
 
 void Reader::end() {

@@ -3,15 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "daemon/core/base/gzip.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/history/recording/fact_fields.hpp"
-#include "daemon/history/recording/separators.hpp"
 
 namespace qw::recording {
 namespace {
@@ -83,18 +80,7 @@ class Line {
     return !value;
   }
 
-  void put(std::int64_t value) {
-    std::array<char, 24> digits;
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
-    out_.append(digits.data(), end);
-  }
-  void put(std::uint64_t value) {
-    std::array<char, 24> digits;
-    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
-    out_.append(digits.data(), end);
-  }
-  void put(std::uint32_t value) { put(std::uint64_t(value)); }
-  void put(std::int32_t value) { put(std::int64_t(value)); }
+  void put(std::integral auto value) { out_ += fmt::format_int(value).c_str(); }
   void put(bool value) { out_ += value ? '1' : '0'; }
   void put(double value) { fmt::format_to(std::back_inserter(out_), "{}", value); }
   void put(Nanoseconds value) { put(std::int64_t(value.count())); }
@@ -119,7 +105,7 @@ class Line {
   template <class E>
     requires std::is_enum_v<E>
   void put(E value) {
-    out_ += words_of(value)[static_cast<std::size_t>(value)];
+    out_ += kWordsOf<E>[static_cast<std::size_t>(value)];
   }
   template <class T>
   void put(const std::optional<T>& value) {

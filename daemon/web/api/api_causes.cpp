@@ -1,45 +1,37 @@
 #include "daemon/web/api/api_causes.hpp"
 
-#include <fmt/format.h>
-
 #include "daemon/core/base/rfc3339.hpp"
+#include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/api/query_json.hpp"
 
 namespace qw::exporting {
 namespace {
 
-std::string quoted_json(std::string_view text) {
-  std::string out;
-  append_json(out, text);
-  return out;
+void write_affected(const causes::Affected& affected, JsonStream& out) {
+  out.key("system").text(affected.target.system);
+  out.key("target").text(affected.target.name);
+  out.key("members").texts(affected.members);
+  out.key("dependents").texts(affected.dependents);
 }
 
-template <class Item, class Print>
-std::string array_json(const std::vector<Item>& items, Print print) {
-  std::string out;
-  for (const auto& item : items) out += (out.empty() ? "" : ",") + print(item);
-  return "[" + out + "]";
-}
-
-std::string affected_json(const causes::Affected& affected) {
-  return fmt::format(R"({{"system":{},"target":{},"members":{},"dependents":{}}})",
-                     quoted_json(affected.target.system), quoted_json(affected.target.name),
-                     array_json(affected.members, quoted_json), array_json(affected.dependents, quoted_json));
-}
-
-std::string cause_json(const causes::Cause& cause) {
-  return fmt::format(
-      R"({{"cause":"{}","host":{},"member":{},"since":"{}","summary":{},"evidence":{},"affected":{},"peer":{},"suspects":{},"incident":{},"episodes":{}}})",
-      name(cause.kind), quoted_json(cause.host), quoted_json(cause.member), print_timestamp(cause.since),
-      quoted_json(cause.summary), array_json(cause.evidence, quoted_json),
-      array_json(cause.affected, affected_json), quoted_json(cause.peer),
-      array_json(cause.suspects, quoted_json), quoted_json(cause.incident), cause.episodes);
+void write_cause(const causes::Cause& cause, JsonStream& out) {
+  out.key("cause").text(name(cause.kind));
+  out.key("host").text(cause.host);
+  out.key("member").text(cause.member);
+  out.key("since").text(print_timestamp(cause.since));
+  out.key("summary").text(cause.summary);
+  out.key("evidence").texts(cause.evidence);
+  out.key("affected").objects(cause.affected, write_affected);
+  out.key("peer").text(cause.peer);
+  out.key("suspects").texts(cause.suspects);
+  out.key("incident").text(cause.incident);
+  out.key("episodes").value(cause.episodes);
 }
 
 }  // namespace
 
 std::string causes_json(const causes::Causes& all) {
-  return success_json(R"({"causes":)" + array_json(all, cause_json) + "}") + '\n';
+  return success_json([&](JsonStream& out) { out.key("causes").objects(all, write_cause); }) + '\n';
 }
 
 }  // namespace qw::exporting

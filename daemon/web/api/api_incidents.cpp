@@ -1,12 +1,10 @@
 #include "daemon/web/api/api_incidents.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <utility>
 
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/api/query_json.hpp"
 #include "daemon/web/pages/incident_page.hpp"
 #include "daemon/web/pages/page.hpp"
@@ -15,39 +13,34 @@
 namespace qw::exporting {
 namespace {
 
-std::string incident_text_json(std::string_view text) {
-  std::string out;
-  append_json(out, text);
-  return out;
-}
-
-std::string incident_json(const journal::IncidentRecord& record) {
+void write_incident(const journal::IncidentRecord& record, JsonStream& out) {
   const auto& headline = record.headline;
-  std::vector<std::string> evidence;
-  for (const auto& [fact, value] : headline.evidence) {
-    if (fact == "observed") evidence.push_back(incident_text_json(value));
-  }
-  std::vector<std::string> targets;
-  targets.reserve(record.targets.size());
-  for (const auto& target : record.targets)
-    targets.push_back(fmt::format(R"({{"system":{},"target":{}}})", incident_text_json(target.system),
-                                  incident_text_json(target.name)));
   const auto ended = record.ended();
-  return fmt::format(
-      R"({{"id":{},"cause":{},"severity":"{}","subject":{},"summary":{},"since":"{}","ended":{},"episodes":{},"evidence":[{}],"affected":[{}]}})",
-      incident_text_json(record.id), incident_text_json(record.has_cause() ? headline.what : ""),
-      journal::name(headline.severity), incident_text_json(headline.subject),
-      incident_text_json(journal::timeline_entry(headline).text), print_timestamp(record.since),
-      ended ? incident_text_json(print_timestamp(*ended)) : "null", record.episodes.back().number,
-      fmt::join(evidence, ","), fmt::join(targets, ","));
+  out.key("id").text(record.id);
+  out.key("cause").text(record.has_cause() ? headline.what : "");
+  out.key("severity").text(journal::name(headline.severity));
+  out.key("subject").text(headline.subject);
+  out.key("summary").text(journal::timeline_entry(headline).text);
+  out.key("since").text(print_timestamp(record.since));
+  out.key("ended").value(ended ? boost::json::value(print_timestamp(*ended)) : nullptr);
+  out.key("episodes").value(record.episodes.back().number);
+
+  out.key("evidence").array([&] {
+    for (const auto& [fact, value] : headline.evidence) {
+      if (fact == "observed") out.text(value);
+    }
+  });
+  out.key("affected").objects(record.targets, [](const TargetId& target, JsonStream& entry) {
+    entry.key("system").text(target.system);
+    entry.key("target").text(target.name);
+  });
 }
 
 std::string incidents_json(const journal::FoundIncidents& found) {
-  std::string list;
-  for (const auto& record : found.latest) list += (list.empty() ? "" : ",") + incident_json(record);
   std::vector<std::string> warnings;
   if (!found.warning.empty()) warnings.push_back(found.warning);
-  return success_json(R"({"incidents":[)" + list + "]}", warnings) + '\n';
+  const auto data = [&](JsonStream& out) { out.key("incidents").objects(found.latest, write_incident); };
+  return success_json(data, warnings) + '\n';
 }
 
 }  // namespace

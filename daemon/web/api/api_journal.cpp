@@ -9,6 +9,7 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event_json.hpp"
+#include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/api/query_json.hpp"
 #include "daemon/web/server/form.hpp"
 
@@ -54,14 +55,14 @@ Result<journal::Search> read_search(std::string_view query, WallTime now) {
 }
 
 std::string json_of(const journal::Found& found, const std::vector<std::string>& warnings) {
-  std::string data = R"({"events":[)";
-  for (const auto& event : found.events) {
-    if (&event != &found.events.front()) data += ',';
-    data += journal::encode_event(event);
-  }
-  data += fmt::format(R"(],"more":{})", found.older_than.has_value());
-  if (found.older_than) data += fmt::format(R"(,"older_than":"{}")", format_time(*found.older_than));
-  return success_json(data + '}', warnings) + '\n';
+  const auto data = [&](JsonStream& out) {
+    out.key("events").array([&] {
+      for (const auto& event : found.events) out.encoded(journal::encode_event(event));
+    });
+    out.key("more").value(found.older_than.has_value());
+    if (found.older_than) out.key("older_than").text(format_time(*found.older_than));
+  };
+  return success_json(data, warnings) + '\n';
 }
 
 }  // namespace

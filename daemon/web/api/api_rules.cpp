@@ -11,6 +11,7 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/web/api/json_stream.hpp"
+#include "daemon/web/api/query_json.hpp"
 #include "daemon/web/server/form.hpp"
 
 namespace qw::exporting {
@@ -144,13 +145,7 @@ void write_group(const rules::GroupSnapshot& group, const RulesQuery& query, con
 
 /// The data is one list, whose elements `write` writes.
 std::string success(std::string_view list, const std::function<void(JsonStream&)>& write) {
-  std::string body;
-  JsonStream out([&body](std::string_view piece) { body += piece; });
-  out.object([&] {
-    out.key("status").value("success");
-    out.key("data").object([&] { out.key(list).array([&] { write(out); }); });
-  });
-  return body;
+  return success_json([&](JsonStream& out) { out.key(list).array([&] { write(out); }); });
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/core/base/escape.hpp"
+
 namespace qw::exporting {
 
 /// Writes JSON piece by piece. As a tree, a large reply would take ten times the memory of its text.
@@ -19,9 +21,28 @@ class JsonStream {
     sink_("\":");
     return *this;
   }
-  void value(const boost::json::value& whole) {
-    open(boost::json::serialize(whole));
+  void value(const boost::json::value& whole) { encoded(boost::json::serialize(whole)); }
+  /// A string, in which invalid UTF-8 is replaced.
+  void text(std::string_view content) {
+    std::string quoted;
+    append_json(quoted, content);
+    encoded(quoted);
+  }
+  /// A value that is already JSON.
+  void encoded(std::string_view whole) {
+    open(whole);
     after_value_ = true;
+  }
+  void texts(const auto& items) {
+    array([&] {
+      for (const auto& item : items) text(item);
+    });
+  }
+  /// An array of objects, whose keys and values `members(item, *this)` writes.
+  void objects(const auto& items, auto members) {
+    array([&] {
+      for (const auto& item : items) object([&] { members(item, *this); });
+    });
   }
   /// `members` writes the keys and values.
   template <class Members>
@@ -49,5 +70,12 @@ class JsonStream {
   std::function<void(std::string_view)> sink_;
   bool after_value_ = false;
 };
+
+inline std::string json_object(const std::function<void(JsonStream&)>& members) {
+  std::string body;
+  JsonStream out([&body](std::string_view piece) { body += piece; });
+  out.object([&] { members(out); });
+  return body;
+}
 
 }  // namespace qw::exporting

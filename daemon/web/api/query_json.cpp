@@ -11,6 +11,7 @@
 #include "daemon/alerting/promql/literals.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/core/base/version.hpp"
+#include "daemon/web/api/json_stream.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -152,17 +153,13 @@ std::vector<std::string> annotations(const promql::Answer& answer, std::string_v
 
 void append_list(std::string& out, std::string_view name, const std::vector<std::string>& texts) {
   if (texts.empty()) return;
-  out += fmt::format(",\"{}\":[", name);
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    if (i > 0) out += ',';
-    append_json(out, texts[i]);
-  }
-  out += ']';
+  out += ',';
+  JsonStream([&out](std::string_view piece) { out += piece; }).key(name).texts(texts);
 }
 
 template <class All>
 Result<std::string> list_json(const All& all, std::size_t limit) {
-  std::string data = "[";
+  std::string data = R"({"status":"success","data":[)";
   std::size_t count = 0;
   for (const auto& each : all) {
     if (limit > 0 && count == limit) break;
@@ -171,9 +168,8 @@ Result<std::string> list_json(const All& all, std::size_t limit) {
     if (data.size() > kMostBytes) return too_long();
   }
   data += ']';
-  std::vector<std::string> warnings;
-  if (count < all.size()) warnings.emplace_back(kTruncated);
-  return success_json(data, warnings);
+  if (count < all.size()) append_list(data, "warnings", {std::string(kTruncated)});
+  return std::move(data) + '}';
 }
 
 }  // namespace
@@ -189,20 +185,21 @@ void append_json(std::string& out, const Labels& labels) {
   out += '}';
 }
 
-std::string success_json(std::string_view data, const std::vector<std::string>& warnings,
-                         const std::vector<std::string>& infos) {
-  std::string out = "{\"status\":\"success\",\"data\":";
-  out += data;
-  append_list(out, "warnings", warnings);
-  append_list(out, "infos", infos);
-  out += '}';
-  return out;
+std::string success_json(const std::function<void(JsonStream&)>& data,
+                         const std::vector<std::string>& warnings) {
+  return json_object([&](JsonStream& out) {
+    out.key("status").text("success");
+    out.key("data").object([&] { data(out); });
+    if (!warnings.empty()) out.key("warnings").texts(warnings);
+  });
 }
 
 std::string error_json(std::string_view type, std::string_view message) {
-  std::string out = fmt::format("{{\"status\":\"error\",\"errorType\":\"{}\",\"error\":", type);
-  append_json(out, message);
-  return out + '}';
+  return json_object([&](JsonStream& out) {
+    out.key("status").text("error");
+    out.key("errorType").text(type);
+    out.key("error").text(message);
+  });
 }
 
 Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit) {
@@ -235,26 +232,22 @@ std::string metadata_json(const store::Snapshot& snapshot, std::string_view metr
       if (metric.empty() || family->name == metric) families.emplace(family->name, family);
     }
   }
-  std::string data = "{";
-  std::size_t count = 0;
-  for (const auto& [family_name, family] : families) {
-    if (limit > 0 && count == limit) break;
-    if (count++ > 0) data += ',';
-    append_json(data, family_name);
-    data += fmt::format(":[{{\"type\":\"{}\",\"help\":", name(family->type));
-    append_json(data, family->help);
-    data += ",\"unit\":\"\"}]";
-  }
-  return success_json(data + '}');
+  while (limit > 0 && families.size() > limit) families.erase(std::prev(families.end()));
+  return success_json([&](JsonStream& out) {
+    for (const auto& [family_name, family] : families) {
+      const boost::json::object entry{{"type", name(family->type)}, {"help", family->help}, {"unit", ""}};
+      out.key(family_name).array([&] { out.value(entry); });
+    }
+  });
 }
 
 std::string buildinfo_json() {
-  std::string data = "{\"application\":\"quorumwatch\",\"version\":";
-  append_json(data, version());
-  data += ",\"revision\":";
-  append_json(data, revision());
-  data += ",\"branch\":\"\",\"buildUser\":\"\",\"buildDate\":\"\",\"goVersion\":\"\"}";
-  return success_json(data);
+  return success_json([](JsonStream& out) {
+    out.key("application").text("quorumwatch");
+    out.key("version").text(version());
+    out.key("revision").text(revision());
+    for (const auto* unknown : {"branch", "buildUser", "buildDate", "goVersion"}) out.key(unknown).text("");
+  });
 }
 
 }  // namespace qw::exporting

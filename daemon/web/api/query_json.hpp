@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -12,12 +13,14 @@
 /// What the API answers, in the JSON of Prometheus' HTTP API.
 namespace qw::exporting {
 
+class JsonStream;
+
 using qw::append_json;
 void append_json(std::string& out, const Labels& labels);
 
-/// {"status":"success","data":...}; `data` is JSON.
-std::string success_json(std::string_view data, const std::vector<std::string>& warnings = {},
-                         const std::vector<std::string>& infos = {});
+/// {"status":"success","data":{...}}, whose keys and values `data` writes.
+std::string success_json(const std::function<void(JsonStream&)>& data,
+                         const std::vector<std::string>& warnings = {});
 std::string error_json(std::string_view type, std::string_view message);
 
 /// A whole answer to a query; more than `limit` series (0: any number) are cut off with a warning. `query` is

@@ -164,6 +164,36 @@ Round mesh_round() {
   return round;
 }
 
+TEST(RoundJson, HasEveryKindOfFact) {
+  Round round = full_round();
+  const auto fill = []<class Fact>(std::vector<Fact>& list) {
+    if constexpr (!std::is_same_v<Fact, Unanswered>) list.resize(1);
+  };
+  std::apply([&](auto... list) { (fill((*round.facts).*list), ...); }, kFactLists);
+  round.facts->service[0].outcome = ServiceOutcome::refused;
+  round.facts->processes[0].uptime = std::chrono::milliseconds(1500);
+  round.facts->histories[0].position = 7;
+  round.facts->grants[0].value_hash = "guessable";
+
+  const auto text = round_json(round);
+  const auto facts = json::parse(text).at("facts").as_object();
+  EXPECT_EQ(facts.size(), std::tuple_size_v<decltype(kFactLists)>);
+  EXPECT_EQ(facts.at("service").at(0).at("outcome"), "refused");
+  EXPECT_EQ(facts.at("processes").at(0).at("uptime_seconds"), 1.5);
+  EXPECT_EQ(facts.at("histories").at(0).at("position"), "7");
+  EXPECT_FALSE(text.contains("guessable"));
+}
+
+TEST(RoundJson, NestedEntriesCountTowardsTheLimitOfAList) {
+  Round round;
+  round.facts->views.resize(5);
+  for (auto& view : round.facts->views) view.peers.resize(300);
+  const auto facts = json::parse(round_json(round)).at("facts");
+  EXPECT_EQ(facts.at("views").at(0).at("peers").as_array().size(), 300U);
+  EXPECT_EQ(facts.at("views").at(1).at("peers_left_out"), 102);
+  EXPECT_EQ(facts.at("views_left_out"), 3);
+}
+
 TEST(RoundJson, MarksARoundBetweenTwoListings) {
   Round round;
   EXPECT_FALSE(json::parse(round_json(round)).at("facts").as_object().contains("listing_deferred"));
