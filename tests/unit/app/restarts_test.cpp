@@ -150,7 +150,7 @@ TEST_F(Restarts, DoNotResolveTheAlertsOfADeadTarget) {
     ASSERT_TRUE(alertmanager_.comes([&] {
       const auto now = alertmanager_.received;
       return std::ranges::all_of(
-          now, [&](const auto& one) { return one.second.times >= before.at(one.first).times + 2; });
+          now, [&](const auto& entry) { return entry.second.times >= before.at(entry.first).times + 2; });
     })) << "each is said again";
   }
   for (const auto& [labels, received] : alertmanager_.received) {

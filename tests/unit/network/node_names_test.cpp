@@ -18,7 +18,7 @@ class NamedNodes : public testing::Test {
     for (const auto& pod : pods)
       listed.push_back({.name = pod + ".svc", .addresses = {asio::ip::make_address(pod)}, .listed = true});
     auto probed = names.update(listed, own, now);
-    std::erase_if(probed, [this](const Peer& one) { return is_own(one, own); });
+    std::erase_if(probed, [this](const Peer& peer) { return is_own(peer, own); });
     fetched.clear();
     for (const auto& address : names.take_due(probed, now)) {
       fetched.push_back(address.to_string());

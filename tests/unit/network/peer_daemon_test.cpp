@@ -57,8 +57,8 @@ class PeerFetch : public ::testing::Test {
   }
   std::vector<std::string> origins() const {
     std::vector<std::string> out;
-    for (const auto& one : facts_.observations) {
-      if (!one.origin.empty()) out.push_back(one.origin);
+    for (const auto& observation : facts_.observations) {
+      if (!observation.origin.empty()) out.push_back(observation.origin);
     }
     return out;
   }

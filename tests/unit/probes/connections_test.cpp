@@ -33,15 +33,15 @@ TEST_F(ConnectionErrors, AnHttpStatusIsTheCodeAndShowsAFailedLogin) {
     ErrorStep step;
   };
   const HttpMember member(context(), net::HostPort("127.0.0.1", 1), nullptr, {});
-  for (const auto& one :
+  for (const auto& entry :
        {Case{401, "", ErrorStep::login}, Case{403, "ACL not found", ErrorStep::login},
         Case{403, "Permission denied", ErrorStep::request}, Case{503, "", ErrorStep::request}}) {
     net::HttpReply reply;
-    reply.status = one.status;
-    reply.body = one.body;
+    reply.status = entry.status;
+    reply.body = entry.body;
     const auto error = member.refusal_in(reply);
-    EXPECT_EQ(codes::http_status(error), one.status);
-    EXPECT_EQ(error.step(), one.step) << error.message();
+    EXPECT_EQ(codes::http_status(error), entry.status);
+    EXPECT_EQ(error.step(), entry.step) << error.message();
   }
 }
 

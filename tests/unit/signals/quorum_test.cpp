@@ -72,12 +72,12 @@ TEST(Quorum, CountsHowManyVotersMayFail) {
            .counts_voters("a", 5),
        5, 2, 0},
   };
-  for (const auto& one : cases) {
+  for (const auto& test_case : cases) {
     Story story(etcd());
-    story.round({one.poll});
-    EXPECT_EQ(story.value("quorum_members"), one.members) << one.name;
-    EXPECT_EQ(story.value("quorum_failures_tolerated"), one.tolerated) << one.name;
-    EXPECT_EQ(story.value("quorum_two_members"), one.two) << one.name;
+    story.round({test_case.poll});
+    EXPECT_EQ(story.value("quorum_members"), test_case.members) << test_case.name;
+    EXPECT_EQ(story.value("quorum_failures_tolerated"), test_case.tolerated) << test_case.name;
+    EXPECT_EQ(story.value("quorum_two_members"), test_case.two) << test_case.name;
   }
 }
 
@@ -231,13 +231,13 @@ TEST(Quorum, OfWitnessesIsTheLargestConnectedGroup) {
       {"the same when the last one has noticed", sentinels(60'000, {2, -1, kWatchesNothing}), -1},
       {"none watches anything", sentinels(60'000, {kWatchesNothing, kWatchesNothing, kWatchesNothing}), -2},
   };
-  for (const auto& one : cases) {
+  for (const auto& test_case : cases) {
     Story story(redis());
     story.round({sentinels(0, {3, 3, 3})});
     story.round({sentinels(59'000, {3, 3, 3})});
-    story.round({one.poll});
-    EXPECT_EQ(story.value("quorum_failures_tolerated"), one.tolerated) << one.name;
-    EXPECT_EQ(story.value("quorum_members"), 3) << one.name;
+    story.round({test_case.poll});
+    EXPECT_EQ(story.value("quorum_failures_tolerated"), test_case.tolerated) << test_case.name;
+    EXPECT_EQ(story.value("quorum_members"), 3) << test_case.name;
   }
 }
 

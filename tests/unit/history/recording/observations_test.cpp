@@ -48,7 +48,7 @@ class RecordedObservations : public ::testing::Test {
   Round read_again() const {
     Round out;
     Reader reader({.find_family = [](std::string_view) -> const MetricFamily* { return nullptr; },
-                   .take = [&out](Recorded one) { out = std::move(one.round); }});
+                   .take = [&out](Recorded recorded) { out = std::move(recorded.round); }});
     reader.add(text());
     reader.end();
     EXPECT_EQ(reader.outcome().problem, "");

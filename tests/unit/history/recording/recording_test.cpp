@@ -36,7 +36,7 @@ Read read(const std::function<void(Reader&)>& feed) {
   Read out;
   Reader reader(
       {.find_family = [](std::string_view name) { return name == kFamily.name ? &kFamily : nullptr; },
-       .take = [&out](Recorded one) { out.all.push_back(std::move(one)); }});
+       .take = [&out](Recorded recorded) { out.all.push_back(std::move(recorded)); }});
   feed(reader);
   out.outcome = reader.outcome();
   return out;
@@ -180,40 +180,40 @@ TEST(Recording, WhereverTheFileWasCutOnlyWholeRoundsAreRead) {
   const journal::Scratch scratch;
   const auto directory = scratch.path("recording");
   std::filesystem::create_directory(directory);
-  const auto one = gzip(write_one(filled_round()));
-  const auto whole = one + one;
-  for (std::size_t size = 0; size <= whole.size(); size += size < one.size() - 9 ? 97 : 1) {
+  const auto compressed = gzip(write_one(filled_round()));
+  const auto whole = compressed + compressed;
+  for (std::size_t size = 0; size <= whole.size(); size += size < compressed.size() - 9 ? 97 : 1) {
     std::ofstream(directory + "/00000001.rec.gz", std::ios::trunc) << whole.substr(0, size);
     const auto found = read([&](Reader& into) { EXPECT_TRUE(read_directory(directory, WallTime(), into)); });
     // After its last word a packed text goes on for some bytes: its end, a checksum and its length.
-    ASSERT_GE(found.all.size(), size / one.size()) << size;
-    ASSERT_LE(found.all.size(), (size + 16) / one.size()) << size;
+    ASSERT_GE(found.all.size(), size / compressed.size()) << size;
+    ASSERT_LE(found.all.size(), (size + 16) / compressed.size()) << size;
   }
 }
 
 TEST(Recording, DamageIsReportedAndReadingResumesAtTheNextMember) {
   const journal::Scratch scratch;
   const auto file = scratch.path("damaged.rec.gz");
-  const auto one = gzip(write_one(filled_round()));
+  const auto compressed = gzip(write_one(filled_round()));
   const auto read_bytes = [&](const std::string& bytes) {
     std::ofstream(file, std::ios::trunc) << bytes;
     return read([&](Reader& into) { EXPECT_TRUE(read_file(file, into)); });
   };
   // More than one block of the file.
   std::string rest;
-  for (int i = 0; i < 200; ++i) rest += one;
+  for (int i = 0; i < 200; ++i) rest += compressed;
   const auto whole = read_bytes(rest);
   EXPECT_EQ(whole.all.size(), 200U);
   EXPECT_EQ(whole.outcome.cuts, 0U);
-  auto overwritten = one;
+  auto overwritten = compressed;
   overwritten.replace(10, 20, 20, '\xFF');
-  for (const auto& damaged : {overwritten, one.substr(0, one.size() / 2)}) {
-    const auto found = read_bytes(std::string(one).append(damaged).append(rest));
+  for (const auto& damaged : {overwritten, compressed.substr(0, compressed.size() / 2)}) {
+    const auto found = read_bytes(std::string(compressed).append(damaged).append(rest));
     EXPECT_EQ(found.all.size(), 201U);
     EXPECT_EQ(found.outcome.cuts, 1U);
     EXPECT_EQ(found.outcome.first_cut_after, found.all.front().round.at);
   }
-  EXPECT_EQ(read_bytes(rest.substr(0, rest.size() - one.size() / 2)).outcome.cuts, 1U);
+  EXPECT_EQ(read_bytes(rest.substr(0, rest.size() - compressed.size() / 2)).outcome.cuts, 1U);
 }
 
 TEST(Recording, ReportsWhatCannotBeRead) {

@@ -218,14 +218,14 @@ TEST(Consul, WarnsAboutMissingTokenPermissions) {
   words["GET /v1/kv/a%20b%3F HTTP/1.1"] =
       http(R"([{"Session":"0fdf508a-77","LockIndex":4,"CreateIndex":9}])");
   words["GET /v1/kv/closed HTTP/1.1"] = words["PUT /v1/session/create HTTP/1.1"] = http("", "403 Forbidden");
-  TextCluster one(kConsul, {words}, "locks: ['a b?', closed], lock_canary: {}");
-  one.run_round();
+  TextCluster single(kConsul, {words}, "locks: ['a b?', closed], lock_canary: {}");
+  single.run_round();
   for (const auto* right : {"node:read", "session:read", "closed: the token lacks key:read", "session:write"})
-    EXPECT_THAT(one.warnings(), HasSubstr(right));
-  EXPECT_FALSE(one.value("quorumwatch_gossip_members"));
-  EXPECT_FALSE(one.value("quorumwatch_lock_held", "scope", "closed"));
-  EXPECT_EQ(one.value("quorumwatch_lock_holder", "holder", "session 0fdf508a"), 1);
-  EXPECT_EQ(one.value("quorumwatch_lock_canary_failures_total"), 0);
+    EXPECT_THAT(single.warnings(), HasSubstr(right));
+  EXPECT_FALSE(single.value("quorumwatch_gossip_members"));
+  EXPECT_FALSE(single.value("quorumwatch_lock_held", "scope", "closed"));
+  EXPECT_EQ(single.value("quorumwatch_lock_holder", "holder", "session 0fdf508a"), 1);
+  EXPECT_EQ(single.value("quorumwatch_lock_canary_failures_total"), 0);
 }
 
 TEST(Consul, KeepsTheLockCanarysCountersAcrossAChangeOfMembers) {
@@ -243,9 +243,9 @@ TEST(Consul, HashesTheValueOfALock) {
   auto words = replies(http(self({.state = "Leader"})));
   words["GET /v1/kv/leader HTTP/1.1"] =
       http(R"([{"Session":"0f","Value":"cGcw","LockIndex":4,"CreateIndex":9}])");
-  const TextCluster one(kConsul, {words}, "locks: leader");
-  ASSERT_EQ(one.round().facts->grants.size(), 1U);
-  EXPECT_EQ(one.round().facts->grants[0].value_hash, std::to_string(stable_hash("pg0")));
+  const TextCluster single(kConsul, {words}, "locks: leader");
+  ASSERT_EQ(single.round().facts->grants.size(), 1U);
+  EXPECT_EQ(single.round().facts->grants[0].value_hash, std::to_string(stable_hash("pg0")));
 }
 
 TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
@@ -256,15 +256,15 @@ TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
            R"("Value":"eyJMaW1pdCI6MiwiSG9sZGVycyI6eyJhIjp0cnVlLCJiIjp0cnVlfX0="}])");
   words["GET /v1/kv/pool/a HTTP/1.1"] = http("", "404 Not Found");
   words["GET /v1/kv/pool/b HTTP/1.1"] = http(R"([{"Session":"b","LockIndex":1,"CreateIndex":8}])");
-  TextCluster one(kConsul, {words}, "locks: pool/.lock");
-  EXPECT_EQ(one.value("quorumwatch_lock_held"), 1);
-  one.member(0)["GET /v1/kv/pool/b HTTP/1.1"] = http(R"([{"LockIndex":1,"CreateIndex":8}])");
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_lock_held"), 0);
-  EXPECT_GT(one.value("quorumwatch_leader_absent_seconds", "scope", "pool/.lock"), 0);
-  one.member(0)["GET /v1/kv/pool/a HTTP/1.1"] = http("", "403 Forbidden");
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_lock_unreadable", "reason", "permission"), 1);
+  TextCluster single(kConsul, {words}, "locks: pool/.lock");
+  EXPECT_EQ(single.value("quorumwatch_lock_held"), 1);
+  single.member(0)["GET /v1/kv/pool/b HTTP/1.1"] = http(R"([{"LockIndex":1,"CreateIndex":8}])");
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_lock_held"), 0);
+  EXPECT_GT(single.value("quorumwatch_leader_absent_seconds", "scope", "pool/.lock"), 0);
+  single.member(0)["GET /v1/kv/pool/a HTTP/1.1"] = http("", "403 Forbidden");
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_lock_unreadable", "reason", "permission"), 1);
 }
 
 TEST(Consul, ExpectsTheVotersOfBootstrapExpectOrTheMostThatWereSeen) {
@@ -272,12 +272,12 @@ TEST(Consul, ExpectsTheVotersOfBootstrapExpectOrTheMostThatWereSeen) {
     const auto tags = fmt::format(R"("Tags":{{"expect":"{}",)", expect);
     return replies(http(with(self({.state = "Leader"}), R"("Tags":{)", tags)), http(servers(voters)));
   };
-  Datacenter one({leader(2, 3)});
-  EXPECT_EQ(one.value("quorumwatch_quorum_expected_members"), 3) << "removed before the first probe";
+  Datacenter single({leader(2, 3)});
+  EXPECT_EQ(single.value("quorumwatch_quorum_expected_members"), 3) << "removed before the first probe";
   const auto expected_after = [&](int voters, int expect) {
-    one.member(0) = leader(voters, expect);
-    one.run_round();
-    return one.value("quorumwatch_quorum_expected_members");
+    single.member(0) = leader(voters, expect);
+    single.run_round();
+    return single.value("quorumwatch_quorum_expected_members");
   };
   EXPECT_EQ(expected_after(2, 2), 2) << "scaled down on purpose";
   EXPECT_EQ(expected_after(3, 0), 3);
@@ -310,13 +310,13 @@ TEST(Consul, AFailedConsistentReadAndUncommittedEntriesAreReported) {
       replies(http(with(self({.state = "Leader"}), R"("raft":{)", R"("raft":{"last_log_index":"95",)")));
   leader["GET /v1/catalog/node/quorumwatch-read-check"] =
       http("leadership lost", "500 Internal Server Error");
-  Datacenter one({leader});
-  EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "read"), 0);
-  EXPECT_EQ(one.round().facts->pending_work.at(0).waiting, 5U);
-  EXPECT_EQ(one.round().facts->histories.at(0).position, 90U);
-  one.member(0)["GET /v1/catalog/node/quorumwatch-read-check"] = http("null");
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "read"), 1);
+  Datacenter single({leader});
+  EXPECT_EQ(single.value("quorumwatch_service_up", "operation", "read"), 0);
+  EXPECT_EQ(single.round().facts->pending_work.at(0).waiting, 5U);
+  EXPECT_EQ(single.round().facts->histories.at(0).position, 90U);
+  single.member(0)["GET /v1/catalog/node/quorumwatch-read-check"] = http("null");
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_service_up", "operation", "read"), 1);
 }
 
 TEST(Consul, AConnectionLimitOfTheDaemonsAddressIsNoOutage) {

@@ -148,12 +148,12 @@ TEST(Elasticsearch, AVersionThatRejectsTheLocalParameterIsProbedWithoutIt) {
 }
 
 TEST(Elasticsearch, ASingleYellowNodeIsHealthy) {
-  const TextCluster one(kElasticsearch, {captured_node("es8", "state")});
-  EXPECT_EQ(one.value("quorumwatch_leaders"), 1);
-  EXPECT_EQ(one.value("quorumwatch_quorum_members"), 1);
-  EXPECT_EQ(one.value("quorumwatch_shards_leaderless"), 0);
-  EXPECT_EQ(one.value("quorumwatch_shards_unassigned"), 1);
-  EXPECT_EQ(one.warnings(), "");
+  const TextCluster single(kElasticsearch, {captured_node("es8", "state")});
+  EXPECT_EQ(single.value("quorumwatch_leaders"), 1);
+  EXPECT_EQ(single.value("quorumwatch_quorum_members"), 1);
+  EXPECT_EQ(single.value("quorumwatch_shards_leaderless"), 0);
+  EXPECT_EQ(single.value("quorumwatch_shards_unassigned"), 1);
+  EXPECT_EQ(single.warnings(), "");
 }
 
 TEST(Elasticsearch, AnElectionThatSkipsTermsIsOneElection) {
@@ -167,13 +167,13 @@ TEST(Elasticsearch, AnElectionThatSkipsTermsIsOneElection) {
 }
 
 TEST(Elasticsearch, ARestartedNodeWithoutAStateIsNoRegressionAndNoOtherCluster) {
-  TextCluster one(kElasticsearch, {captured_node("os3", "state")});
-  change(one, {captured_node("os3", "state-starting")});
-  one.run_round();
-  EXPECT_EQ(one.value(kRegressions), 0);
-  EXPECT_EQ(one.value("quorumwatch_split_brain"), 0);
-  EXPECT_EQ(one.value("quorumwatch_leaders"), 0);
-  EXPECT_FALSE(one.value("quorumwatch_shards_leaderless"));
+  TextCluster single(kElasticsearch, {captured_node("os3", "state")});
+  change(single, {captured_node("os3", "state-starting")});
+  single.run_round();
+  EXPECT_EQ(single.value(kRegressions), 0);
+  EXPECT_EQ(single.value("quorumwatch_split_brain"), 0);
+  EXPECT_EQ(single.value("quorumwatch_leaders"), 0);
+  EXPECT_FALSE(single.value("quorumwatch_shards_leaderless"));
 }
 
 TEST(Elasticsearch, AnExcludedMasterHandsOverAndLeavesOneVoter) {
@@ -255,12 +255,12 @@ TEST(Elasticsearch, VotersComeFromTheVotingConfigurationAndNotFromRoles) {
 }
 
 TEST(Elasticsearch, ADataNodeAloneReportsTheMaster) {
-  TextCluster one(kElasticsearch, {node({.id = 'd', .nodes = "abcd", .roles = R"("data")"})});
-  EXPECT_EQ(one.value(kAbsent), 0);
-  EXPECT_EQ(one.value("quorumwatch_shards_leaderless"), 0);
-  EXPECT_THAT(one.warnings(), HasSubstr("add node-a, node-b, node-c"));
-  change(one, {node({.id = 'd', .master = 0, .nodes = "abcd", .roles = R"("data")"})});
-  EXPECT_GT(one.value(kAbsent), 0);
+  TextCluster single(kElasticsearch, {node({.id = 'd', .nodes = "abcd", .roles = R"("data")"})});
+  EXPECT_EQ(single.value(kAbsent), 0);
+  EXPECT_EQ(single.value("quorumwatch_shards_leaderless"), 0);
+  EXPECT_THAT(single.warnings(), HasSubstr("add node-a, node-b, node-c"));
+  change(single, {node({.id = 'd', .master = 0, .nodes = "abcd", .roles = R"("data")"})});
+  EXPECT_GT(single.value(kAbsent), 0);
 }
 
 TEST(Elasticsearch, AFollowerMayBeAheadOfItsMaster) {
@@ -271,24 +271,25 @@ TEST(Elasticsearch, AFollowerMayBeAheadOfItsMaster) {
 }
 
 TEST(Elasticsearch, AClusterThatHasNotRecoveredItsStateHasNoWorkingLeader) {
-  const TextCluster one(kElasticsearch, {node({.nodes = "a", .voters = "a", .global_blocks = R"("1":{})"})});
-  EXPECT_GT(one.value(kAbsent), 0);
-  EXPECT_THAT(one.warnings(), HasSubstr("has not recovered its state"));
+  const TextCluster single(kElasticsearch,
+                           {node({.nodes = "a", .voters = "a", .global_blocks = R"("1":{})"})});
+  EXPECT_GT(single.value(kAbsent), 0);
+  EXPECT_THAT(single.warnings(), HasSubstr("has not recovered its state"));
 }
 
 TEST(Elasticsearch, ALoadBalancerIsNoNode) {
-  TextCluster one(kElasticsearch, {node({.id = 'b'})});
-  change(one, {node({.id = 'a'})});
-  EXPECT_THAT(one.warnings(), HasSubstr("load balancer"));
-  EXPECT_FALSE(one.value(kClaim));
-  EXPECT_TRUE(one.round().facts->clocks.empty());
-  EXPECT_EQ(one.value(kAbsent), 0);
-  EXPECT_EQ(one.value("quorumwatch_quorum_members"), 3);
-  EXPECT_FALSE(one.value(kTolerated));  // No voter is probed.
-  change(one, {node({.id = 'c', .master = 'b', .term = 5})});
-  change(one, {node({.id = 'a'})});
-  EXPECT_EQ(one.value(kElections), 1);
-  EXPECT_EQ(one.value(kRegressions), 0);
+  TextCluster single(kElasticsearch, {node({.id = 'b'})});
+  change(single, {node({.id = 'a'})});
+  EXPECT_THAT(single.warnings(), HasSubstr("load balancer"));
+  EXPECT_FALSE(single.value(kClaim));
+  EXPECT_TRUE(single.round().facts->clocks.empty());
+  EXPECT_EQ(single.value(kAbsent), 0);
+  EXPECT_EQ(single.value("quorumwatch_quorum_members"), 3);
+  EXPECT_FALSE(single.value(kTolerated));  // No voter is probed.
+  change(single, {node({.id = 'c', .master = 'b', .term = 5})});
+  change(single, {node({.id = 'a'})});
+  EXPECT_EQ(single.value(kElections), 1);
+  EXPECT_EQ(single.value(kRegressions), 0);
 }
 
 TEST(Elasticsearch, AReplacedNodeIsNoLoadBalancer) {
@@ -334,15 +335,15 @@ TEST(Elasticsearch, WriteBlocksAreAlarms) {
 }
 
 TEST(Elasticsearch, HealthIsRequestedOnlyWhenTheClusterStateChanges) {
-  TextCluster one(kElasticsearch, {node({})});
+  TextCluster single(kElasticsearch, {node({})});
   auto red = node({});
   red[get(es::kHealthPath)] = http(captured("os3-health-red"));
   red[get(es::kIndicesPath)] = http(captured("os3-indices-red"));
-  change(one, {red});
-  EXPECT_EQ(one.value("quorumwatch_shards_leaderless"), 0);
+  change(single, {red});
+  EXPECT_EQ(single.value("quorumwatch_shards_leaderless"), 0);
   red[get(es::kStatePath)] = node({.version = 21}).at(get(es::kStatePath));
-  change(one, {red});
-  EXPECT_EQ(one.value("quorumwatch_shards_leaderless"), 1);
+  change(single, {red});
+  EXPECT_EQ(single.value("quorumwatch_shards_leaderless"), 1);
 }
 
 TEST(Elasticsearch, AReplicaShardIsComparedWithItsPrimary) {
@@ -424,13 +425,13 @@ TEST(Elasticsearch, ABlockRefusesWritesButAMissingPrivilegeIsAGap) {
       http(R"({"error":{"type":"security_exception"}})", "403 Forbidden");
   server[put] =
       http(R"({"error":{"type":"cluster_block_exception","reason":"cluster read-only"}})", "403 Forbidden");
-  TextCluster one(kElasticsearch, {server}, "write_check: true");
-  EXPECT_EQ(one.value("quorumwatch_service_outage_limit_seconds", "operation", "write"), 8);
-  one.member(0)[put] =
+  TextCluster single(kElasticsearch, {server}, "write_check: true");
+  EXPECT_EQ(single.value("quorumwatch_service_outage_limit_seconds", "operation", "write"), 8);
+  single.member(0)[put] =
       http(R"({"error":{"type":"security_exception","reason":"unauthorized"}})", "403 Forbidden");
-  one.run_round();
-  EXPECT_FALSE(one.value("quorumwatch_service_up", "operation", "write"));
-  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "part", "write_check"), 1);
+  single.run_round();
+  EXPECT_FALSE(single.value("quorumwatch_service_up", "operation", "write"));
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "write_check"), 1);
 }
 
 TEST(Elasticsearch, QueuedWritesAndTheUptimeAreReported) {
@@ -438,8 +439,8 @@ TEST(Elasticsearch, QueuedWritesAndTheUptimeAreReported) {
   server[get(es::kNodePath)] =
       http(R"({"nodes":{"a":{"roles":["master","data"],"jvm":{"uptime_in_millis":9000},)"
            R"("thread_pool":{"write":{"queue":4,"completed":70},"search":{"queue":0}}}}})");
-  const TextCluster one(kElasticsearch, {server});
-  const auto& facts = *one.round().facts;
+  const TextCluster single(kElasticsearch, {server});
+  const auto& facts = *single.round().facts;
   ASSERT_EQ(facts.pending_work.size(), 1U);
   EXPECT_EQ(facts.pending_work[0].progress, "70");
   EXPECT_TRUE(facts.pending_work[0].essential);

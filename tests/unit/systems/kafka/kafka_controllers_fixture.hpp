@@ -11,17 +11,17 @@ class KafkaControllersTest : public KafkaFixture {
       controllers_.push_back(std::make_unique<Scripted>(io_, cluster_, id));
       controllers_.back()->quorum = {101, 5, false, {{101, 900}, {102, 890}, {103, 100}}};
     }
-    for (auto& one : controllers_) {
-      for (auto& other : controllers_) one->controllers.push_back(other.get());
+    for (auto& controller : controllers_) {
+      for (auto& other : controllers_) controller->controllers.push_back(other.get());
     }
   }
   void TearDown() override {
-    for (auto& one : controllers_) run(stopped(*one));
+    for (auto& controller : controllers_) run(stopped(*controller));
     KafkaFixture::TearDown();
   }
   void watch_controllers() {
     std::string list;
-    for (const auto& one : controllers_) list += (list.empty() ? "" : ", ") + one->address();
+    for (const auto& controller : controllers_) list += (list.empty() ? "" : ", ") + controller->address();
     watch("controllers: [" + list + "], quorum_fetch_timeout: 1s");
   }
   Scripted& controller(std::size_t i) { return *controllers_[i]; }
@@ -30,8 +30,8 @@ class KafkaControllersTest : public KafkaFixture {
   }
 
  private:
-  static Task<bool> stopped(Scripted& one) {
-    co_await one.stop();
+  static Task<bool> stopped(Scripted& controller) {
+    co_await controller.stop();
     co_return true;
   }
   std::vector<std::unique_ptr<Scripted>> controllers_;

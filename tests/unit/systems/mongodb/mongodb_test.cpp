@@ -188,7 +188,7 @@ TEST_F(MongodbSet, InitialSyncHasNoLagAndWarnsOnlyAfterAFailure) {
   EXPECT_EQ(lag("C"), std::nullopt);
   EXPECT_EQ(story_.value("quorum_failures_tolerated"), 1);
   const auto refusing = [this] {
-    return std::ranges::count_if(facts_.readings, [](const Reading& one) { return one.value == 0; });
+    return std::ranges::count_if(facts_.readings, [](const Reading& reading) { return reading.value == 0; });
   };
   EXPECT_EQ(refusing(), 0);
   reports_[2].status->failed_initial_syncs = 1;

@@ -7,8 +7,8 @@ using namespace std::chrono_literals;
 
 signals::Transactions set_of(const Result<wire::Gtids>& gtids) {
   std::vector<TransactionRange> ranges;
-  for (const auto& one : gtids.value())
-    ranges.push_back({one.origin, one.stream, one.first, one.last, one.applied});
+  for (const auto& gtid : gtids.value())
+    ranges.push_back({gtid.origin, gtid.stream, gtid.first, gtid.last, gtid.applied});
   return signals::Transactions(ranges);
 }
 
@@ -386,9 +386,9 @@ TEST(MysqlChannel, TheReasonLeavesTheStatementOut) {
 }
 
 TEST(Gtids, SetsHaveHolesAndTags) {
-  const auto one = set_of(wire::parse_mysql_gtids("a:1-5:7:night:1-2,\nb:3"));
-  EXPECT_EQ(one.count(), 9U);
-  EXPECT_EQ(one.count_beyond(set_of(wire::parse_mysql_gtids("a:2-7")), "a"), 3U);
+  const auto first = set_of(wire::parse_mysql_gtids("a:1-5:7:night:1-2,\nb:3"));
+  EXPECT_EQ(first.count(), 9U);
+  EXPECT_EQ(first.count_beyond(set_of(wire::parse_mysql_gtids("a:2-7")), "a"), 3U);
   for (const auto* bad : {"a", "a:5-1", "a:1-5:3", "a:1-5,a:3", "a:0", "a:"})
     EXPECT_FALSE(wire::parse_mysql_gtids(bad)) << bad;
 }

@@ -81,13 +81,13 @@ TEST(Nats, ConsumersAreRememberedAcrossAChangeOfMembers) {
 }
 
 TEST(Nats, PeersLongGoneStillCount) {
-  const TextCluster one(
+  const TextCluster single(
       kNats,
       {nats_server(
           "a", R"("leader":"a","cluster_size":5,"replicas":[{"name":"b","active":9},{"name":"c","active":9},)"
                R"({"name":"d","offline":true},{"name":"e","offline":true}])")});
-  EXPECT_EQ(one.value("quorumwatch_quorum_failures_tolerated"), 0);
-  EXPECT_THAT(one.warnings(), HasSubstr("peer-remove"));
+  EXPECT_EQ(single.value("quorumwatch_quorum_failures_tolerated"), 0);
+  EXPECT_THAT(single.warnings(), HasSubstr("peer-remove"));
 }
 
 TEST(Nats, ALeaderInAnotherRegionIsNotMissed) {
@@ -149,26 +149,26 @@ TEST(Nats, AConsumerThatExpiresWithABacklogKeepsAStatus) {
               R"({{"name":"S","config":{{"retention":"{}"}},"state":{{"messages":9}},"consumer_detail":[{}]}})",
               retention, consumers));
     };
-    TextCluster one(
+    TextCluster single(
         kNats,
         {server(R"({"name":"c","num_pending":9,"config":{"durable_name":"c","inactive_threshold":5}})")});
-    one.member(0) = server("");
-    one.run_round();
-    one.run_round();
-    EXPECT_EQ(
-        one.value("quorumwatch_consumer_status", "status", retention == "limits" ? "forgotten" : "stopped"),
-        1);
+    single.member(0) = server("");
+    single.run_round();
+    single.run_round();
+    EXPECT_EQ(single.value("quorumwatch_consumer_status", "status",
+                           retention == "limits" ? "forgotten" : "stopped"),
+              1);
   }
 }
 
 TEST(Nats, TheLagOfACopyThatIsCutOffIsUnknown) {
   for (const std::string link :
        {R"("active":39000000000)", R"("active":-1)", R"("active":5,"error":{"code":404})"}) {
-    const TextCluster one(
+    const TextCluster single(
         kNats,
         {nats_server("a", kLedByA, R"({"name":"copy","sources":[{"name":"S","lag":0,)" + link + "}]}")});
-    EXPECT_EQ(one.value("quorumwatch_consumer_status", "status", "leaderless"), 1) << link;
-    EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
+    EXPECT_EQ(single.value("quorumwatch_consumer_status", "status", "leaderless"), 1) << link;
+    EXPECT_FALSE(single.value("quorumwatch_consumer_lag_messages"));
   }
 }
 
@@ -181,11 +181,11 @@ TEST(Nats, MessagesThatALimitRemovesUnreadAreLostButPurgedOnesAreNot) {
             R"("consumer_detail":[{{"name":"c","delivered":{{"consumer_seq":{},"stream_seq":{}}}}}]}})",
             first, messages, deliveries, reached));
   };
-  TextCluster one(kNats, {server(1, 50, 10, 10)});
-  const auto lost_after = [&one](Words next) {
-    one.member(0) = std::move(next);
-    one.run_round();
-    return one.value("quorumwatch_consumer_lost_messages_total");
+  TextCluster single(kNats, {server(1, 50, 10, 10)});
+  const auto lost_after = [&single](Words next) {
+    single.member(0) = std::move(next);
+    single.run_round();
+    return single.value("quorumwatch_consumer_lost_messages_total");
   };
   EXPECT_EQ(lost_after(server(101, 50, 140, 140)), 0) << "it keeps up";
   EXPECT_EQ(lost_after(server(201, 50, 150, 202)), 52);
@@ -193,13 +193,13 @@ TEST(Nats, MessagesThatALimitRemovesUnreadAreLostButPurgedOnesAreNot) {
 }
 
 TEST(Nats, AMirrorOfARecreatedStreamIsBehind) {
-  const TextCluster one(
+  const TextCluster single(
       kNats,
       {nats_server(
           "a", kLedByA,
           R"({"name":"S","created":"2026-02-01T00:00:00Z","state":{"messages":9,"last_seq":9}},)"
           R"({"name":"M","created":"2026-01-01T00:00:00Z","state":{"last_seq":500},"config":{"mirror":{"name":"S"}},"mirror":{"lag":0}})")});
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "consumer_group", "mirror M"), 9);
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_messages", "consumer_group", "mirror M"), 9);
 }
 
 TEST(Nats, StorageIsFullWhenLessThanAMessageIsLeft) {

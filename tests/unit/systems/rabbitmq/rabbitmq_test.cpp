@@ -28,43 +28,43 @@ std::string quorum_queue(const std::string& more) {
 constexpr const char* kUser = "username: u";
 
 TEST(Rabbitmq, AUserWithoutPermissionsGetsAWarningAndNoBacklog) {
-  const TextCluster one(kRabbitmq, {broker("")}, kUser);
-  EXPECT_THAT(one.warnings(), HasSubstr("can access 0 of 2 virtual hosts"));
-  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "permission"), 1);
-  EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
+  const TextCluster single(kRabbitmq, {broker("")}, kUser);
+  EXPECT_THAT(single.warnings(), HasSubstr("can access 0 of 2 virtual hosts"));
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "reason", "permission"), 1);
+  EXPECT_FALSE(single.value("quorumwatch_consumer_lag_messages"));
 }
 
 TEST(Rabbitmq, AWrongPasswordIsAFailedLogin) {
   const Words refusal{{"GET /api/overview", http("", "401 Unauthorized")}};
-  const TextCluster one(kRabbitmq, {refusal}, kUser);
-  EXPECT_FALSE(one.round().success);
-  EXPECT_EQ(one.round().facts->unanswered.at(0).error.step(), ErrorStep::login);
-  EXPECT_EQ(one.round().facts->unanswered.at(0).error.code(), "HTTP_401");
+  const TextCluster single(kRabbitmq, {refusal}, kUser);
+  EXPECT_FALSE(single.round().success);
+  EXPECT_EQ(single.round().facts->unanswered.at(0).error.step(), ErrorStep::login);
+  EXPECT_EQ(single.round().facts->unanswered.at(0).error.code(), "HTTP_401");
 }
 
 TEST(Rabbitmq, ANodeWhoseNodeListTimesOutIsStillUp) {
   auto words = broker("");
   words["GET /api/nodes"] = kNoReply;
-  const TextCluster one(kRabbitmq, {words}, kUser);
-  EXPECT_TRUE(one.round().success);
-  EXPECT_TRUE(one.round().facts->unanswered.empty());
-  EXPECT_TRUE(one.round().facts->views.empty());
-  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "part", "membership"), 1);
-  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "part", "queues"), 1);
-  EXPECT_THAT(one.warnings(), HasSubstr("/api/nodes times out on " + one.name(0)));
+  const TextCluster single(kRabbitmq, {words}, kUser);
+  EXPECT_TRUE(single.round().success);
+  EXPECT_TRUE(single.round().facts->unanswered.empty());
+  EXPECT_TRUE(single.round().facts->views.empty());
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "membership"), 1);
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "queues"), 1);
+  EXPECT_THAT(single.warnings(), HasSubstr("/api/nodes times out on " + single.name(0)));
 }
 
 TEST(Rabbitmq, QueuesKeepTheirQuorumWhileTheNodeListTimesOut) {
   const auto queue = quorum_queue(
       R"("messages":0,"messages_ready":0,"messages_unacknowledged":0,"leader":"a","members":["a","b","c"],"online":["a","b","c"])");
-  TextCluster one(
+  TextCluster single(
       kRabbitmq,
       {broker(queue, "a",
               R"({"name":"a","running":true},{"name":"b","running":true},{"name":"c","running":true})")},
       kUser);
-  one.member(0)["GET /api/nodes"] = kNoReply;
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_quorum_failures_tolerated", "scope", "shop/jobs"), 1);
+  single.member(0)["GET /api/nodes"] = kNoReply;
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_quorum_failures_tolerated", "scope", "shop/jobs"), 1);
 }
 
 TEST(Rabbitmq, QueuesHaveTheirQuorumWhileOnlyMnesiaIsSplit) {
@@ -116,70 +116,70 @@ TEST(Rabbitmq, ASplitOfMnesiaIsSeenWithEmptyPartitions) {
 }
 
 TEST(Rabbitmq, DeadLettersThatNoQueueTakes) {
-  const TextCluster one(
+  const TextCluster single(
       kRabbitmq, {broker(quorum_queue(R"("messages":900,"messages_ready":0,"messages_unacknowledged":0)"))},
       kUser);
-  EXPECT_EQ(one.value("quorumwatch_consumer_dead_letters", "topic", "shop/jobs"), 900);
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 0);
+  EXPECT_EQ(single.value("quorumwatch_consumer_dead_letters", "topic", "shop/jobs"), 900);
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_messages"), 0);
 }
 
 TEST(Rabbitmq, AMessageThatWasDroppedAtTheDeliveryLimit) {
-  const TextCluster one(
+  const TextCluster single(
       kRabbitmq,
       {broker(
           quorum_queue(R"("messages":0,"messages_ready":0,"messages_unacknowledged":0,"delivery_limit":20,)"
                        R"("message_stats":{"ack":7,"deliver_get":28,"redeliver":20})"))},
       kUser);
-  EXPECT_EQ(one.value("quorumwatch_rabbitmq_dropped_messages"), 1);
-  EXPECT_THAT(one.warnings(), HasSubstr("set a dead-letter exchange"));
+  EXPECT_EQ(single.value("quorumwatch_rabbitmq_dropped_messages"), 1);
+  EXPECT_THAT(single.warnings(), HasSubstr("set a dead-letter exchange"));
 }
 
 TEST(Rabbitmq, WithoutStatisticsTheDepthIsUnknown) {
-  const TextCluster one(kRabbitmq, {broker(quorum_queue(R"("state":"running")"))}, kUser);
-  EXPECT_FALSE(one.value("quorumwatch_consumer_lag_messages"));
-  EXPECT_THAT(one.warnings(), HasSubstr("disable_stats"));
-  EXPECT_FALSE(one.value("quorumwatch_target_incomplete")) << "a new queue looks the same at first";
+  const TextCluster single(kRabbitmq, {broker(quorum_queue(R"("state":"running")"))}, kUser);
+  EXPECT_FALSE(single.value("quorumwatch_consumer_lag_messages"));
+  EXPECT_THAT(single.warnings(), HasSubstr("disable_stats"));
+  EXPECT_FALSE(single.value("quorumwatch_target_incomplete")) << "a new queue looks the same at first";
 }
 
 TEST(Rabbitmq, BehindABalancerMembersHaveTheNamesOfTheirNodes) {
   const std::string nodes = R"({"name":"a","running":true},{"name":"b","running":true})";
   const auto queue = quorum_queue(R"("leader":"a","members":["a","b"],"online":["a","b"])");
-  TextCluster one(kRabbitmq, {broker(queue, "a", nodes)}, kUser);
-  one.member(0) = broker(queue, "b", nodes);
-  one.member(0)["GET /api/queues/quorum/shop/jobs/status HTTP/1.1"] =
+  TextCluster single(kRabbitmq, {broker(queue, "a", nodes)}, kUser);
+  single.member(0) = broker(queue, "b", nodes);
+  single.member(0)["GET /api/queues/quorum/shop/jobs/status HTTP/1.1"] =
       http(R"([{"Node Name":"a","Commit Index":46},{"Node Name":"b","Commit Index":40}])");
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_leader_claim", "member", "a"), 1);
-  EXPECT_EQ(one.value("quorumwatch_leader_elections_total"), 0);
-  EXPECT_EQ(TextCluster(kRabbitmq, {one.member(0)}, kUser)
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_leader_claim", "member", "a"), 1);
+  EXPECT_EQ(single.value("quorumwatch_leader_elections_total"), 0);
+  EXPECT_EQ(TextCluster(kRabbitmq, {single.member(0)}, kUser)
                 .value("quorumwatch_replication_lag_entries", "member", "b"),
             6);
 }
 
 TEST(Rabbitmq, DelayedRetriesAreNotDeadLetters) {
-  const TextCluster one(
+  const TextCluster single(
       kRabbitmq,
       {broker(
           quorum_queue(R"("messages":9,"messages_ready":0,"messages_unacknowledged":0,"messages_dlx":2)"))},
       kUser);
-  EXPECT_EQ(one.value("quorumwatch_consumer_dead_letters"), 2);
+  EXPECT_EQ(single.value("quorumwatch_consumer_dead_letters"), 2);
 }
 
 TEST(Rabbitmq, ACrashedQueueHasAStatusAndHidesNoOthers) {
-  const TextCluster one(
+  const TextCluster single(
       kRabbitmq, {broker(R"({"name":"jobs","vhost":"/","node":"a","type":"classic","state":"crashed"})")},
       kUser);
-  EXPECT_EQ(one.value("quorumwatch_consumer_status", "status", "leaderless"), 1);
-  EXPECT_FALSE(one.value("quorumwatch_target_incomplete"));
+  EXPECT_EQ(single.value("quorumwatch_consumer_status", "status", "leaderless"), 1);
+  EXPECT_FALSE(single.value("quorumwatch_target_incomplete"));
 }
 
 TEST(Rabbitmq, CountersAreUnknownIfNoDeliveryWasCounted) {
-  const TextCluster one(
+  const TextCluster single(
       kRabbitmq,
       {broker(quorum_queue(
           R"("messages":9,"messages_ready":4,"messages_unacknowledged":5,"messages_details":{})"))},
       kUser);
-  EXPECT_EQ(one.round().facts->backlogs.at(0).done, std::nullopt);
+  EXPECT_EQ(single.round().facts->backlogs.at(0).done, std::nullopt);
 }
 
 /// Queues that are each bound to an exchange of the same name.
@@ -348,21 +348,21 @@ TEST(Rabbitmq, ASlowListIsUsedAsFarAsItArrived) {
   words[page_request(1)] = page_with("first");
   words[page_request(2)] = kNoReply;
   words[page_request(3)] = page_with("third");
-  TextCluster one(kRabbitmq, {words}, kUser);
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages", "topic", "first"), 4);
-  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "timeout"), 1);
+  TextCluster single(kRabbitmq, {words}, kUser);
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_messages", "topic", "first"), 4);
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "reason", "timeout"), 1);
 
-  one.member(0)[page_request(2)] = page_with("second");
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_consumer_lag_messages"), 12);
-  EXPECT_FALSE(one.value("quorumwatch_target_incomplete"));
+  single.member(0)[page_request(2)] = page_with("second");
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_consumer_lag_messages"), 12);
+  EXPECT_FALSE(single.value("quorumwatch_target_incomplete"));
 }
 
 TEST(Rabbitmq, APlainNameThatMatchesNoQueueIsReported) {
-  const TextCluster one(kRabbitmq, {broker(quorum_queue(R"("state":"running")"))},
-                        "username: u, queues: {include: [shop/jobs, mails, 'tmp-.*']}");
-  EXPECT_EQ(one.value("quorumwatch_target_incomplete", "reason", "missing"), 1);
-  EXPECT_THAT(one.warnings(), HasSubstr("no queue named mails:"));
+  const TextCluster single(kRabbitmq, {broker(quorum_queue(R"("state":"running")"))},
+                           "username: u, queues: {include: [shop/jobs, mails, 'tmp-.*']}");
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "reason", "missing"), 1);
+  EXPECT_THAT(single.warnings(), HasSubstr("no queue named mails:"));
   const TextCluster hidden(kRabbitmq, {broker("")}, "username: u, queues: {include: [shop/jobs, mails]}");
   EXPECT_FALSE(hidden.value("quorumwatch_target_incomplete", "reason", "missing")) << "a permission is";
 }
@@ -389,9 +389,9 @@ TEST(Rabbitmq, AStoppedVirtualHostRefusesWrites) {
   auto node = broker("");
   node["GET /api/health/checks/virtual-hosts HTTP/1.1"] =
       http(R"({"status":"failed","virtual-hosts":["shop"]})", "503 Unavailable");
-  const TextCluster one(kRabbitmq, {node}, kUser);
-  EXPECT_TRUE(one.value("quorumwatch_service_outage_seconds", "operation", "write"));
-  EXPECT_THAT(std::ranges::find(one.round().facts->service, true, &ServiceResult::reported)->reason,
+  const TextCluster single(kRabbitmq, {node}, kUser);
+  EXPECT_TRUE(single.value("quorumwatch_service_outage_seconds", "operation", "write"));
+  EXPECT_THAT(std::ranges::find(single.round().facts->service, true, &ServiceResult::reported)->reason,
               HasSubstr("shop"));
 }
 
@@ -400,12 +400,12 @@ TEST(Rabbitmq, TheWriteCheckNeedsARoutedMessageAndItsQueueIsNotMonitored) {
   auto node = broker(
       R"({"name":"quorumwatch.write_check","vhost":"/","type":"quorum","messages":1,"messages_ready":1})");
   node[publish] = http(R"({"routed":true})");
-  TextCluster one(kRabbitmq, {node}, "username: u, write_check: true");
-  EXPECT_EQ(one.value("quorumwatch_service_up", "operation", "write"), 1);
-  EXPECT_TRUE(one.round().facts->backlogs.empty());
-  one.member(0)[publish] = http(R"({"routed":false})");
-  one.run_round();
-  EXPECT_THAT(one.warnings(), HasSubstr("no queue is bound"));
+  TextCluster single(kRabbitmq, {node}, "username: u, write_check: true");
+  EXPECT_EQ(single.value("quorumwatch_service_up", "operation", "write"), 1);
+  EXPECT_TRUE(single.round().facts->backlogs.empty());
+  single.member(0)[publish] = http(R"({"routed":false})");
+  single.run_round();
+  EXPECT_THAT(single.warnings(), HasSubstr("no queue is bound"));
 }
 
 TEST(Rabbitmq, AQueueInTheDefaultVirtualHostIsUsedUntilItDeadLetters) {

@@ -168,11 +168,11 @@ TEST(RedisGroup, HasOneLeaderOfOneShardThroughItsFailOver) {
 
 TEST(RedisGroup, KnowsAReplicaByAnnouncedAddresses) {
   auto redis = group();
-  const auto listed = [](std::string_view one, std::string_view other) {
+  const auto listed = [](std::string_view first, std::string_view other) {
     return master(kA, "a",
                   fmt::format("slave0:ip={},port=6379,state=online,offset=470,lag=0\n"
                               "slave1:ip={},port=6379,state=online,offset=470,lag=0\n",
-                              one, other));
+                              first, other));
   };
   const auto b = replica(kB, "10.0.0.1", 6379, "a"), c = replica(kC, "10.0.0.1", 6379, "a");
   const Facts all = redis.read({listed("redis-1.internal", "redis-2.internal"), b, c});
@@ -180,8 +180,8 @@ TEST(RedisGroup, KnowsAReplicaByAnnouncedAddresses) {
   EXPECT_EQ(redis.read({listed("redis-1.internal", "redis-2.internal"), b, unreachable(kC)}).positions.size(),
             2u)
       << "and stays so when one is silent";
-  const Facts one = redis.read({listed("10.0.0.2", "172.27.0.9"), b, c});
-  EXPECT_TRUE(position_of(one, kC, kA)) << "whoever is left must be the one that is left";
+  const Facts facts = redis.read({listed("10.0.0.2", "172.27.0.9"), b, c});
+  EXPECT_TRUE(position_of(facts, kC, kA)) << "whoever is left must be the one that is left";
   const Facts non_member = redis.read({listed("10.0.0.2", "10.9.9.9"), b, unreachable(kC)});
   EXPECT_TRUE(position_of(non_member, "10.9.9.9:6379", kA)) << "more than the members that follow";
 }
@@ -248,15 +248,15 @@ TEST(RedisGroup, TakesNoVoteFromASentinelThatForgotTheMaster) {
   const auto reachable = [](const Facts& facts, const std::string& member) {
     return reading_of(facts, "quorumwatch_sentinel_quorum_reachable", member);
   };
-  const Facts one = redis.read({master(kA, "a"), sentinel(kS1), sentinel(kS2), forgetful(kS3)});
-  EXPECT_TRUE(claim_of(one, kS3)->abstains);
-  EXPECT_EQ(claim_of(one, kS3)->claim, Claim::unknown);
-  EXPECT_EQ(reachable(one, kS1), 1);
-  EXPECT_EQ(reachable(one, kS3), 0);
-  EXPECT_EQ(warnings(one), kS3 +
-                               ": this Sentinel does not monitor the master and cannot vote in a failover: "
-                               "run SENTINEL MONITOR main "
-                               "10.0.0.1 6379 2\n");
+  const Facts facts = redis.read({master(kA, "a"), sentinel(kS1), sentinel(kS2), forgetful(kS3)});
+  EXPECT_TRUE(claim_of(facts, kS3)->abstains);
+  EXPECT_EQ(claim_of(facts, kS3)->claim, Claim::unknown);
+  EXPECT_EQ(reachable(facts, kS1), 1);
+  EXPECT_EQ(reachable(facts, kS3), 0);
+  EXPECT_EQ(warnings(facts), kS3 +
+                                 ": this Sentinel does not monitor the master and cannot vote in a failover: "
+                                 "run SENTINEL MONITOR main "
+                                 "10.0.0.1 6379 2\n");
   const Facts dead =
       redis.read({master(kA, "a"), sentinel(kS1, {.usable = 2}), unreachable(kS2), forgetful(kS3)});
   EXPECT_EQ(reachable(dead, kS1), 0) << "CKQUORUM counts on a vote that nobody gives";

@@ -105,11 +105,11 @@ TEST(Zookeeper, ThreeThatStandAloneAreThreeClusters) {
 }
 
 TEST(Zookeeper, AStandaloneServerIsHealthy) {
-  Ensemble one({srvr("standalone")});
-  one.run_round();
-  EXPECT_EQ(one.value("quorumwatch_leaders"), 1);
-  EXPECT_EQ(one.value("quorumwatch_split_brain"), 0);
-  EXPECT_EQ(one.value("quorumwatch_leader_elections_total"), 0);
+  Ensemble single({srvr("standalone")});
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_leaders"), 1);
+  EXPECT_EQ(single.value("quorumwatch_split_brain"), 0);
+  EXPECT_EQ(single.value("quorumwatch_leader_elections_total"), 0);
 }
 
 TEST(Zookeeper, ObserversDoNotVote) {
@@ -192,7 +192,8 @@ TEST(Zookeeper, ReportsWhyMembersFail) {
   EXPECT_THAT(three.round().reason, HasSubstr("may require TLS"));
   EXPECT_THAT(three.round().reason, HasSubstr("add it to 4lw.commands.whitelist"));
   EXPECT_THAT(three.round().reason, HasSubstr("check that this is a ZooKeeper client port"));
-  for (const auto& one : three.round().facts->unanswered) EXPECT_EQ(one.error.step(), ErrorStep::request);
+  for (const auto& failed : three.round().facts->unanswered)
+    EXPECT_EQ(failed.error.step(), ErrorStep::request);
 }
 
 TEST(Zookeeper, AMemberThatIsDownFromTheStartIsAVoterThatFailed) {
