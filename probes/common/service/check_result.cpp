@@ -46,7 +46,10 @@ CheckResult CheckResult::from(const Error& error) {
   // connection.
   const bool is_request = error.step() == ErrorStep::request || error.step() == ErrorStep::unknown;
   if (is_transport && is_request) return unavailable(error.message());
-  return impossible(gap_reason(error), error.message());
+  return {.outcome = ServiceOutcome::skipped,
+          .reason = error.message(),
+          .gap = gap_reason(error),
+          .of_connection = true};
 }
 
 ServiceResult reported_refusal(std::string member, RequestTimes times, Operation operation, bool essential,

@@ -12,7 +12,8 @@ struct CheckResult {
   std::string reason = {};
   GapReason gap = GapReason::none;  ///< why a skipped check cannot run; none if that needs no fix
   DiskFault disk = DiskFault::none;
-  bool deliberate = false;  ///< the skip never becomes a gap
+  bool deliberate = false;     ///< the skip never becomes a gap
+  bool of_connection = false;  ///< the gap is a failed connection or login, which an outage can cause too
 
   static CheckResult succeeded() { return {}; }
   /// The server declined because of its own state, and no failover will change that.

@@ -26,6 +26,12 @@ bool needs_setup(const CheckResult& result) {
          result.gap == GapReason::unsupported;
 }
 
+/// Whether a second write shows that the first one hangs for a reason that does not affect clients.
+bool refutes_outage(const CheckResult& result) {
+  if (result.outcome == ServiceOutcome::succeeded) return true;
+  return result.gap != GapReason::none && result.gap != GapReason::limit && !result.of_connection;
+}
+
 }  // namespace
 
 Task<std::optional<WritePath::Report>> WritePath::run(Destination to, const WriteCheck::Connect& connect,
@@ -94,7 +100,7 @@ Task<std::optional<WritePath::Report>> WritePath::confirm_hang(const WriteCheck:
 /// Takes the result of a write that has ended, and closes the connection if another one may do better.
 std::optional<WritePath::Report> WritePath::collect() {
   if (confirmation_ && confirmation_->job && confirmation_->job->has_ended()) {
-    if (confirmation_->result->outcome == ServiceOutcome::succeeded) {
+    if (refutes_outage(*confirmation_->result)) {
       std::swap(session_, confirmation_);
     } else {
       next_confirmation_ = clock_->steady() + kWriteRetryPause;
