@@ -108,9 +108,11 @@ void QueueMemory::update(Queue& queue, Backlog& backlog, std::uint32_t now) {
                    (queue.consumer_since != 0 && now - queue.consumer_since >= kConsumerStaysSeconds);
   queue.grown = !queue.consumed && (queue.grown || (queue.measured && backlog.waiting > queue.waiting));
   const bool moved = backlog.done != queue.done || (queue.measured && backlog.waiting < queue.waiting);
+  constexpr auto kMaxUnmovedSeconds = 300 * 86'400;
+  const bool has_clock_jumped = queue.unmoved_since > now || now - queue.unmoved_since > kMaxUnmovedSeconds;
   if (backlog.waiting == 0 || !backlog.done) {
     queue.unmoved_since = 0;
-  } else if (moved || queue.unmoved_since == 0 || queue.unmoved_since > now) {
+  } else if (moved || queue.unmoved_since == 0 || has_clock_jumped) {
     queue.unmoved_since = now;
   }
   const auto unmoved = queue.unmoved_since == 0 ? 0 : now - queue.unmoved_since;

@@ -53,7 +53,8 @@ class HistoryProbe final : public Probe {
     std::erase_if(bookmarks_.values(), [now](const auto& entry) {
       const auto stored = StoredHistory::parse(entry.second);
       const bool is_current = entry.first.starts_with(kCurrentPrefix);
-      return !stored || now - stored->at > (is_current ? kHistoryKept : signals::Resets::kReportedFor);
+      return !stored ||
+             std::chrono::abs(now - stored->at) > (is_current ? kHistoryKept : signals::Resets::kReportedFor);
     });
     for (const auto& [scope, histories] : by_scope) update(scope, histories, now);
     for (const auto& [key, value] : bookmarks_.values()) {
@@ -82,7 +83,7 @@ class HistoryProbe final : public Probe {
       const bool has_grown =
           history->position && *history->position > before && *history->position - before > before / 4;
       const bool has_identity = current->identity.empty() && !history->identity.empty();
-      if (has_grown || has_identity || now - current->at > kHistoryRefresh) {
+      if (has_grown || has_identity || std::chrono::abs(now - current->at) > kHistoryRefresh) {
         values[current_key] = StoredHistory{has_identity ? history->identity : current->identity,
                                             std::max(current->position, history->position), now}
                                   .print();

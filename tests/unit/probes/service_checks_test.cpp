@@ -228,6 +228,14 @@ TEST_F(ServiceChecks, ALostLogStaysReportedWhenTheNewLogHasGrown) {
   EXPECT_EQ(replaced_after({{.member = "a", .position = 5000}}).size(), 1U);
 }
 
+TEST_F(ServiceChecks, AResetFromTheFutureEnds) {
+  clock_.ahead = std::chrono::days(1000);
+  replaced_after({{.member = "a", .identity = "x"}});
+  EXPECT_EQ(replaced_after({{.member = "a", .identity = "y"}}).size(), 1U);
+  clock_.ahead = {};
+  EXPECT_THAT(replaced_after({{.member = "a", .identity = "y"}}), IsEmpty());
+}
+
 TEST_F(ServiceChecks, AHistoryFromLongAgoIsNoEvidence) {
   replaced_after({{.member = "a", .identity = "x"}});
   clock_.ahead = std::chrono::hours(25);
@@ -295,6 +303,16 @@ TEST_F(ServiceChecks, ARejectedConfirmationDoesNotHideAHangingWrite) {
   for (int round = 0; round < 5; ++round) EXPECT_EQ(outcome_of(check), ServiceOutcome::unavailable);
   EXPECT_EQ(connections_, 2);
   write(check, {});
+  run_until([this] { return cancelled_; });
+}
+
+TEST_F(ServiceChecks, AWriteThatHangsOnItsOwnObjectIsAGap) {
+  const WriteCheck check(context(), true);
+  lose_connection(check);
+  failing_ = "a";
+  failure_ = CheckResult::impossible(GapReason::unavailable, "the check's table is locked");
+  clock_.ahead = std::chrono::seconds(5);
+  EXPECT_EQ(outcome_of(check), ServiceOutcome::skipped);
   run_until([this] { return cancelled_; });
 }
 
