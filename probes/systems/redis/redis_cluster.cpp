@@ -248,9 +248,9 @@ void RedisCluster::add_redundancy(Facts& facts) const {
   }
   Readings(facts).add(kRedisFailedNodes, failed);
   if (!unprobed.empty())
-    facts.warnings.push_back(hint("the cluster lists failed nodes that belong to no shard (" +
-                                  name_some(unprobed) +
-                                  "): restart them, or remove them with CLUSTER FORGET"));
+    facts.warnings.push_back(
+        hint("the cluster lists failed nodes that belong to no shard (" + name_some(unprobed) +
+             "): restart them, or use CLUSTER FORGET for those that are permanently gone"));
 }
 
 void RedisCluster::assign_shards(Facts& facts) const {
