@@ -309,7 +309,7 @@ Unknown numbers are `null` or absent. Epochs, positions and offsets are strings,
 | `system`, `target` | Identify the target. |
 | `round`, `at`, `duration_seconds`, `age_seconds` | Number, start time, duration and age of the latest probe round. |
 | `success`, `reason` | Whether any member responded and, if not, why. |
-| `facts` | Data reported by the members: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each; for queues, `backlogs`. `listing_deferred` is true between two [listings](concepts.md#large-lists): `groups` and `backlogs` are then incomplete, but `consumers` and `samples` are not. |
+| `facts` | Data reported by the members: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each; if not empty, `backlogs`, `grants` and `lock_claims`. The [other kinds](../daemon/history/recording/README.md#facts-in-the-api), such as `service`, `writers` and `views`, also appear if not empty. Those and `round_trips` end after 500 entries, and `NAME_left_out` counts the rest. `listing_deferred` is true between two [listings](concepts.md#large-lists): `groups` and `backlogs` are then incomplete, but `consumers` and `samples` are not. |
 | `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. For stalled Kafka partitions, `stalled_owners` lists each consumer's `client_id`, `host` and `partitions`. |
 | `samples` | The target's series in `/metrics`: `name`, `labels`, `value` |
 
