@@ -328,17 +328,17 @@ TEST_F(PostgresClusterTest, StandbysOfOneAddressAreCountedOnce) {
     return cluster.read(outcomes);
   };
   const auto nothing = [](std::size_t, PostgresRow&) {};
-  const auto one = sender("walreceiver", "10.0.0.1", "streaming", "1");
+  const auto current = sender("walreceiver", "10.0.0.1", "streaming", "1");
   const auto late = sender("walreceiver", "10.0.0.1", "streaming", "2", "0/2000000");
   const std::string first = "10.0.0.1:5433", second = "10.0.0.1:5434";
 
-  EXPECT_EQ(replicas_in(replicas({one, late}, 2, nothing)), (std::set{first, second}));
+  EXPECT_EQ(replicas_in(replicas({current, late}, 2, nothing)), (std::set{first, second}));
   Facts facts =
-      replicas({one, late, sender("walreceiver", "10.0.0.1", "streaming", "3", "0/1000000")}, 2, nothing);
+      replicas({current, late, sender("walreceiver", "10.0.0.1", "streaming", "3", "0/1000000")}, 2, nothing);
   EXPECT_EQ(replicas_in(facts), (std::set{first, second, std::string("walreceiver")})) << "who is no member";
   EXPECT_EQ(position_of(facts, "walreceiver", "10.0.0.1:5432")->position, 0x1000000u);
 
-  auto slotted = std::vector{late, one};
+  auto slotted = std::vector{late, current};
   slotted[0][postgres::SenderColumn::slot] = "s2";
   slotted[1][postgres::SenderColumn::slot] = "s1";
   facts = replicas(slotted, 2, [](std::size_t i, PostgresRow& receiver) {
