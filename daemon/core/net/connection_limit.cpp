@@ -32,15 +32,6 @@ bool is_held_by_local_peer(int socket) {
   return ::poll(&state, 1, 0) == 0;
 }
 
-/// Notices within seconds that the host has rebooted or gone, or that a virtual IP address has moved.
-void enable_keepalive(int socket) {
-  const int on = 1, seconds = 1, probes = 5;
-  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &seconds, sizeof seconds);
-  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof seconds);
-  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
-  ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
-}
-
 /// Empty if the socket is not connected.
 std::string peer_address(int socket) {
   asio::ip::tcp::endpoint peer;
@@ -58,6 +49,14 @@ bool is_short_of_descriptors(int socket) {
 
 }  // namespace
 
+void enable_keepalive(int socket, int idle_seconds, int interval_seconds) {
+  const int on = 1, probes = 5;
+  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &idle_seconds, sizeof idle_seconds);
+  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPINTVL, &interval_seconds, sizeof interval_seconds);
+  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+  ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+}
+
 ConnectionLimit::Abandoned::~Abandoned() {
   ::close(socket);
 }
@@ -68,7 +67,7 @@ void ConnectionLimit::abandon(int socket, std::string request, Error timeout) {
   added.address = peer_address(socket);
   if (added.address.empty() || is_short_of_descriptors(socket)) return abandoned_.pop_back();
   const bool is_local = added.address == kUnixSocket;
-  if (!is_local) enable_keepalive(socket);
+  if (!is_local) enable_keepalive(socket, /*idle_seconds=*/1, /*interval_seconds=*/1);
   ::shutdown(socket, is_local ? SHUT_WR : SHUT_RDWR);
 }
 

@@ -8,6 +8,9 @@
 
 namespace qw::net {
 
+/// Makes a TCP socket fail when the peer's host has rebooted or gone, or a virtual IP address has moved.
+void enable_keepalive(int socket, int idle_seconds = 10, int interval_seconds = 2);
+
 /// Bounds the connections that one server holds on our behalf.
 ///
 /// Closing a socket after a timeout frees nothing on a server whose thread is blocked or whose process is

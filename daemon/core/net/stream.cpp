@@ -87,6 +87,7 @@ Task<Result<void>> Connection::open(tcp::endpoint to, SteadyTime deadline) {
   if (!opened) co_return fail_at(ErrorStep::connect, opened.error());
   error_code ignored;
   socket_.set_option(tcp::no_delay(true), ignored);
+  enable_keepalive(socket_.native_handle());
   if (!arm(deadline, ErrorStep::connect, "connecting")) co_return std::unexpected(timed_out());
   auto done = co_await socket_.async_connect(to, kToken);
   const auto& [error] = done;
