@@ -73,6 +73,7 @@ std::size_t Outbox::SameLabels::operator()(const AlertPtr& alert) const {
 void Outbox::adopt(Outbox&& other) {
   entries_ = std::move(other.entries_);
   is_failing_ = other.is_failing_;
+  left_out_ = other.left_out_;
   unchanged_.clear();
   other.unchanged_.clear();
 }

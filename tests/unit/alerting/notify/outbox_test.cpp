@@ -279,6 +279,10 @@ TEST_F(OutboxTest, ManyMoreThanThereIsRoomForAreCountedAtOnce) {
   outbox.update(all, now, kWall);
   EXPECT_EQ(outbox.size(), room);
   EXPECT_EQ(outbox.left_out(), 4 * 20'000U);
+
+  Outbox reloaded{Outbox::Options()};
+  reloaded.adopt(std::move(outbox));
+  EXPECT_EQ(reloaded.left_out(), 4 * 20'000U);
 }
 
 TEST_F(OutboxTest, KeepsWhatAnEarlierConfigurationKnew) {
