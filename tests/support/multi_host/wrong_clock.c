@@ -30,3 +30,12 @@ time_t time(time_t* out) {
   if (out != NULL) *out = now.tv_sec;
   return now.tv_sec;
 }
+
+// The daemon reads the wall clock with this call.
+#ifdef WITH_CLOCK_GETTIME
+int clock_gettime(clockid_t clock, struct timespec* now) {
+  const int result = (int)syscall(SYS_clock_gettime, clock, now);
+  if (clock == CLOCK_REALTIME && seconds_ahead != NULL) now->tv_sec += *seconds_ahead;
+  return result;
+}
+#endif
