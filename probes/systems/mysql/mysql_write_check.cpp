@@ -15,11 +15,20 @@ namespace {
 
 constexpr std::string_view kMysqlSessionVariables =
     "SHOW VARIABLES WHERE Variable_name IN ('server_uuid','server_id','aurora_server_id','wsrep_node_name',"
-    "'hostname','port','datadir','read_only','autocommit')";
+    "'hostname','port','datadir','read_only','autocommit','wsrep_on','group_replication_group_name',"
+    "'group_replication_single_primary_mode')";
 // A user can see its own threads without a privilege. A global lock has another state.
-constexpr std::string_view kMysqlLockedChecks =
+constexpr std::string_view kMysqlRunningChecks =
     "SELECT id FROM information_schema.processlist WHERE info LIKE 'REPLACE INTO quorumwatch.%' AND "
-    "state LIKE 'Waiting for table%lock' AND time > 1 LIMIT 1";
+    "coalesce(state, '') NOT LIKE 'Waiting for table%lock' LIMIT 1";
+constexpr std::string_view kMysqlTableInUse =
+    "SHOW OPEN TABLES FROM quorumwatch WHERE `Table` = 'write_check' AND In_use > 0";
+// Replication filters go by a statement's default database, so the write needs the same one as the CREATE
+// TABLE had. The setup of release 0.3.0 selected no database and set no comment.
+constexpr std::string_view kMysqlNeedsDatabase =
+    "SELECT 1 FROM information_schema.tables WHERE table_schema = 'quorumwatch' AND table_name = "
+    "'write_check' "
+    "AND table_comment = 'quorumwatch' AND database() IS NULL";
 
 struct MysqlWriter {
   MysqlConnection connection;
@@ -40,6 +49,21 @@ CheckResult mysql_statement_result(const Result<SqlAnswer>& reply) {
   return reply->rows ? CheckResult::succeeded() : mysql_write_failure(reply->rows.error());
 }
 
+bool has_mysql_rows(const Result<SqlAnswer>& reply) {
+  return reply && reply->rows && !reply->rows->empty();
+}
+
+/// The table is locked if it stays in use while no daemon writes to it.
+Task<Result<bool>> is_check_table_locked(std::shared_ptr<MysqlWriter> writer, SteadyTime deadline) {
+  static constexpr std::string_view kSteps[] = {kMysqlTableInUse, kMysqlRunningChecks, kMysqlTableInUse};
+  for (const auto statement : kSteps) {
+    const auto reply = co_await writer->connection.execute(std::string(statement), deadline);
+    if (!reply) co_return std::unexpected(reply.error());
+    if (!reply->rows || has_mysql_rows(reply) != (statement == kMysqlTableInUse)) co_return false;
+  }
+  co_return true;
+}
+
 /// Succeeds if the write may be sent over the open connection.
 Task<CheckResult> prepare_mysql_session(std::shared_ptr<MysqlWriter> writer, SteadyTime deadline) {
   auto& connection = writer->connection;
@@ -56,16 +80,21 @@ Task<CheckResult> prepare_mysql_session(std::shared_ptr<MysqlWriter> writer, Ste
   // The user may have a privilege that overrides read_only.
   if (!server.is_writable()) co_return CheckResult::skipped("the server is read-only");
 
-  if (writer->is_new) {
-    reply = co_await connection.execute(std::string(kMysqlLockedChecks), deadline);
-    if (!reply) co_return mysql_statement_result(reply);
-    if (reply->rows && !reply->rows->empty()) {
+  // In a multi-primary cluster, appliers use the table too, and the check can move to another node.
+  if (writer->is_new && !server.has_no_leader()) {
+    const auto locked = co_await is_check_table_locked(writer, deadline);
+    if (!locked) co_return CheckResult::from(locked.error());
+    if (*locked) {
       co_return CheckResult::impossible(
           GapReason::unavailable,
           "another session has locked quorumwatch.write_check: exclude the table from that job");
     }
     writer->is_new = false;
   }
+
+  reply = co_await connection.execute(std::string(kMysqlNeedsDatabase), deadline);
+  if (has_mysql_rows(reply)) reply = co_await connection.execute("USE quorumwatch", deadline);
+  if (!reply || !reply->rows) co_return mysql_statement_result(reply);
 
   // With a separate COMMIT, a daemon that is cut off would leave a transaction open.
   if (server.is_on("autocommit")) co_return CheckResult::succeeded();
