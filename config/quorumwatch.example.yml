@@ -54,7 +54,7 @@ targets:
   - system: postgres
     name: orders
     members: [10.0.2.1:5432, 10.0.2.2:5432]
-    # A role in pg_monitor: CREATE ROLE monitor LOGIN PASSWORD '...' IN ROLE pg_monitor;
+    # A role in pg_monitor: CREATE ROLE monitor LOGIN CONNECTION LIMIT 30 PASSWORD '...' IN ROLE pg_monitor;
     # If the role also has REPLICATION and a matching pg_hba.conf line, the size of a split brain is reported in bytes.
     username: monitor
     # password_file: postgres.password

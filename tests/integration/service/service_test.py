@@ -54,7 +54,7 @@ class Service(Watching):
             redis.ask("CONFIG", "SET", "maxmemory", "0")
         daemon.expect_values("q_service_outage_seconds")
 
-    def test_a_nats_stream_that_is_gone_pages_with_the_write_check(self):
+    def test_a_nats_stream_that_is_gone_is_a_gap_but_a_lost_quorum_fails_writes(self):
         hosts = self.servers("nats")
         targets = target("nats", hosts, 8222, "write_check: true")
         daemon = self.watch(targets)
@@ -62,12 +62,13 @@ class Service(Watching):
         self.variables = {"NATS_HOST": hosts[0]}
         self.paste("nats-write-check")
         daemon.expect_values('q_service_up{operation="write"}', 1)
-        self.shell(
-            BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("exec 3", "stream=; exec 3")
-        )
-        daemon.expect_alert("WritesFailing", "no stream responds")
+        delete = BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("created", "success")
+        self.shell(delete.replace("exec 3", "stream=; exec 3"))
+        daemon.expect_values('q_target_incomplete{part="write_check", reason="missing"}', 1)
+        daemon.expect_values("q_service_outage_seconds")
 
-        self.lab("kill", "daemon")
+        self.paste("nats-write-check")
+        self.lab("kill", "daemon", "nats-2", "nats-3")
         self.watch(targets).expect_values('q_service_up{operation="write"}', 0)
 
     def test_postgres_without_its_synchronous_standby_pages_once(self):
@@ -89,7 +90,7 @@ class Service(Watching):
         daemon.expect_alert("WritesFailing", "Commits are waiting for replicas")
         until(lambda: daemon.values("q_postgres_commits_hanging > 0"), PATIENCE, "a hanging commit")
         until(lambda: not daemon.alerts("CommitsHang"), PATIENCE, "the slower page to be hidden")
-        self.assertEqual(daemon.values("q_postgres_commits_hanging > 0"), [1], "only one write is outstanding")
+        self.assertIn(daemon.values("q_postgres_commits_hanging > 0"), ([1], [2]), "one write and its confirmation")
         self.lab("start", "postgres-2")
         daemon.expect_values('q_service_up{operation="write"}', 1)
 

@@ -21,15 +21,6 @@ class Postgres(Column):
     def prepare(self):
         self.write(self.secret, "lab")
 
-    def prepare_write_check(self):
-        primary = self.address(self.leader())
-        self.variables = {"PGHOST": primary, "PGUSER": "postgres", "PGSSLMODE": "disable"}
-        # The page grants the privileges to the role quorumwatch, and the lab's role inherits them.
-        self.shell(
-            "psql -Xc 'DO $$ BEGIN CREATE ROLE quorumwatch ROLE monitor; EXCEPTION WHEN duplicate_object THEN END $$'"
-        )
-        self.paste("postgres-write-check")
-
     def keys(self):
         return {
             "members": self.members(),
