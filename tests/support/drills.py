@@ -84,7 +84,7 @@ class Drill(unittest.TestCase):
             "defaults": {"interval": "1s", "timeout": "1s"},
             **self.settings,
             "targets": [target, *other_targets],
-            "rules": {"files": [runbook_pages.RULES], "interval": "1s"},
+            "rules": {"builtin": True, "interval": "1s"},
         }
         (self.home / "quorumwatch.yml").write_text(json.dumps(config))
         self.daemon = LocalDaemon(self.home, self.home / "quorumwatch.yml")
