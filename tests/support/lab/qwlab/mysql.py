@@ -1,5 +1,6 @@
 """Starts MariaDB or MySQL: a source with replicas, a Galera cluster, or a replication group. The user lab, with the password lab, may do all."""
 
+import contextlib
 import os
 import shutil
 import subprocess
@@ -15,6 +16,8 @@ PORT = 3306
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="servers (default 3); the first takes the writes")
     parser.add_argument("--galera", action="store_true", help="MariaDB's Galera cluster")
+    parser.add_argument("--log-bin", action="store_true", help="with --galera: the nodes have binary logs")
+    parser.add_argument("--empty", action="store_true", help="no table lab.t, to replicate from another cluster")
     parser.add_argument("--version", help="MySQL of this version, from conda-forge, in place of Debian's MariaDB")
     parser.add_argument("--group", action="store_true", help="MySQL's Group Replication, with one primary")
     parser.add_argument("--multi-primary", action="store_true", help="with --group: every member accepts writes")
@@ -43,6 +46,23 @@ def sql(address, statements):
     if done.returncode != 0:
         raise ask.NotReady(done.stderr)
     return done.stdout.strip()
+
+
+def end_sessions(address, condition):
+    for session in sql(address, f"SELECT id FROM information_schema.processlist WHERE {condition}").split():
+        with contextlib.suppress(ask.NotReady):  # The session may have ended by itself.
+            sql(address, f"KILL {session}")
+
+
+@contextlib.contextmanager
+def holding(address, statements):
+    """Keeps the session of the statements open, and with it their locks."""
+    command = ["mariadb", "--no-defaults", "-h", address, "-ulab", "-plab", "-NB", "--unbuffered"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
+        print(f"{statements}; SELECT 'held';", file=client.stdin, flush=True)
+        if "held\n" not in client.stdout:
+            raise ask.NotReady(f"failed: {statements}")
+        yield
 
 
 def follow_by_position(replica, source, mariadb=True):
@@ -93,6 +113,8 @@ def up(keeper, options):
             )
         elif not first and not options.galera:
             (follow_by_position if options.no_gtids else follow)(address, addresses[0], not options.version)
+    if options.empty:
+        return names
     sql(addresses[0], "CREATE DATABASE lab; CREATE TABLE lab.t (id serial PRIMARY KEY)")
     for address in addresses:
         keeper.wait(lambda address=address: sql(address, "SELECT count(*) FROM lab.t"), f"{address} to have the table")
@@ -179,12 +201,13 @@ def _replication(options, address, addresses):
             f"--wsrep-node-address={address}",
             f"--wsrep-node-name={address}",
             "--wsrep-provider-options=gcache.size=16M",
+            *(["--log-bin=bin", "--log-slave-updates"] if options.log_bin else []),
         ]
     if not options.version:
         return ["--log-bin=bin", "--log-slave-updates", "--slave-net-timeout=4"]
     group = [
         "--plugin-load-add=group_replication.so",
-        "--group-replication-group-name=6c616200-0000-4000-8000-000000000000",
+        f"--group-replication-group-name=6c616200-0000-4000-8000-{addresses[0].rpartition('.')[2]:0>12}",
         "--group-replication-start-on-boot=off",
         f"--group-replication-local-address={address}:33061",
         "--group-replication-recovery-get-public-key",

@@ -56,6 +56,15 @@ def up(keeper, options):
     return [primary, *standbys]
 
 
+def sql(address: str, *statements: str) -> str:
+    """What the statements print, as the superuser. Each is a transaction of its own."""
+    login = f"host={address} user=postgres sslmode=disable connect_timeout=10"
+    try:
+        return run([_PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", login, *(f"--command={text}" for text in statements)]).strip()
+    except LabError as problem:
+        raise ask.NotReady(str(problem)) from None
+
+
 def follow(keeper, process, leader, rebuild):
     """Makes a stopped server a standby of `leader` for when it starts again: with its own data, as after a clean switch-over,
     or with a fresh copy, since what it wrote on its own timeline is in the way."""
