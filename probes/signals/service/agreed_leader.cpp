@@ -20,6 +20,15 @@ bool contradicts(const LeadershipClaim& claim, const LeadershipClaim& leader, co
   });
 }
 
+/// A witness that was cut off during a failover still names the old leader.
+bool is_outdated_witness(const LeadershipClaim& claim, const Facts& facts) {
+  if (claim.may_lead || !claim.tenure.epoch) return false;
+  return std::ranges::any_of(facts.claims, [&claim](const LeadershipClaim& other) {
+    return other.scope == claim.scope && other.tenure.lineage == claim.tenure.lineage &&
+           other.tenure.epoch > claim.tenure.epoch;
+  });
+}
+
 bool is_witness_majority(std::size_t witnesses, const Facts& facts, std::string_view scope) {
   unsigned voters = 0;
   for (const auto& membership : facts.memberships) {
@@ -41,7 +50,7 @@ LeaderSupport find_leader_support(const Facts& facts, std::string_view scope, co
   LeaderSupport support{.leader = &*leader};
   std::size_t witnesses = 0;
   for (const auto& claim : facts.claims) {
-    if (claim.scope != scope || claim.member == leader->member) continue;
+    if (claim.scope != scope || claim.member == leader->member || is_outdated_witness(claim, facts)) continue;
     if (claim.claim == Claim::leader && are_one_server(claim.tenure, leader->tenure)) continue;
     // After a promotion, replicas wait for the old leader until they are reconfigured.
     if (claim.may_lead && claim.follows && !claim.hears_leader && no_rivals.contains(*claim.follows)) {

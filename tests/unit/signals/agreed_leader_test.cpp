@@ -55,6 +55,14 @@ TEST_F(AgreedLeader, AWitnessThatNamesAReplicaIsDoubt) {
   EXPECT_EQ(agreed_leader(facts_), std::nullopt);
 }
 
+TEST_F(AgreedLeader, AWitnessWithAnOlderEpochIsIgnored) {
+  add("current", "a").may_lead = false;
+  auto& outdated = add("outdated", "b");
+  outdated.may_lead = false;
+  outdated.tenure.epoch = 0;
+  EXPECT_EQ(agreed_leader(facts_), "a");
+}
+
 TEST_F(AgreedLeader, AHiddenMemberIsDoubtUnlessTheLeaderHasAMajority) {
   add_failed("b", ErrorKind::timeout);
   EXPECT_EQ(agreed_leader(facts_), std::nullopt);
