@@ -71,6 +71,8 @@ RedisConnection RedisConnection::sibling(std::string purpose) const {
 
 Task<Result<RedisExchange>> RedisConnection::exchange(const RedisPipeline& pipeline, SteadyTime deadline) {
   co_await look_up_again(deadline);
+  // TCP keepalive may have ended an idle connection.
+  if (stream_ && !stream_->quiet()) close();
   const bool kept = stream_ != nullptr;
   auto first = co_await exchange_once(pipeline, deadline);
   if (first || !kept || first.error().kind() != ErrorKind::refused) co_return first;
