@@ -265,7 +265,7 @@ class Accounts(Pasting):
     def test_kafka_canary(self):
         self.kafka(1)
         user = commands(BLOCKS["sh kafka"])[0]
-        create, allow = commands(BLOCKS["sh kafka-canary"])
+        create, allow = commands(BLOCKS["sh kafka-canary"].replace("--replication-factor 3", "--replication-factor 1"))
         self.shell(user)
         self.shell(create)
         self.configure("kafka-canary", {"10.0.3.1:9092": f"{self.nodes[0]}:9092"})
