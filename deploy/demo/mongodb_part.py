@@ -13,7 +13,7 @@ mongodb-1 mongodb-2 mongodb-3           with --mongodb: a MongoDB primary, secon
 
 def start() -> None:
     try:
-        demo.lab("up", "mongodb", "--members", "2", "--arbiters", "1")
+        demo.lab("up", "mongodb", "--members", "2", "--arbiters", "1", "--majority")
     except demo.NotToBeHad as error:
         stage.step(f"NO MONGODB in this demo: {error}")
     stage.write(os.path.join(demo.FOLDER, "mongodb.password"), "lab")

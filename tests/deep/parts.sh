@@ -73,6 +73,9 @@ deep_versions() {
   with_server "RabbitMQ 4.2" '^integration\.queues\.' QW_RABBITMQ_VERSION echo 4.2.5
   with_server "MongoDB 4.2" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 4.2.15
   with_server "MongoDB 5.0" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 5.0.3
+  harmless_with "etcd 3.6" etcd QW_ETCD_BINARY tests/support/lab/build-go etcd36
+  harmless_with "PostgreSQL 18" postgres QW_POSTGRES_BINARIES tests/support/lab/postgres-binaries 18
+  harmless_with "MySQL 8.4" mysql QW_MYSQL_VERSION echo 8.4.2
 }
 
 deep_recipes() {
@@ -82,7 +85,19 @@ deep_recipes() {
 
 deep_conformance() { QW_HANG_SECONDS=600 might "conformance" tests/integration/conformance/run ${QW_RECORD:+--record}; }
 
-deep_harmless() { might "harmless write checks" tests/integration/conformance/harmless; }
+# harmless_with NAME COLUMN VARIABLE COMMAND...: as with_server, for a column of the harmlessness suite.
+harmless_with() {
+  local name=$1 column=$2 variable=$3 value
+  shift 3
+  value=$("$@") || { absent $? "$name"; return; }
+  might "harmless write checks, $name" env "$variable=$value" tests/integration/conformance/harmless "$column"
+}
+
+deep_harmless() {
+  might "harmless write checks" tests/integration/conformance/harmless
+  might "SQL write checks" tests/deep/sql_write_checks
+  might "write checks of brokers" tests/deep/broker_write_checks
+}
 
 deep_long() {
   might "one fault, one page" tests/deep/multi_host

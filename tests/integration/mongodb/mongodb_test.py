@@ -64,7 +64,7 @@ class Mongodb(MongoCluster):
 
     def test_primary_secondary_arbiter_with_a_delayed_member(self):
         *_, arbiter, delayed = self.start_set(
-            "--members", "2", "--arbiters", "1", "--delayed", "3600", *ELECTION_TIMEOUT
+            "--members", "2", "--arbiters", "1", "--majority", "--delayed", "3600", *ELECTION_TIMEOUT
         )
         self.assertEqual(
             self.probe(printed("mongodb", self.addresses)).warned(f"add {delayed}:27017 to 'members'"), {""}

@@ -19,14 +19,14 @@ class Cassandra(Column):
         self.cql("ALTER KEYSPACE system_auth WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}")
         # Reading at ALL repairs the new replicas, which the lab has no nodetool for.
         wait(lambda: cassandra.cql(self.addresses()[0], "SELECT * FROM system_auth.roles", cassandra.ALL), "the repair")
-        self.cql(*self.statements, "CREATE TABLE quorumwatch.load (id uuid PRIMARY KEY)")
+        self.cql(*self.statements, "CREATE TABLE IF NOT EXISTS quorumwatch.load (id uuid PRIMARY KEY)")
 
     def prepare_write_check(self):
         self.cql(*self.paste("cassandra-write-check").split(";")[:-1])
 
     def write_through(self, name, data):
         if not self.written_through:
-            self.cql("CREATE TABLE quorumwatch.large (id uuid PRIMARY KEY, data text)")
+            self.cql("CREATE TABLE IF NOT EXISTS quorumwatch.large (id uuid PRIMARY KEY, data text)")
         cassandra.cql(
             self.address(name),
             f"INSERT INTO quorumwatch.large (id, data) VALUES (uuid(), '{data * 3}')",
@@ -38,13 +38,7 @@ class Cassandra(Column):
 
     def cql(self, *statements):
         for statement in statements:
-            repeatable = (
-                statement.replace(" IF NOT EXISTS", "")
-                .replace("CREATE ROLE", "CREATE ROLE IF NOT EXISTS")
-                .replace("CREATE KEYSPACE", "CREATE KEYSPACE IF NOT EXISTS")
-                .replace("CREATE TABLE", "CREATE TABLE IF NOT EXISTS")
-            )
-            wait(lambda repeatable=repeatable: cassandra.cql(self.addresses()[0], repeatable), statement)
+            wait(lambda statement=statement: cassandra.cql(self.addresses()[0], statement), statement)
 
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "staleness": {}}

@@ -42,7 +42,11 @@ class Opensearch(Column):
         return opensearch.request(self.addresses()[0], method, path, body)
 
     def prepare(self):
+        self.variables = {"ES_URL": f"http://{self.members()[0]}"}
         self.request("PUT", "/load", {"settings": {"number_of_shards": 3, "number_of_replicas": 1}})
+
+    def prepare_write_check(self):
+        self.paste("elasticsearch-write-check")
 
     def write_once(self):
         self.request("POST", "/load/_doc", {"text": "load"})

@@ -17,6 +17,7 @@ _ROOT = {"createUser": "lab", "pwd": "lab", "roles": ["root"]}
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="data-bearing voters of each replica set (default 3)")
     parser.add_argument("--arbiters", type=int, default=0)
+    parser.add_argument("--majority", action="store_true", help="the default write concern, even with an arbiter")
     parser.add_argument(
         "--delayed", type=int, metavar="SECONDS", help="one more member, which is hidden, has no vote and is delayed"
     )
@@ -137,6 +138,8 @@ def _start_set(keeper, options, stem, set_name, members, role=None):
     keeper.wait(lambda: primaries(addresses), f"{set_name} to elect a primary", 120)
     primary = primaries(addresses)[0]
     run(primary, _ROOT, timeout=120)
+    if options.majority and not options.version.startswith("4.2"):  # 4.2 has no such setting.
+        run(primary, {"setDefaultRWConcern": 1, "defaultWriteConcern": {"w": "majority"}})
     if role == "--configsvr" and options.arbiters:
         # Without it, mongos refuses a shard that has an arbiter.
         run(primary, {"setDefaultRWConcern": 1, "defaultWriteConcern": {"w": 1}})

@@ -7,11 +7,22 @@ from pathlib import Path
 from . import ask
 
 PORT = 8222
+_ACCOUNTS = """no_auth_user: shop
+accounts {
+  shop: {jetstream: enabled, users: [{user: shop, password: shop}]}
+  include accounts.conf
+}
+"""
 
 
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="servers (default 3); one alone is no cluster")
     parser.add_argument("--tls", action="store_true", help="the client port and the monitoring port require TLS")
+    parser.add_argument(
+        "--accounts",
+        action="store_true",
+        help="anonymous clients use the account shop; accounts.conf and extra.conf are included",
+    )
     parser.add_argument(
         "--binary",
         default=os.environ.get("QW_NATS_BINARY", "nats-server"),
@@ -42,7 +53,10 @@ def up(keeper, options):
             }
         (directory / "nats.conf").write_text(
             "".join(f"{key}: {json.dumps(value)}\n" for key, value in settings.items())
+            + (_ACCOUNTS + "include extra.conf\n" if options.accounts else "")
         )
+        for included in ("accounts.conf", "extra.conf") if options.accounts else ():
+            (directory / included).touch()
         process = keeper.process(name, "nats", name, [options.binary, "-c", str(directory / "nats.conf")])
         process.facts = {"address": address, "port": PORT}
         keeper.start(process)
