@@ -1,14 +1,19 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Daemons that live like the Pods of a DaemonSet: each start has a new address and empty storage, and only DNS lists the others."""
 
+import collections
+import http.server
 import json
 import os
+import shutil
 import signal
+import subprocess
+import threading
 import urllib.error
 import urllib.request
 from pathlib import Path
 
-from support.daemon import Daemon
+from support.daemon import Daemon, LocalDaemon
 from support.waiting import PATIENCE, until
 from support.watching import Watching, main
 
@@ -59,12 +64,14 @@ class ReplacedPods(Watching):
         self.write("resolv.conf", f"nameserver {self.dns['address']}\n")
         self.pods, self.started = {}, 0
 
-    def start(self, *nodes):
+    def start(self, *nodes, state=None, has_bridge=False):
         """A new Pod on each of these nodes."""
         for node in nodes:
             self.started += 1
             name = f"pod-{self.started}"
             os.mkdir(self.path(name))
+            if state:
+                shutil.copy(state, self.path(name))
             self.pods[node] = self.lab(
                 "run",
                 name,
@@ -83,6 +90,11 @@ class ReplacedPods(Watching):
                 "--web.listen-address=0.0.0.0:10979",
                 "--storage.path=" + self.path(name),
             ) | {"name": name}
+            if has_bridge:
+                # As with hostNetwork: an unlisted address that sorts before all listed addresses.
+                ip = ["ip", "-n", self.lab("show")["hosts"][name]["namespace"]]
+                subprocess.run([*ip, "link", "add", "cni0", "type", "bridge"], check=True)
+                subprocess.run([*ip, "address", "add", f"10.0.0.{self.started}/32", "dev", "cni0"], check=True)
         self.write("hosts", "".join(f"{pod['address']} pods.example\n" for pod in self.pods.values()))
         os.kill(self.dns["pid"], signal.SIGHUP)
 
@@ -173,6 +185,58 @@ class ReplacedPods(Watching):
         daemon.expect_values('q_member_up{member="node2",host="node2"}', 0)
         daemon.expect_alert("MemberUnanswered", "node2")
         self.assertEqual(daemon.values('min_over_time(q_probe_success{system="nodes"}[10s])'), [1])
+
+    def test_hosts_with_a_second_interface_have_three_copies_each(self):
+        self.write("quorumwatch.yml", CONFIG.replace("builtin: true", "builtin: false").split("  - {system: nodes")[0])
+        # A daemon without a stored state serves none for a minute.
+        self.start("first")
+        state = Path(self.path(self.pods["first"]["name"]), "alerts.state")
+        until(state.exists, PATIENCE, "a stored state")
+        self.stop("first")
+        self.pods.clear()
+
+        nodes = [f"node{number}" for number in range(6)]
+        self.start(*nodes, state=state, has_bridge=True)
+        for node in nodes:
+            self.on(node).expect_values("q_config_last_reload_successful", 1)
+
+        def copies():
+            return [sum(bool(self.copy(keeper, node)) for keeper in nodes) for node in nodes]
+
+        until(lambda: copies() == [3] * len(nodes), PATIENCE, lambda: f"three copies each, not {copies()}")
+
+    def test_a_daemon_without_state_repeats_its_query_only_to_its_neighbours(self):
+        queried = []
+
+        class PeerWithoutCopy(http.server.BaseHTTPRequestHandler):
+            """A daemon does not count its requests."""
+
+            def do_GET(self):
+                self.send_response(200)
+                self.end_headers()
+
+            def log_message(self, *_):
+                if "?node=" in self.path:
+                    queried.append(self.server.server_port)
+
+        servers = [http.server.HTTPServer(("127.0.0.1", 0), PeerWithoutCopy) for _ in range(8)]
+        for server in servers:
+            threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+            self.addCleanup(server.server_close)
+            self.addCleanup(server.shutdown)
+        ports = sorted(server.server_port for server in servers)
+        peers = [f"127.0.0.1:{port}" for port in ports]
+        config = {"placement": {"peers": peers, "self": peers[3]}, "targets": [{"system": "host", "name": "host"}]}
+        self.write("quorumwatch.yml", json.dumps(config))
+        daemon = LocalDaemon(
+            self.path(""), self.path("quorumwatch.yml"), env=os.environ | {"QUORUMWATCH_NODE": "node1"}
+        )
+        self.addCleanup(daemon.stop)
+
+        until(lambda: queried.count(ports[0]) >= 3, PATIENCE, "three attempts")
+        self.assertCountEqual(queried[:3], ports[:3])
+        counts = collections.Counter(queried)
+        self.assertEqual([counts[port] for port in ports[3:]], [0, 1, 1, 1, 1])
 
     def copy(self, keeper, node):
         with urllib.request.urlopen(f"{self.on(keeper).url}/api/v1/state?node={node}", timeout=30) as reply:
