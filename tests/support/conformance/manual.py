@@ -60,7 +60,7 @@ def _generated():
     columns = sorted(COLUMNS.items(), key=lambda entry: entry[1].system)
 
     def results(storage):
-        names = [name for name, one in SCENARIOS.items() if one.storage == storage]
+        names = [name for name, scenario in SCENARIOS.items() if scenario.storage == storage]
         return _table(
             ("Setup", *names),
             [
@@ -74,8 +74,8 @@ def _generated():
         [results(False), f"Scenarios that end in `{CHECKED}` run with `write_check: true`.", results(True)]
     )
     described = {
-        name: one
-        for name, one in SCENARIOS.items()
+        name: scenario
+        for name, scenario in SCENARIOS.items()
         if not name.endswith(CHECKED) or name.removesuffix(CHECKED) not in SCENARIOS
     }
     gaps = [
@@ -89,7 +89,7 @@ def _generated():
                 "## Scenarios",
                 _table(
                     ("Scenario", "What happens", "Expected"),
-                    [(f"`{name}`", one.title, one.expected) for name, one in described.items()],
+                    [(f"`{name}`", scenario.title, scenario.expected) for name, scenario in described.items()],
                 ),
                 "## Setups",
                 _table(

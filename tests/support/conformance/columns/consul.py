@@ -21,7 +21,7 @@ class Consul(Column):
             "PATH": f"{self.folder}:/usr/bin:/bin",
         }
         self.paste("consul")
-        self.policy = next(one for one in self.request("GET", "acl/policies") if one["Name"] == "quorumwatch")
+        self.policy = next(policy for policy in self.request("GET", "acl/policies") if policy["Name"] == "quorumwatch")
         self.policy = self.request("GET", f"acl/policy/{self.policy['ID']}")
         # The session belongs to a node outside the cluster, so that no fault of a server releases the lock.
         self.request("PUT", "catalog/register", {"Node": "worker", "Address": "192.0.2.1"})
