@@ -30,6 +30,7 @@ class Harmless:
     spent_by = ()  # scenarios after which a new cluster is cheaper than a repair
     soak_copies = 1  # targets for each daemon in `many_checks`; each has its own connections
     soak_interval = 0.1  # seconds; doubled while most probe rounds time out
+    soak_count = None  # a query that counts the checks, if they are independent of the probe rounds
 
     fleet = None  # the daemons of the current cell, set by the runner
 

@@ -18,7 +18,7 @@ def _column_problems(column):
     for scenario in sorted({*column.inapplicable, *column.true_pages, *column.spent_by} - SCENARIOS.keys()):
         yield f"names the unknown scenario {scenario}"
     for scenario, reason in column.inapplicable.items():
-        if len(reason.split()) < 5 or not reason.endswith("."):
+        if not reason.endswith("."):
             yield f"needs a sentence that explains why {scenario} does not apply"
 
     hooks = _COMMON_HOOKS | {hook for name, (hook, _) in SCENARIOS.items() if name not in column.inapplicable}

@@ -8,6 +8,7 @@ from pathlib import Path
 from support.conformance.column import wait
 from support.conformance.harmless.fleet import INTERVAL, SIZE, Fleet
 from support.lab.qwlab import certificates
+from support.waiting import PATIENCE
 
 CHECKS = int(os.environ.get("QW_CHECKS") or 2000)
 # Far less than the time after which the daemon abandons a write.
@@ -76,7 +77,7 @@ class Play:
             self.fleet.stop()
             self.fleet.start(targets, interval, with_rules=False)
             self.soak(CHECKS - succeeded, interval)
-            succeeded += sum(self.fleet.checks())
+            succeeded += self.check_count()
             after = column.footprint()
             attempted += sum(self.fleet.round_counts()) + SIZE * len(targets)
             interval *= 2
@@ -178,13 +179,19 @@ class Play:
         self.assert_no_page()
         self.fleet.stop()
 
+    def check_count(self):
+        query = self.column.soak_count
+        return sum(self.fleet.totals(query) if query else self.fleet.checks())
+
     def soak(self, count, interval):
         """Returns after `count` checks, or when so few succeed that a longer interval would be faster."""
         began = time.monotonic()
-        while (done := sum(self.fleet.checks())) < count:
+        while (done := self.check_count()) < count:
             self.log(f"{done:.0f} of {count:.0f} checks at an interval of {interval} s")
             elapsed = time.monotonic() - began
-            if elapsed > 9 and done < 0.3 * SIZE * self.column.soak_copies * elapsed / interval:
+            if self.column.soak_count:
+                self.column.assertLess(elapsed, PATIENCE + done, "fewer than one check succeeds in a second")
+            elif elapsed > 9 and done < 0.3 * SIZE * self.column.soak_copies * elapsed / interval:
                 return
             time.sleep(5)
 

@@ -81,8 +81,8 @@ class Etcd(Harmless, etcd.Etcd):
 
     def rotate_password(self):
         """etcd also invalidates the user's tokens."""
-        self.write(self.secret, os.urandom(8).hex())
-        self.shell(f"etcdctl user passwd quorumwatch --interactive=false <{self.secret}")
+        self.write("new", os.urandom(8).hex())
+        self.shell(f"etcdctl user passwd quorumwatch --interactive=false <new; mv new {self.secret}")
 
     def member_states(self):
         yield "the leader is defragmented", self.defragmenting(self.leader())
