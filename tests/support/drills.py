@@ -135,7 +135,7 @@ class Drill(unittest.TestCase):
         query = urllib.parse.urlencode({"system": self.system, "target": "shop", **labels})
         self.pages[alert] = self.expect_page(f"/runbooks/Quorumwatch{alert}?{query}", *texts)
 
-    def recommends(self, server):
+    def expect_recommendation(self, server):
         """The alert, the incident report, the cluster's page and the runbook all say to keep this server."""
         advice = f"Keep {self.member(server)}"
         self.first_step("SplitBrain", advice + ", which")
@@ -144,7 +144,7 @@ class Drill(unittest.TestCase):
         self.assertEqual(re.search(r'(?s)"tree new".*?<strong>(.*?)<', page)[1], self.member(server))
         self.open_runbook("SplitBrain", f"<strong>{advice}.")
 
-    def recommends_neither(self):
+    def expect_no_recommendation(self):
         """For a split brain in which clients write to both sides."""
         self.daemon.expect_values('q_split_brain_side_info{state="undecided",reason=~"is receiving writes.*"}', 1, 1)
         self.first_step("SplitBrain", "you must choose")
@@ -179,7 +179,7 @@ class Drill(unittest.TestCase):
         done = self.paste(alert, step, variables)
         self.assertEqual(done.returncode, 0, done.stdout)
 
-    def refuses(self, alert, step, reason, **variables):
+    def expect_refusal(self, alert, step, reason, **variables):
         done = self.paste(alert, step, variables)
         self.assertRegex(done.stdout, f"{reason}.*: nothing was done\n$")
         self.assertEqual(done.returncode, 1)
