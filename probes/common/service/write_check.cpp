@@ -59,9 +59,10 @@ class WriteCheck::State {
   std::function<RoundPtr(const TargetId&)> last_round_;
   std::uint64_t secrets_fingerprint_ = 0;
   signals::WriteGate gate_;
-  std::map<std::string, WritePath> paths_;           ///< by Plan::name
-  std::map<std::string, MemberProcess> processes_;   ///< by member
-  std::map<std::string, SteadyTime> skipped_since_;  ///< by scope
+  std::map<std::string, WritePath> paths_;          ///< by Plan::name
+  std::map<std::string, MemberProcess> processes_;  ///< by member
+  /// By scope. A new daemon has no grace period, so that a restart does not resolve the alert.
+  std::map<std::string, SteadyTime> grace_until_;
 };
 
 Task<void> WriteCheck::State::run(const WriteRoute& route, const Connect& connect, Facts& into,
@@ -72,7 +73,7 @@ Task<void> WriteCheck::State::run(const WriteRoute& route, const Connect& connec
   std::vector<Plan> plans;
   for (const auto& scope : scopes) plans.push_back(plan_for(route, scope));
 
-  std::erase_if(skipped_since_, [&scopes](const auto& entry) { return !scopes.contains(entry.first); });
+  std::erase_if(grace_until_, [&scopes](const auto& entry) { return !scopes.contains(entry.first); });
   std::erase_if(paths_, [&plans](const auto& entry) {
     return std::ranges::none_of(
         plans, [&entry](const Plan& plan) { return plan.name == entry.first && !plan.to.members.empty(); });
@@ -136,10 +137,9 @@ void WriteCheck::State::add_report(const Plan& plan, WritePath::Report report, F
   const auto now = clock_->steady();
   // An unreachable target has its own alert.
   if (result.outcome != ServiceOutcome::skipped || result.deliberate || into.responded.empty()) {
-    skipped_since_.erase(plan.scope);
-  } else {
-    const auto since = skipped_since_.try_emplace(plan.scope, now).first->second;
-    if (result.gap == GapReason::none && now - since >= kMaxSkipped) result.gap = GapReason::unavailable;
+    grace_until_[plan.scope] = now + kMaxSkipped;
+  } else if (result.gap == GapReason::none && now >= grace_until_[plan.scope]) {
+    result.gap = GapReason::unavailable;
   }
   if (result.gap != GapReason::none)
     into.warnings.push_back(

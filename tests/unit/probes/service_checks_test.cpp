@@ -339,6 +339,9 @@ TEST_F(ServiceChecks, OnlyNewSecretsReplaceAWorkingConnection) {
 TEST_F(ServiceChecks, ALastingSkipIsAGapUnlessItIsDeliberate) {
   const WriteCheck split(context(), true), standby(context(), true);
   const auto nowhere = WriteRoute::none(CheckResult::not_applicable("a standby"));
+  EXPECT_EQ(write(split, {"a", "b"}).warnings.size(), 1U) << "the skip may predate the daemon";
+  write(split, {"a"});
+  requests_.clear();
   EXPECT_THAT(write(split, {"a", "b"}).warnings, IsEmpty());
   EXPECT_EQ(write(standby, {}, nowhere).service.at(0).reason, "a standby");
   clock_.ahead = std::chrono::minutes(1);
