@@ -14,6 +14,7 @@ class Kafka(Harmless, kafka.Kafka):
     setup = "3 KRaft nodes with TLS, SASL and ACLs"
     up, has_disks = kafka.Kafka.up + " --set default.replication.factor=1", True
     setup_blocks = ("sh kafka", "sh kafka-canary")
+    soak_interval, soak_count = 2, "q_kafka_canary_acknowledged_total"
     bounds = {
         "connections": Bound("up to two to each broker and to each bootstrap address", fixed=3 * (6 + 12)),
         "bytes beyond the bound": Bound("under 120 bytes for each message"),

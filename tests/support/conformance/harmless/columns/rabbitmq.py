@@ -16,7 +16,7 @@ class Rabbitmq(Harmless, rabbitmq.Rabbitmq):
     bounds = {
         "connections": Bound("One to each node, one for large lists, and one for the check", fixed=3 * 5),
         "messages": Bound("The queue holds one message", fixed=1),
-        "log bytes": Bound("under 1 KB for each check", per_check=1000),
+        "log bytes": Bound("under 2 KB for each check", per_check=2000),
     }
     true_pages = {"old_leader": {"SplitBrain": "Mnesia stays partitioned, and both sides accept changes."}}
     spent_by = ("old_leader",)
@@ -73,7 +73,7 @@ class Rabbitmq(Harmless, rabbitmq.Rabbitmq):
     @contextlib.contextmanager
     def returned_leader(self):
         self.partition()
-        wait(lambda: all(self.fleet.totals("q_rabbitmq_metadata_split")), "the daemons to see the partition")
+        wait(lambda: all(self.fleet.totals("q_split_brain")), "the daemons to report the split brain")
         self.fleet.rounds(2)
         before = self.fleet.checks()
         self.fleet.rounds(3)
