@@ -74,10 +74,10 @@ class RedisDrill(drills.Drill):
             ignoring=ValueError,
         )
 
-    def repair(self, **variables):
-        self.take("SplitBrain", "stop", **variables)
-        self.take("SplitBrain", "copy", **variables)
-        self.take("SplitBrain", "discard", **variables)
+    def repair(self):
+        self.take("SplitBrain", "stop")
+        self.take("SplitBrain", "copy")
+        self.take("SplitBrain", "discard")
 
 
 class Manual(RedisDrill):
@@ -133,7 +133,13 @@ class Manual(RedisDrill):
         self.expect_refusal(
             "ReplicationLinkDown", "repoint", "data that the primary lacks", REDIS_LEADER=self.member(primary)
         )
-        self.repair(**self.sides(promoted, primary))
+        sides = self.sides(promoted, primary)
+        redis(promoted, "CONFIG", "SET", "repl-ping-replica-period", 1)
+        self.take("SplitBrain", "stop", **sides)
+        self.take("SplitBrain", "copy", **sides)
+        offset = redis(promoted, "ROLE")[1]
+        until(lambda: redis(promoted, "ROLE")[1] != offset, PATIENCE, "a ping to the replica")
+        self.take("SplitBrain", "discard", **sides)
         staying.stop()
         self.assert_repaired(primary, [promoted, replica], self.saved_rows(), **drills.LOSS)
         self.daemon.expect_alert("DivergedWrites", f"only to {self.member(promoted)}")
