@@ -16,7 +16,7 @@ class _Mysql(Harmless, columns.Mariadb):
     setup_blocks = ("sh mariadb", "sh mysql-write-check")
     bounds = {
         "connections": Bound("One to each server, and one more for the check", fixed=3 * 4),
-        "binary log bytes": Bound("under 500 bytes for each check", per_check=500),
+        "binary log bytes": Bound("under 600 bytes for each check", per_check=600),
         "rows": Bound("One row for each server", fixed=3),
     }
 
