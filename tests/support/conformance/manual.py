@@ -30,7 +30,8 @@ def _harmlessness():
     return [
         "## Harmlessness scenarios",
         "Each setup runs the commands in the system's guide twice, and three daemons then check writes. In every "
-        "scenario, the application's data must stay unchanged, and no false page may fire.",
+        "scenario, the application's data must stay unchanged, and no false page may fire. "
+        "Here, ✓ means that `tests/run deep harmless` includes the test.",
         _table(("Scenario", "What happens"), [(f"`{name}`", text) for name, (_, text) in HARMLESS_SCENARIOS.items()]),
         _table(
             ("Setup", *HARMLESS_SCENARIOS),
