@@ -340,8 +340,8 @@ class Accounts(Pasting):
         in_setups = {info for column in HARMLESS_COLUMNS.values() for info in column.setup_blocks}
         for block in (block for block in ALL_BLOCKS if block.info not in in_setups):
             kind, name, *_ = block.info.split()
-            call = {"sh": rf"(paste\(|BLOCKS\[)\"(sh )?{name}\"", "yaml": rf"(configure|ask|printed)\(\"{name}\"",
-                    "conf": rf"(admit\(|BLOCKS\[)\"(conf )?{name}( [a-z.]+)?\""}[kind]
+            call = {"sh": rf"(paste\(|BLOCKS\[)\s*\"(sh )?{name}\"", "yaml": rf"(configure|ask|printed)\(\s*\"{name}\"",
+                    "conf": rf"(admit\(|BLOCKS\[)\s*\"(conf )?{name}( [a-z.]+)?\""}[kind]
             self.assertTrue(re.search(call, text), f"{block.where()}: nothing runs the block '{block.info}'")
 
     def test_every_system_page_is_linked(self):
