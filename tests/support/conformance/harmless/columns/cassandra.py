@@ -30,6 +30,7 @@ class Cassandra(Harmless, cassandra.Cassandra):
         return wait(lambda: cql(self.addresses()[0], statement, ALL), statement)
 
     def seed(self):
+        wait(self.accepts_write, "the table for writes, which needs the first node")
         self.on_all_replicas("INSERT INTO quorumwatch.load (id) VALUES (uuid())")
 
     def application_state(self):
