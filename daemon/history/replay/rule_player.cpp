@@ -60,6 +60,8 @@ void RulePlayer::observe(const RoundPtr& round) {
     latest_ = std::max(latest_, std::min(latest_ + rules::kLeastGapMillis, now - 1));
     evaluate_due(latest_);
     restart(now);
+    // If this run's clock was behind, catching up with the previous run could take years of evaluations.
+    if (latest_ - now > kGap) latest_ = now;
   }
   latest_ = std::max(latest_, now);
   evaluate_due(latest_ - 1);
