@@ -4,6 +4,7 @@ import os
 from support.conformance.column import wait
 from support.conformance.columns import elasticsearch
 from support.conformance.harmless.column import Bound, Harmless
+from support.pasting import BLOCKS
 
 
 class _Search(Harmless):
@@ -61,5 +62,7 @@ class Elasticsearch(_Search, elasticsearch.Elasticsearch):
     )
 
     def rotate_password(self):
+        """The role also loses `delete`, which accounts of release 0.3.0 do not have."""
         self.write(self.secret, os.urandom(8).hex())
-        self.follow_manual()
+        self.grant()
+        self.shell(BLOCKS["sh elasticsearch-write-check"].replace('"delete", ', ""))
