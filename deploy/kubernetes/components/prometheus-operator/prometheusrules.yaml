@@ -2409,7 +2409,7 @@ spec:
               Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
               {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
               {{- else if $rejoined }}{{ $rejoined | first | label "member" }} has rejoined the cluster, so no server needs a repair.
-              Give any copy of its data to the data's owner.
+              The discarded writes remain only in a copy, if one was made.
               {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
               Until then, leave the other side in service and do not repair the network.
               {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
