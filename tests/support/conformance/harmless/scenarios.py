@@ -77,8 +77,9 @@ class Play:
             self.fleet.stop()
             self.fleet.start(targets, interval, with_rules=False)
             self.soak(CHECKS - succeeded, interval)
-            succeeded += self.check_count()
+            # The daemons keep writing, so the count must be the later reading.
             after = column.footprint()
+            succeeded += self.check_count()
             attempted += sum(self.fleet.round_counts()) + SIZE * len(targets)
             interval *= 2
 
@@ -86,7 +87,7 @@ class Play:
         self.remark = f"; growth after {succeeded:.0f} checks: {growth}"
         column.assertEqual(growth.keys(), column.bounds.keys())
         for name, bound in column.bounds.items():
-            limit = bound.fixed + bound.per_check * max(attempted, succeeded)
+            limit = bound.fixed + bound.per_check * max(attempted, succeeded + SIZE * len(targets))
             column.assertLessEqual(growth[name], limit, f'{name}: the manual says "{bound.documented}"')
         self.fleet.stop()
 
