@@ -287,6 +287,9 @@ Result<void> KafkaCanaryClient::produce(std::int32_t partition, std::string_view
     return {};
   }
   const auto error = rd_kafka_last_error();
+  // The topic was deleted. A new client waits for it, and learns its new partitions.
+  if (error == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC || error == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION)
+    broken_ = true;
   if (error != RD_KAFKA_RESP_ERR__FATAL)
     return fail(ErrorKind::rejected, fmt::format("producing: {}", words(error)));
   broken_ = true;

@@ -131,6 +131,8 @@ class KafkaCluster {
   /// The canary's topic if it cannot tolerate the loss of one replica; otherwise null. Such a topic can fail
   /// while the application's topics work.
   const KafkaTopic* fragile_canary() const;
+  /// Whether this round's metadata does not list the canary's topic.
+  bool lacks_canary() const { return is_fresh() && !topics_.contains(canary_topic_); }
 
   /// The logs of the wanted topics.
   void add_logs(Facts& into) const;

@@ -11,6 +11,8 @@ namespace {
 constexpr Nanoseconds kSlowAcknowledgement = std::chrono::seconds(1);
 /// The canary needs less time to start or to reconnect.
 constexpr Nanoseconds kMaxCanaryPause = std::chrono::seconds(30);
+constexpr const char* kMissingCanary =
+    "the canary topic does not exist, or the user lacks Describe on it: run the write check's setup";
 constexpr const char* kFragileCanary =
     "the canary topic has too few replicas to tolerate a stopped broker: delete the topic, and create it "
     "again with more replicas than min.insync.replicas";
@@ -30,14 +32,16 @@ void KafkaWriteCheck::report(const KafkaCanarySaid& canary, const KafkaCluster& 
     return;
   }
 
-  if (const auto* const topic = cluster.fragile_canary();
-      topic != nullptr && topic->has_unwritable_partition()) {
+  const auto blame_topic = [&](GapReason gap_reason, const std::string& text) {
     topic_failed_at_ = now;
-    into.service.push_back(not_verified(Operation::write, kFragileCanary));
-    into.warnings.push_back(
-        gap(GapPart::write_check, GapReason::unsupported, std::string("write_check: ") + kFragileCanary));
-    return;
-  }
+    into.service.push_back(not_verified(Operation::write, text));
+    into.warnings.push_back(gap(GapPart::write_check, gap_reason, "write_check: " + text));
+  };
+  // librdkafka does not reliably report that a topic has been deleted.
+  if (cluster.lacks_canary()) return blame_topic(GapReason::missing, kMissingCanary);
+  if (const auto* const topic = cluster.fragile_canary();
+      topic != nullptr && topic->has_unwritable_partition())
+    return blame_topic(GapReason::unsupported, kFragileCanary);
 
   if (is_waiting) {
     into.service.push_back(

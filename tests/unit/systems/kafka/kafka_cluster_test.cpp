@@ -111,6 +111,24 @@ TEST(KafkaClusterTest, APartitionNumberOutOfBoundsIsNoPartition) {
   EXPECT_EQ(cluster.find("orders", 0), nullptr);
 }
 
+TEST(KafkaClusterTest, ADeletedCanaryTopicIsAGapOnlyWithCurrentMetadata) {
+  KafkaCluster cluster{NameFilter(), "deleted"};
+  cluster.begin_round();
+  cluster.update(saying(1, 1));
+  KafkaCanarySaid canary;
+  canary.partitions = 1;
+  canary.unacknowledged_since = SteadyTime();
+
+  Facts facts;
+  KafkaWriteCheck().report(canary, cluster, SteadyTime(std::chrono::minutes(1)), facts);
+  EXPECT_EQ(facts.service.at(0).outcome, ServiceOutcome::skipped);
+  EXPECT_EQ(facts.warnings.size(), 1U);
+
+  cluster.begin_round();
+  KafkaWriteCheck().report(canary, cluster, SteadyTime(std::chrono::minutes(1)), facts);
+  EXPECT_EQ(facts.service.at(1).outcome, ServiceOutcome::unavailable);
+}
+
 TEST(KafkaClusterTest, AnOfflineCanaryTopicIsAnOutageOnlyIfItIsReplicated) {
   for (const bool is_replicated : {false, true}) {
     KafkaCluster cluster{NameFilter(), "orders"};
