@@ -84,6 +84,7 @@ class RedisProbe final : public Probe {
   net::Net& net_;
   const Clock& clock_;
   RedisOptions options_;
+  bool had_timeout_ = false;  ///< a member used up its time in the previous round
   std::shared_ptr<net::TlsContext> tls_;
   std::shared_ptr<LoginTokens> tokens_;  ///< null without `aws_iam`
   std::string sentinel_master_;          ///< as configured; empty: it is not
@@ -159,8 +160,11 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   const bool second_look = !question.only.empty();
   // A node that hangs must leave time for the keys.
   const bool with_keys = !second_look && (kept_->locks.any() || reads_messages());
-  const auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
+  auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
+  // It must also leave time for the service checks of the other nodes.
+  if (!second_look && !with_keys && had_timeout_) soon -= (deadline - clock_.steady()) / 4;
   auto said = co_await ask_servers(std::move(question), soon);
+  if (!second_look) had_timeout_ = clock_.steady() >= soon;
   bool complete = true;
   if (!second_look) {
     cluster_.learn(said, clock_.steady());

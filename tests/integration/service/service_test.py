@@ -1,6 +1,7 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Servers that answer every probe, but do not do their clients' work. The conformance suite has the disk faults."""
 
+import contextlib
 import json
 import re
 import struct
@@ -53,6 +54,23 @@ class Service(Watching):
             daemon.expect_alert("WritesFailing", "maxmemory is reached")
             redis.ask("CONFIG", "SET", "maxmemory", "0")
         daemon.expect_values("q_service_outage_seconds")
+
+    def test_redis_that_lacks_a_required_replica_pages_while_that_replica_hangs(self):
+        hosts = self.servers("redis", "--replicas", "2", "--sentinels", "0")
+        daemon = self.watch(target("redis", hosts, 6379))
+        daemon.expect_values("q_replication_link_up", 1, 1)
+        with ask.Redis(hosts[0], 6379, timeout=30) as redis:
+            self.lab("stop", "redis-3")
+            daemon.expect_values("q_member_up == 0", 0)
+            redis.ask("CONFIG", "SET", "min-replicas-to-write", "2")
+
+            def write_and_get_alerts():
+                with contextlib.suppress(ask.NotReady):
+                    redis.ask("INCR", "orders")
+                return daemon.alerts("WritesFailing")
+
+            until(write_and_get_alerts, PATIENCE, "an alert for the refused writes")
+        daemon.expect_text("NOREPLICAS")
 
     def test_a_nats_stream_that_is_gone_is_a_gap_but_a_lost_quorum_fails_writes(self):
         hosts = self.servers("nats")
