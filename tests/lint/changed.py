@@ -13,6 +13,8 @@ ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
 EXEMPT = "955eb6376fd8"
 # The latest release that is known to be published, with or without a tag.
 PUBLISHED = "0.3.0"
+# A later state of main that is known to be published. Advance it when clang-tidy takes too long.
+PUBLISHED_COMMIT = "4be98d8b"
 NOT_HERE = 77
 INCLUDE = re.compile(rb'^#include "(?:\w+/)*([\w.]+)"$', re.M)
 
@@ -90,6 +92,9 @@ def base(root=ROOT, environment=os.environ):
     if fork and fork != git("rev-parse", "HEAD", root=root)[0]:
         return fork, "the merge base with the upstream branch"
     if release := last_release(root):
+        published = optional("rev-parse", "--verify", PUBLISHED_COMMIT + "^{commit}", root=root)
+        if published in optional("rev-list", "--ancestry-path", f"{release[0]}..HEAD~", root=root).split():
+            return published, "the latest published main"
         return release[0], f"release {release[1]}"
     return git("rev-list", "--max-parents=0", "HEAD", root=root)[0].split()[-1], "the first commit"
 
