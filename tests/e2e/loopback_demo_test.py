@@ -83,15 +83,18 @@ class LoopbackDemo(unittest.TestCase):
     @contextlib.contextmanager
     def leaving_nothing(self):
         def segments():
-            return [line for line in Path("/proc/sysvipc/shm").read_text().splitlines() if line.split()[4] in pids]
+            header, *rows = map(str.split, Path("/proc/sysvipc/shm").read_text().splitlines())
+            return {row[1]: dict(zip(header, row, strict=True)) for row in rows}
 
         pids = self.processes() | {str(node["pid"]) for node in self.shown["nodes"].values()}
         self.assertIn(str(self.shown["keeper"]), pids)
-        self.assertTrue(segments())
+        # A segment that no process has attached was left by an earlier process with the same ID.
+        own = {name for name, segment in segments().items() if segment["cpid"] in pids and segment["nattch"] != "0"}
+        self.assertTrue(own)
         yield
         until(lambda: not self.processes(), PATIENCE, lambda: f"still running: {self.processes()}")
         self.assertEqual(os.listdir(self.root / "build"), ["dev"])
-        self.assertEqual(segments(), [])
+        self.assertEqual(own & segments().keys(), set())
         self.assertNotIn(self.shown["id"], self.shell("tests/support/lab/lab list"))
 
     def check_listeners(self):
