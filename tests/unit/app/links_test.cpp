@@ -93,7 +93,12 @@ class Walk {
     const auto base = bases.empty() ? link : resolved(link, bases.front());
     EXPECT_TRUE(bases.empty() || base == "/") << link;
     for (const auto* attribute : {" href=\"", " src=\""}) {
-      for (const auto& to : all_after(reply.body, attribute, "\"")) waiting_.emplace_back(base, to);
+      for (const auto& to : all_after(reply.body, attribute, "\"")) {
+        // A runbook may refer to a vendor's procedure, but no page loads anything from elsewhere.
+        const bool is_reference = link.starts_with("/runbooks/") && to.starts_with("https://") &&
+                                  reply.body.contains("<a href=\"" + to);
+        if (!is_reference) waiting_.emplace_back(base, to);
+      }
     }
   }
   void finish() {
