@@ -1,118 +1,18 @@
 #include "daemon/app/commands/explain.hpp"
 
-#include <fmt/format.h>
-
-#include <boost/asio/io_context.hpp>
-#include <cstdlib>
 #include <ostream>
-#include <utility>
 
-#include "config/files.hpp"
-#include "daemon/alerting/notify/http_endpoint.hpp"
 #include "daemon/alerting/templates/template_builtins.hpp"
-#include "daemon/app/commands/netrc.hpp"
-#include "daemon/core/base/error_codes.hpp"
-#include "daemon/core/net/http_client.hpp"
+#include "daemon/app/commands/daemon_client.hpp"
 
 namespace qw {
-namespace {
-
-constexpr std::string_view kThisMachine = "127.0.0.1:10979";
-constexpr std::size_t kLongestNetrc = 1U << 20U;
-
-std::string from_environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value ? value : "";
-}
-
-/// From --web.listen-address or $QUORUMWATCH_URL; by default, the local daemon.
-std::string address_of(net::HostPort listen) {
-  auto url = from_environment("QUORUMWATCH_URL");
-  if (!url.empty() && listen.print() == kThisMachine) return url;
-  if (listen.host == "::" || listen.host == "0.0.0.0") listen.host = "127.0.0.1";
-  return "http://" + listen.print();
-}
-
-/// Uses the same credentials as `curl -n`, and the same CAs from $CURL_CA_BUNDLE.
-Result<notify::HttpEndpoint> find_daemon(const std::string& address) {
-  auto url = net::Url::parse(address);
-  if (!url) return std::unexpected(url.error().within(address));
-  if (url->scheme != "http" && !url->tls())
-    return fail(ErrorKind::config, address + ": expected http:// or https://");
-  notify::HttpEndpoint daemon;
-  daemon.url = std::move(*url);
-  if (daemon.url.tls()) {
-    net::TlsFiles files;
-    files.enabled = true;
-    files.ca_file = from_environment("CURL_CA_BUNDLE");
-    files.cert_file = from_environment("QUORUMWATCH_CERT");
-    files.key_file = from_environment("QUORUMWATCH_KEY");
-    auto tls = net::TlsContext::make(files);
-    if (!tls) return std::unexpected(tls.error());
-    daemon.tls = std::move(*tls);
-  }
-  const auto netrc = config::read_text_file(from_environment("HOME") + "/.netrc", kLongestNetrc);
-  if (auto login = netrc ? find_login(*netrc, daemon.url.to.host) : std::nullopt) {
-    daemon.username = std::move(login->user);
-    daemon.password = std::move(login->password);
-  }
-  return daemon;
-}
-
-Task<void> fetch_explanation(net::Net& net, const Clock& clock, const notify::HttpEndpoint& daemon,
-                             std::string alert, Result<net::HttpReply>& into) {
-  net::HttpClient client(net, clock, daemon.url.to, daemon.tls, net::HttpClient::Options());
-  net::HttpRequest request("GET", daemon.url.path + "/api/v1/explain?alert=" + rules::query_escape(alert));
-  request.headers = daemon.headers();
-  const auto deadline = clock.steady() + std::chrono::seconds(10);
-  into = co_await client.exchange(std::move(request), deadline);
-}
-
-/// Why there is no explanation, and what to do about it.
-std::string describe_failed_request(const notify::HttpEndpoint& daemon, const Result<net::HttpReply>& reply) {
-  const auto& host = daemon.url.to.host;
-  const auto try_tls =
-      fmt::format(". If the daemon uses TLS, run: export QUORUMWATCH_URL=https://{}", daemon.url.to.print());
-  if (!reply) {
-    const auto& error = reply.error();
-    const bool may_use_tls = error.code() == codes::kEndOfStream || error.kind() == ErrorKind::protocol;
-    return daemon.url.tls() || !may_use_tls ? error.message() : error.message() + try_tls;
-  }
-  // A TLS port responds with this status to a plain HTTP request.
-  if (reply->status == 400 && !daemon.url.tls()) return "the daemon returned HTTP 400" + try_tls;
-  if (reply->status == 401 && !daemon.username.empty())
-    return "the daemon rejected the credentials in ~/.netrc";
-  if (reply->status == 401)
-    return fmt::format(
-        "authentication required; add this line to ~/.netrc: machine {} login USER password PASSWORD", host);
-  return reply->status == 404 ? reply->body : fmt::format("the daemon returned HTTP {}", reply->status);
-}
-
-}  // namespace
 
 int explain_command(const Flags& flags, std::ostream& out, std::ostream& err) {
-  const auto daemon = find_daemon(address_of(flags.listen.front()));
-  if (!daemon) {
-    err << "quorumwatch: " << daemon.error().message() << '\n';
-    return 2;
-  }
-  asio::io_context io(1);
-  const SystemClock clock;
-  net::Resolver resolver(io.get_executor(), {});
-  net::Net net(io.get_executor(), resolver);
-  Result<net::HttpReply> reply = net::HttpReply();
-  std::string bug;
-  async::TaskGroup tasks(io.get_executor(),
-                         [&bug](std::string_view /*task*/, const std::string& what) { bug = what; });
-  tasks.spawn("explain", fetch_explanation(net, clock, *daemon, flags.target, reply));
-  while (tasks.size() > 0) io.run_one();
-  if (bug.empty() && reply && reply->status == 200) {
-    out << reply->body;
-    return 0;
-  }
-  const auto text = bug.empty() ? describe_failed_request(*daemon, reply) : bug;
-  err << fmt::format("quorumwatch: {}: {}{}", daemon->url.print(), text, text.ends_with('\n') ? "" : "\n");
-  return 1;
+  const auto response =
+      query_daemon(flags, "/api/v1/explain?alert=" + rules::query_escape(flags.target), err);
+  if (!response) return response.error();
+  out << response->body;
+  return 0;
 }
 
 }  // namespace qw

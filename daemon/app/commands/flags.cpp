@@ -26,11 +26,14 @@ struct CommandWord {
   bool is_for_maintainers = false;
 };
 
-constexpr std::array<CommandWord, 18> kCommands{{
+constexpr std::array<CommandWord, 19> kCommands{{
     {"run", Command::run, "", "run the daemon and monitor the configured targets",
      "--config.file=quorumwatch.yml --storage.path=state"},
     {"check", Command::check, " [FILE]", "validate the configuration and report all errors",
      "quorumwatch.yml"},
+    {"status", Command::status, " [TARGET]",
+     "print the health and open incidents from the daemon at $QUORUMWATCH_URL (default: this host)",
+     "--fail-on=critical"},
     {"once", Command::once, " [TARGET]",
      "probe each target once and print its leader and lag; a .yml file or - may replace TARGET",
      "--config.file=quorumwatch.yml --fail-on=critical"},
@@ -228,7 +231,7 @@ const std::vector<Flag>& all_flags() {
        "HTTP listen address; repeatable (default: 127.0.0.1:10979)",
        true,
        add_listen,
-       {Command::run, Command::explain}},
+       {Command::run, Command::status, Command::explain}},
       {"storage.path",
        "DIR",
        "directory for alert state, journal and recording (default: $STATE_DIRECTORY)",
@@ -316,14 +319,14 @@ const std::vector<Flag>& all_flags() {
        "text or json (default: text)",
        false,
        set_output,
-       {Command::once, Command::replay},
+       {Command::status, Command::once, Command::report, Command::replay},
        {"text", "json"}},
       {"fail-on",
        "SEVERITY",
        "warning or critical; exit with code 3 if a problem is at least this severe",
        false,
        set_fail_on,
-       {Command::once},
+       {Command::status, Command::once},
        {"warning", "critical"}},
       {"severity",
        "SEVERITY",
@@ -444,8 +447,8 @@ class Parser {
 
   bool takes_a_name() const {
     return command_ &&
-           (*command_ == Command::once || *command_ == Command::test_alert || *command_ == Command::explain ||
-            *command_ == Command::report || *command_ == Command::replay ||
+           (*command_ == Command::status || *command_ == Command::once || *command_ == Command::test_alert ||
+            *command_ == Command::explain || *command_ == Command::report || *command_ == Command::replay ||
             *command_ == Command::completion || *command_ == Command::probes);
   }
 
@@ -561,7 +564,7 @@ std::string help_text(std::optional<Command> of) {
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
       "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration,\n"
-      "3 problems found (once --fail-on, check-rules --lint)\n";
+      "3 problems found (--fail-on, check-rules --lint)\n";
   return out;
 }
 

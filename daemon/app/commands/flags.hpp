@@ -16,6 +16,7 @@ namespace qw {
 enum class Command {
   run,
   check,
+  status,
   once,
   check_rules,
   test_rules,
@@ -60,7 +61,7 @@ struct Flags {
   std::string storage_path;  ///< empty: $STATE_DIRECTORY, or nowhere
   std::string root = "/";    ///< of the host that `discover` looks at
   bool json = false;
-  std::string fail_on;                        ///< of once: "warning", "critical" or empty
+  std::string fail_on;                        ///< of once and status: "warning", "critical" or empty
   std::string severity = "warning";           ///< of test-alert
   std::map<std::string, std::string> labels;  ///< of test-alert
 };

@@ -36,13 +36,15 @@ Success.
 .B 1
 Runtime error. For
 .BR once ,
-the probe of a target failed.
+the probe of a target failed. For
+.BR "status \-\-fail\-on" ,
+the daemon has no verdict yet.
 .TP
 .B 2
 Invalid usage or configuration.
 .TP
 .B 3
-.B once \-\-fail\-on
+.B \-\-fail\-on
 found a problem, or
 .B check\-rules \-\-lint=fatal
 found a warning.
@@ -69,8 +71,8 @@ Defaults to the credentials directory of the systemd service.
 .TP
 .BR QUORUMWATCH_URL ", " QUORUMWATCH_CERT ", " QUORUMWATCH_KEY
 URL of the daemon that
-.B explain
-queries, and the client certificate and key to present. The username and password are read from
+.BR status " and " explain
+query, and the client certificate and key to present. The username and password are read from
 .IR ~/.netrc .
 .TP
 .B QUORUMWATCH_NODE

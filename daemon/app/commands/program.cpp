@@ -23,6 +23,7 @@
 #include "daemon/app/commands/report.hpp"
 #include "daemon/app/commands/rules.hpp"
 #include "daemon/app/commands/run.hpp"
+#include "daemon/app/commands/status.hpp"
 #include "daemon/app/commands/test_alert.hpp"
 #include "daemon/app/routes.hpp"
 #include "daemon/core/base/version.hpp"
@@ -100,6 +101,8 @@ int run_program(std::span<const std::string_view> args) {
       return run_command(*flags);
     case Command::check:
       return check_command(*flags);
+    case Command::status:
+      return status_command(*flags, std::cout, std::cerr, wants_color());
     case Command::once:
       return once(*flags);
     case Command::check_rules:

@@ -1,0 +1,105 @@
+#include "daemon/app/commands/status.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ostream>
+#include <span>
+#include <vector>
+
+#include "daemon/alerting/templates/template_builtins.hpp"
+#include "daemon/app/commands/daemon_client.hpp"
+#include "daemon/app/commands/text_table.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/name_some.hpp"
+#include "probes/wire/json_reader.hpp"
+
+namespace qw {
+namespace {
+
+/// The daemon lists the worst incidents first. The table of targets shows the effects of the others.
+constexpr std::size_t kMaxIncidentsOnScreen = 5;
+
+std::string printable_field(wire::JsonReader& object, std::string_view key) {
+  return sanitize(object.text(key), kMaxDaemonResponseBytes);
+}
+
+Tone tone_of_verdict(std::string_view state) {
+  if (state == "critical") return Tone::bad;
+  return state == "healthy" ? Tone::good : Tone::plain;
+}
+
+std::string_view alerting_state(wire::JsonReader& incident) {
+  if (incident.flag("paged")) return "paged";
+  if (incident.text("severity") == "critical") return "has not paged yet";
+  return incident.flag("notified") ? "warning raised" : "no alert yet";
+}
+
+std::string incident_paragraph(wire::JsonReader& incident, std::string_view url, bool color) {
+  const auto severity = printable_field(incident, "severity");
+  auto out = fmt::format("\n{}: {}\n", paint(severity, tone_of_verdict(severity), color),
+                         printable_field(incident, "headline"));
+  const auto add = [&out](std::string_view label, const std::string& text) {
+    if (!text.empty()) out += fmt::format("  {:<12}{}\n", label, text);
+  };
+  const auto duration = spoken_duration(static_cast<double>(incident.plain("duration_seconds")));
+  add("Targets:", name_some(incident.names("targets")));
+  add("Open for:", fmt::format("{} ({})", duration, alerting_state(incident)));
+  add("Cause:", printable_field(incident, "cause"));
+  add("First step:", printable_field(incident, "first_step"));
+  add("Details:", std::string(url) + printable_field(incident, "path"));
+  return out;
+}
+
+std::string target_table(std::vector<wire::JsonReader> targets, bool color) {
+  TextTable table({"TARGET", "SYSTEM", "STATE", "UP", "LEADER", "PROBLEM"});
+  const auto or_dash = [](const std::string& text) { return text.empty() ? "-" : text; };
+  for (auto& target : targets) {
+    const auto state = printable_field(target, "state");
+    const auto members = target.if_count("members").value_or(0);
+    const auto up = target.if_count("members_up");
+    table.add({printable_field(target, "name"), printable_field(target, "system"),
+               Cell(state, tone_of_verdict(state)),
+               members > 0 && up ? fmt::format("{}/{}", *up, members) : "-",
+               or_dash(name_some(target.names("leaders"), 2)), or_dash(printable_field(target, "summary"))});
+  }
+  return targets.empty() ? "" : "\n" + table.print(color);
+}
+
+}  // namespace
+
+Result<StatusScreen> status_screen(std::string_view body, std::string_view url, bool color) {
+  auto health = wire::JsonReader::of(body, kMaxDaemonResponseBytes);
+  auto verdict = health.inner("verdict");
+  const auto state = printable_field(verdict, "state");
+  auto text = fmt::format("Health: {}. {}\n", paint(state, tone_of_verdict(state), color),
+                          printable_field(verdict, "summary"));
+
+  auto incidents = health.list("incidents");
+  const auto shown = std::min(incidents.size(), kMaxIncidentsOnScreen);
+  for (auto& incident : std::span(incidents).first(shown)) text += incident_paragraph(incident, url, color);
+  if (shown < incidents.size())
+    text += fmt::format("\nAll {} open incidents are listed at {}/incidents\n", incidents.size(), url);
+
+  text += target_table(health.list("targets"), color);
+  return health.finish(StatusScreen{.state = state, .text = std::move(text)});
+}
+
+int status_command(const Flags& flags, std::ostream& out, std::ostream& err, bool color) {
+  const auto query = flags.target.empty() ? "" : "?target=" + rules::query_escape(flags.target);
+  const auto response = query_daemon(flags, "/api/v1/health" + query, err);
+  if (!response) return response.error();
+  const auto screen = status_screen(response->body, response->url, color);
+  if (!screen) {
+    err << fmt::format("quorumwatch: {}: unexpected response: {}\n", response->url, screen.error().message());
+    return 1;
+  }
+  out << (flags.json ? fmt::format("{}\n", trim(response->body)) : screen->text);
+
+  if (flags.fail_on.empty()) return 0;
+  if (screen->state == "critical" || screen->state == flags.fail_on) return 3;
+  // A script must not take a missing verdict for a good one.
+  return screen->state == "healthy" || screen->state == "warning" ? 0 : 1;
+}
+
+}  // namespace qw

@@ -1,0 +1,39 @@
+#include "daemon/app/commands/status.hpp"
+
+#include <gtest/gtest.h>
+
+namespace qw {
+namespace {
+
+TEST(StatusScreen, ShowsTheVerdictWithoutControlCharactersOrInventedCounts) {
+  const auto screen =
+      status_screen(R"({"verdict": {"state": "critical", "summary": "1 of 2 targets has a problem."},
+"incidents": [{"severity": "critical", "headline": "No leader", "targets": ["orders"], "duration_seconds": 73,
+  "notified": true, "paged": false, "cause": "db-1 is down.\u001b[2J", "first_step": null, "path": "/incidents/7"}],
+"targets": [
+  {"name": "orders", "system": "postgres", "state": "critical", "summary": "No leader", "members": 3, "members_up": 2},
+  {"name": "jobs", "system": "redis", "state": "unknown", "members": 3, "members_up": null}]})",
+                    "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  EXPECT_EQ(screen->state, "critical");
+  EXPECT_EQ(screen->text, R"(Health: critical. 1 of 2 targets has a problem.
+
+critical: No leader
+  Targets:    orders
+  Open for:   1 min 13 s (has not paged yet)
+  Cause:      db-1 is down. [2J
+  Details:    http://daemon/incidents/7
+
+  TARGET  SYSTEM    STATE     UP   LEADER  PROBLEM
+  orders  postgres  critical  2/3  -       No leader
+  jobs    redis     unknown   -    -       -
+)");
+}
+
+TEST(StatusScreen, RejectsTheResponseOfAnotherProgram) {
+  for (const auto* body : {"", "<html>", "{}", R"({"verdict": {}, "targets": 3})"})
+    EXPECT_FALSE(status_screen(body, "http://daemon", false)) << body;
+}
+
+}  // namespace
+}  // namespace qw
