@@ -221,7 +221,7 @@ const std::vector<Flag>& all_flags() {
   static const std::vector<Flag> kFlags{
       {"config.file",
        "FILE",
-       "configuration file, or - for standard input; without it, only this host is monitored",
+       "configuration file, or - for standard input; without it, run monitors only this host",
        false,
        set_config,
        {Command::run, Command::check, Command::once, Command::rules, Command::test_alert, Command::record,

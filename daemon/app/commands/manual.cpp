@@ -87,7 +87,7 @@ See
 .B NO_COLOR
 Disables coloured output if not empty.
 .SH FILES
-The Debian package uses these paths:
+The Debian package uses these paths. A command that needs a configuration or a storage directory uses them by default.
 .TP
 .I /etc/quorumwatch/quorumwatch.yml
 The configuration.

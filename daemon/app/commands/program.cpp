@@ -15,6 +15,7 @@
 #include "daemon/app/commands/explain.hpp"
 #include "daemon/app/commands/flags.hpp"
 #include "daemon/app/commands/inputs.hpp"
+#include "daemon/app/commands/installed_paths.hpp"
 #include "daemon/app/commands/manual.hpp"
 #include "daemon/app/commands/once.hpp"
 #include "daemon/app/commands/record.hpp"
@@ -91,11 +92,12 @@ int once(const Flags& flags) {
 }
 
 int run_program(std::span<const std::string_view> args) {
-  const auto flags = parse_flags(args);
+  auto flags = parse_flags(args);
   if (!flags) {
     std::cerr << "quorumwatch: " << flags.error().message() << '\n';
     return kBadUsage;
   }
+  use_installed_paths(*flags, InstalledPaths(), std::cerr);
   switch (flags->command) {
     case Command::run:
       return run_command(*flags);
