@@ -121,6 +121,10 @@ Result<void> set_output(Flags& flags, const std::string& value) {
   return {};
 }
 
+Result<void> set_json(Flags& flags, const std::string& /*value*/) {
+  return set_output(flags, "json");
+}
+
 /// ":10979" means every address, as elsewhere in the Prometheus family. Port 0, which only a server can have,
 /// takes a free one.
 Result<void> add_listen(Flags& flags, const std::string& value) {
@@ -321,6 +325,12 @@ const std::vector<Flag>& all_flags() {
        set_output,
        {Command::status, Command::once, Command::report, Command::replay},
        {"text", "json"}},
+      {"json",
+       "",
+       "short for --output=json",
+       false,
+       set_json,
+       {Command::status, Command::once, Command::report, Command::replay}},
       {"fail-on",
        "SEVERITY",
        "warning or critical; exit with code 3 if a problem is at least this severe",
@@ -420,6 +430,10 @@ class Parser {
           command_ = known.command;
           return {};
         }
+      }
+      if (word == "help" && at_ < args_.size()) {
+        const auto* topic = std::ranges::find(kCommands, args_[at_], &CommandWord::word);
+        if (topic != kCommands.end()) command_ = topic->command;
       }
       if (word == "help" || word == "version") return flag("--" + std::string(word));
       std::vector<std::string_view> words;
@@ -543,7 +557,7 @@ std::string help_text(std::optional<Command> of) {
   } else {
     out =
         "quorumwatch is a Prometheus exporter and alerting daemon for clustered systems.\n\n"
-        "usage: quorumwatch COMMAND [FLAGS]; quorumwatch COMMAND --help shows a command's flags\n\n"
+        "usage: quorumwatch COMMAND [FLAGS]; quorumwatch help COMMAND shows a command's flags\n\n"
         "commands:\n";
     for (const bool for_maintainers : {false, true}) {
       if (for_maintainers) out += "\nfor authors of rules, documents and packages:\n";

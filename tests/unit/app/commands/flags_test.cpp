@@ -119,6 +119,18 @@ TEST(Flags, BadUsageIsRefusedWithTheNearestWord) {
   }
 }
 
+TEST(Flags, JsonIsShortForTheOutputFormat) {
+  for (const auto* command : {"status", "once", "report", "replay"})
+    EXPECT_TRUE(parse({command, "--json"}).value().json) << command;
+  EXPECT_FALSE(parse({"run", "--json"}));
+}
+
+TEST(Help, TakesACommand) {
+  EXPECT_EQ(parse({"help", "once"})->command, Command::help);
+  EXPECT_EQ(parse({"help", "once"})->help_of, Command::once);
+  EXPECT_EQ(parse({"help", "me"})->help_of, std::nullopt);
+}
+
 TEST(Help, NamesEveryCommandAndFlag) {
   const auto help = help_text();
   for (const auto* word :
