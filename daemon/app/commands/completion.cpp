@@ -5,7 +5,10 @@
 #include <algorithm>
 
 #include <fmt/ranges.h>
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/app/commands/flags.hpp"
+#include "daemon/app/default_config.hpp"
+#include "probes/probe.hpp"
 
 namespace qw {
 namespace {
@@ -20,9 +23,20 @@ bool is_folder(const FlagHelp& flag) {
   return flag.value == "DIR";
 }
 
-/// What stands after a command, besides files: the shells that there are completions for.
-std::string_view words_of(const CommandHelp& command) {
-  return command.argument == " SHELL" ? "bash zsh fish" : "";
+/// The possible arguments of a command, besides files.
+std::string words_of(const CommandHelp& command) {
+  std::vector<std::string> words;
+  if (command.argument == " SHELL") words = {"bash", "zsh", "fish"};
+  if (command.argument == " [SYSTEM]") {
+    for (const auto* kind : probes::probe_kinds()) words.emplace_back(kind->system);
+  }
+  if (command.argument == " ALERT") {
+    // People paste the full name, and type the short one.
+    const auto alerts = alert_names(load_rules(default_config()).groups);
+    for (const auto& alert : *alerts)
+      words.insert(words.end(), {alert, alert.substr(std::string_view("Quorumwatch").size())});
+  }
+  return fmt::format("{}", fmt::join(words, " "));
 }
 
 std::vector<FlagHelp> flags_of(std::string_view command) {
@@ -65,6 +79,7 @@ std::string bash() {
   std::string out(kBashHead);
   out += "  case $flag in\n";
   for (const auto& flag : flag_helps()) {
+    if (flag.value.empty()) continue;
     const auto values = bash_values(flag);
     const auto files = is_file(flag) || is_folder(flag) ? "compopt -o filenames; " : "";
     const auto complete = values.empty()
@@ -135,7 +150,7 @@ std::string zsh() {
     }
     if (takes_files(command)) out += " \\\n      '*:file:_files'";
     if (const auto words = words_of(command); !words.empty())
-      out += fmt::format(" \\\n      '1:shell:({})'", words);
+      out += fmt::format(" \\\n      '1:name:({})'", words);
     out += " ;;\n";
   }
   // The file is either sourced, or loaded as the function itself.

@@ -23,6 +23,14 @@ TEST(Completion, AndTheManualKnowWhateverTheHelpKnows) {
     EXPECT_THAT(manual, HasSubstr("\\-\\-" + std::string(flag.name).substr(0, 3)));
 }
 
+TEST(Completion, OffersSystemsAndAlerts) {
+  for (const auto* shell : {"bash", "zsh", "fish"}) {
+    const auto script = print_completion(shell);
+    EXPECT_THAT(script, HasSubstr(" postgres ")) << shell;
+    EXPECT_THAT(script, HasSubstr(" QuorumwatchSplitBrain SplitBrain ")) << shell;
+  }
+}
+
 TEST(Completion, IsForTheShellsThatThereAre) {
   for (const std::string_view shell : {"bash", "zsh", "fish"}) {
     const std::vector<std::string_view> args{"completion", shell};
