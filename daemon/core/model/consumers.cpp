@@ -1,12 +1,14 @@
 #include "daemon/core/model/consumers.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 #include <utility>
 
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw {
@@ -66,7 +68,25 @@ std::string describe_queue(const ConsumerRow& row) {
     return "the queue's name or settings suggest that it needs no consumer";
   if (row.status != ConsumerStatus::stalled) return "";
   if (held == 0) return waiting(row) + ", and consumers are not receiving any";
-  return fmt::format("{}, including {:.0f} delivered but not acknowledged", waiting(row), held);
+  return fmt::format("{}, including {:.0f} delivered but not acknowledged{}", waiting(row), held,
+                     row.messages == held
+                         ? "; the broker cannot distinguish stuck messages from scheduled ones, so set "
+                           "'holds_messages' if the consumers keep messages until they are due"
+                         : "");
+}
+
+/// Empty if the status applies to all partitions, or its usual description already fits a part.
+std::string describe_some_partitions(const ConsumerRow& row) {
+  const auto partitions = describe_partitions(row);
+  if (partitions.empty()) return "";
+  const std::string_view have = row.affected_partitions == 1 ? "has" : "have";
+  if (row.status == ConsumerStatus::stalled)
+    return fmt::format("{} {} not advanced, and {}", partitions, have, waiting(row));
+  if (row.status == ConsumerStatus::stopped && row.members > 0.0)
+    return fmt::format("{} {} no consumer, and {}", partitions, have, waiting(row));
+  if (row.status == ConsumerStatus::slow)
+    return "messages are produced faster than they are consumed on " + partitions;
+  return "";
 }
 
 }  // namespace
@@ -105,12 +125,19 @@ std::optional<ConsumerStatus> consumer_status(std::string_view name) {
 std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   std::map<std::pair<std::string_view, std::string_view>, ConsumerRow> rows;
   std::map<std::string_view, double> members;
+  std::vector<const PackedLabels*> partition_statuses;
   for (const auto& [series, value] : samples) {
     const auto family = series->family->name;
     if (!family.starts_with(metric::kConsumerPrefix)) continue;
     const auto group = series->labels.get("consumer_group"), topic = series->labels.get("topic");
     if (family == metric::kConsumerMembers && topic.empty()) members[group] = value;
+    if (family == metric::kConsumerPartitionStatus) partition_statuses.push_back(&series->labels);
     if (topic.empty() || !series->labels.get("partition").empty()) continue;
+    if (family == metric::kConsumerPartitions) {
+      auto& row = rows[{group, topic}];
+      (series->labels.has("state", "all") ? row.partitions : row.affected_partitions) =
+          static_cast<std::size_t>(value);
+    }
     if (family == metric::kConsumerStatus) {
       if (value == 1) {
         rows[{group, topic}].status =
@@ -126,11 +153,18 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
     const auto known = std::ranges::find(kOfTopic, family, &std::pair<std::string_view, Field>::first);
     if (known != std::end(kOfTopic)) rows[{group, topic}].*known->second = value;
   }
+  for (const auto* labels : partition_statuses) {
+    const auto row = rows.find({labels->get("consumer_group"), labels->get("topic")});
+    const auto partition = parse_int64(labels->get("partition"));
+    if (row != rows.end() && partition && labels->has("status", name(row->second.status)))
+      row->second.affected.push_back(*partition);
+  }
   std::vector<ConsumerRow> out;
   out.reserve(rows.size());
   for (auto& [key, row] : rows) {
     row.group = key.first;
     row.topic = key.second;
+    std::ranges::sort(row.affected);
     row.queue = row.members || row.unacknowledged || !row.purpose.empty();
     if (row.queue && row.purpose.empty()) row.purpose = purpose_name(QueueUse::work);
     if (const auto count = members.find(key.first); count != members.end()) row.members = count->second;
@@ -144,8 +178,19 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   return out;
 }
 
+std::string describe_partitions(const ConsumerRow& row) {
+  constexpr std::size_t kMaxNamed = 5;
+  if (row.affected_partitions == 0) return "";
+  const auto named = std::span(row.affected).first(std::min(row.affected.size(), kMaxNamed));
+  auto text = fmt::format("{} of {} partitions", row.affected_partitions, row.partitions);
+  if (named.empty()) return text;
+  return fmt::format("{} ({}{})", text, fmt::join(named, ", "),
+                     named.size() < row.affected_partitions ? " and others" : "");
+}
+
 std::string describe(const ConsumerRow& row) {
-  if (auto words = row.queue ? describe_queue(row) : ""; !words.empty()) return words;
+  if (auto words = row.queue ? describe_queue(row) : describe_some_partitions(row); !words.empty())
+    return words;
   switch (row.status) {
     case ConsumerStatus::poison:
       return "a message is redelivered repeatedly and never acknowledged" +
@@ -180,8 +225,8 @@ std::string describe(const ConsumerRow& row) {
           waited(row));
     case ConsumerStatus::stalled:
       return fmt::format(
-          "{}{}, and no offsets are committed; a consumer is stuck or keeps failing on one "
-          "message",
+          "{}{}, and no offsets are committed; a consumer is stuck, keeps failing on one "
+          "message, or commits less often than 'consumer_window' allows",
           row.members ? fmt::format("{:.0f} member{} {} in the group, ", *row.members,
                                     *row.members == 1 ? "" : "s", *row.members == 1 ? "is" : "are")
                       : "",

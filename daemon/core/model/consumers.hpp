@@ -63,6 +63,9 @@ struct ConsumerRow {
   std::optional<double> dropped = std::nullopt;
   std::string purpose = {};  ///< of a queue, as in the configuration; empty for a log
   bool purpose_inferred = false;
+  /// Both are 0 unless the status applies to only some partitions.
+  std::size_t partitions = 0, affected_partitions = 0;
+  std::vector<std::int64_t> affected = {};  ///< those of them that have series, in order
 };
 
 /// "billing on orders"; a queue's name alone where there is no group.
@@ -73,5 +76,7 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples);
 
 /// Why it is so, in words for a person on call: "the group has no members, and 8705 messages wait".
 std::string describe(const ConsumerRow& row);
+/// "2 of 50 partitions (17, 42)". Empty if the status applies to all partitions.
+std::string describe_partitions(const ConsumerRow& row);
 
 }  // namespace qw

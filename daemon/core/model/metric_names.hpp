@@ -45,6 +45,7 @@ inline constexpr std::string_view kConsumerLagSeconds = "quorumwatch_consumer_la
 inline constexpr std::string_view kConsumerLostMessagesTotal = "quorumwatch_consumer_lost_messages_total";
 inline constexpr std::string_view kConsumerMembers = "quorumwatch_consumer_members";
 inline constexpr std::string_view kConsumerPartitionStatus = "quorumwatch_consumer_partition_status";
+inline constexpr std::string_view kConsumerPartitions = "quorumwatch_consumer_partitions";
 inline constexpr std::string_view kConsumerPartitionsUnknown = "quorumwatch_consumer_partitions_unknown";
 inline constexpr std::string_view kConsumerPurpose = "quorumwatch_consumer_purpose";
 inline constexpr std::string_view kConsumerRebalancesTotal = "quorumwatch_consumer_rebalances_total";

@@ -75,6 +75,8 @@ class QueueWriter {
     if (age.error || age.value > Nanoseconds{}) add(consumer_metrics::kSeconds, seconds(age.value));
     add(consumer_metrics::kError, age.error ? seconds(*age.error) : std::numeric_limits<double>::infinity(),
         {"method", age.error ? method : "at_least"});
+    if (queue_.allowed_pause() > Nanoseconds{})
+      add(consumer_metrics::kAllowedPause, seconds(queue_.allowed_pause()));
     const auto pace = queue_.pace();
     // Reserves two series for the rates, which first appear in the second poll.
     if (!pace && queue_.last().done && queue_.last().counted) written_ += 2;

@@ -55,6 +55,7 @@ ConsumerEvidence evidence_of(const Group& group, const Consumer& consumer, const
   e.pace_known = group.pace_known();
   e.interval = group.interval;
   e.window = window.length;
+  e.allowed_pause = place.rhythm.allowed_pause(window.length / 2);
   return e;
 }
 
@@ -95,10 +96,12 @@ void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow wi
   auto worst = ok;
   bool evaluated = false, known = true;
   std::uint64_t unread = 0;
+  consumer.allowed_pause = {};
   for (auto& place : consumer.places) {
     auto evidence = evidence_of(group, consumer, place, window, round);
     evidence.may_pause = window.allows_pauses;
     place.status = consumer.unsubscribed ? unsubscribed : signals::judge(evidence);
+    consumer.allowed_pause = std::max(consumer.allowed_pause, evidence.allowed_pause);
     known &= evidence.end_known;
     if (in_vain(place.status) && !evidence.perhaps_nothing) unread += place.lag;
     if (place.status == uncommitted) continue;

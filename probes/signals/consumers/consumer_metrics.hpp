@@ -109,6 +109,16 @@ inline constexpr MetricFamily kPurpose{
     "the "
     "queue's name or settings) or known. A queue without this series is a work queue.",
     "consumer_group topic kind source"};
+inline constexpr MetricFamily kPartitions{metric::kConsumerPartitions, gauge,
+                                          "Partitions of the group (all), and those that have the group's "
+                                          "status (affected). Present only while the "
+                                          "status is not ok and applies to only some partitions.",
+                                          "consumer_group topic state"};
+inline constexpr MetricFamily kAllowedPause{
+    "quorumwatch_consumer_allowed_pause_seconds", gauge,
+    "Lag that is normal for a consumer that commits in slow, regular batches: 1.5 times its period. Absent "
+    "for other consumers.",
+    "consumer_group topic"};
 inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
                                                     &kSeconds,
                                                     &kError,
@@ -132,6 +142,8 @@ inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
                                                     &kRedelivered,
                                                     &kDeadLetters,
                                                     &kDropped,
-                                                    &kPurpose};
+                                                    &kPurpose,
+                                                    &kPartitions,
+                                                    &kAllowedPause};
 
 }  // namespace qw::signals::consumer_metrics

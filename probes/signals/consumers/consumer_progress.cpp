@@ -18,6 +18,8 @@ constexpr std::uint64_t kClearly = 5;
 constexpr Nanoseconds kNew = std::chrono::hours(1);
 // Long enough for a person to be told of a place that was forgotten.
 constexpr Nanoseconds kForgottenShown = std::chrono::hours(1);
+// A longer first pause is taken for an outage until it repeats.
+constexpr Nanoseconds kLongestAssumedPeriod = std::chrono::minutes(15);
 
 template <class T>
 void count_up(T& counter) {
@@ -79,12 +81,23 @@ class Step {
       place.rewound = place.lost = place.fed = false;
     } else {
       if (committed > before && lag_before > 0) oldest_ = std::max(oldest_, age_before);
+      if (committed > before) learn_rhythm(place, lag_before, age_before);
       move(place, before, lag_before, now);
       // A single one may be the mark of the last transaction, before which clients stand.
       place.fed = place.committed == before && lag_before > 1 && (place.fed || (log && log->end_moved));
     }
     count_up(place.looks);
     if (is_commit && told_now(log, round_)) count_lost(place, *log, now);
+  }
+
+  void learn_rhythm(Place& place, std::uint64_t lag_before, Nanoseconds age_before) const {
+    const bool attended = !group_.had_no_members && !group_.has_no_members() && lag_before > 0;
+    const bool is_first = consumer_.moves == 0;
+    // The first pause may have begun before the daemon started.
+    const auto pause =
+        std::max(Nanoseconds(place.frozen_until - place.moved), is_first ? age_before : Nanoseconds{});
+    place.rhythm.add(attended ? pause : Nanoseconds{}, lag_before, place.lag);
+    if (is_first && pause <= kLongestAssumedPeriod) place.rhythm.assume_regular();
   }
 
   void move(Place& place, std::uint64_t before, std::uint64_t lag_before, SteadyTime now) {

@@ -6,6 +6,7 @@
 
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/facts.hpp"
+#include "probes/signals/common/rhythm.hpp"
 #include "probes/signals/consumers/commit_waits.hpp"
 #include "probes/signals/consumers/offset_search.hpp"
 #include "probes/signals/consumers/partition_logs.hpp"
@@ -27,6 +28,7 @@ struct Place {
   bool exported : 1 = false;   ///< it had them in the round before
   bool rewound : 1 = false, lost : 1 = false;  ///< `event` says when
   bool fed : 1 = false;                        ///< more came while it stood still
+  Rhythm rhythm = {};
   /// What was committed. Where nothing was, but a member has the partition: where the log ended when we first
   /// saw that, as what came since waits in any case.
   std::uint64_t committed = 0;
@@ -63,6 +65,7 @@ struct Consumer {
   std::uint32_t held = 0, held_before = 0;  ///< statuses of this hour and of the one before, by bit
   // What is usual between commits.
   Nanoseconds longest_gap{};
+  Nanoseconds allowed_pause{};  ///< the longest that the rhythm of any partition allows
   std::uint16_t moves = 0;
   CommitWaits waits = {};  ///< of somebody who is no member
   // Sums over all partitions, half a window ago and up to a window ago.

@@ -10,7 +10,7 @@ namespace qw::signals {
 namespace {
 
 /// As many as any group and topic has with what is the group's, besides its statuses.
-constexpr std::size_t kMostOfTopic = 15;
+constexpr std::size_t kMostOfTopic = 18;
 /// Without those for which is_only_for_queues() holds.
 constexpr std::size_t kLogStatuses = kConsumerStatuses - 5;
 constexpr std::size_t kMostOfPartition = 3;
@@ -48,6 +48,9 @@ class Writer {
     write_statuses(*report.consumer);
     add(consumer_metrics::kLost, static_cast<double>(report.consumer->lost));
     if (!report.told) return;
+    write_extent(*report.consumer);
+    if (report.consumer->allowed_pause > Nanoseconds{})
+      add(consumer_metrics::kAllowedPause, seconds(report.consumer->allowed_pause));
     const auto& sum = report.sum;
     add(consumer_metrics::kUnknown, static_cast<double>(sum.unknown));
     add(consumer_metrics::kMessages, sum.messages);
@@ -107,6 +110,13 @@ class Writer {
   void add(const MetricFamily& family, double value, Samples::Label label) {
     out_.add(family, value, {{"consumer_group", group_}, {"topic", topic_}, label});
     ++count_;
+  }
+  void write_extent(const Consumer& consumer) {
+    if (consumer.status == ConsumerStatus::ok) return;
+    const auto affected = std::ranges::count(consumer.places, consumer.status, &Place::status);
+    if (affected == 0 || affected == std::ssize(consumer.places)) return;
+    add(consumer_metrics::kPartitions, static_cast<double>(affected), {"state", "affected"});
+    add(consumer_metrics::kPartitions, static_cast<double>(consumer.places.size()), {"state", "all"});
   }
   void write_statuses(const Consumer& consumer) {
     const auto held = consumer.held | consumer.held_before;

@@ -50,6 +50,8 @@ ConsumerStatus judge_waiting(const ConsumerEvidence& e) {
                                                   : Nanoseconds{};
     if (e.frozen_looks >= 1 && e.frozen >= enough) return judge_abandoned(e);
     if (!e.commits_without_members && !e.has_members) return ok;
+  } else if (e.frozen < e.allowed_pause) {
+    if (e.lag_age < e.allowed_pause) return ok;
   } else if (e.frozen_looks >= 2 && e.frozen >= patience(e)) {
     return stalled;
   }

@@ -37,7 +37,8 @@ struct ConsumerEvidence {
   bool pace_known = true;   ///< false: nobody was ever a member, and two commits were not seen yet
   Nanoseconds interval{};   ///< between looks
   Nanoseconds window{};
-  bool may_pause = false;  ///< ConsumerWindow::allows_pauses
+  bool may_pause = false;       ///< ConsumerWindow::allows_pauses
+  Nanoseconds allowed_pause{};  ///< by the slow, regular rhythm of the partition's owner
 };
 
 /// Never anything but ok while nothing waits and nothing has happened.

@@ -31,7 +31,9 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   }
 
   if (last_.lost.value_or(0) > before.lost.value_or(0)) lost_at_ = at;
-  abandoned_ = !holds_messages && has_abandoned_message(backlog, window.length);
+  in_batches_ = last_.consumers.value_or(0) > 0 && rhythm_.period() > window.length / 2;
+  abandoned_ =
+      !holds_messages && backlog.held >= allowed_pause() && has_abandoned_message(backlog, window.length);
   scheduled_ = !abandoned_ && last_.consumers != 0U &&
                (holds_messages || (backlog.consumer_is_waiting && last_.waiting == 0));
 
@@ -77,6 +79,8 @@ void QueueProgress::follow(const QueueReading& before, const Backlog& backlog, C
   if (before.floor && last_.floor && before.floor != last_.floor) floor_moved_at_ = now();
   if (before.consumers != last_.consumers) low_water_ = depth();
   if (!has_moved(before, backlog, step, window.length)) return;
+  rhythm_.add(before.consumers.value_or(0) > 0 ? frozen() - interval_ : Nanoseconds{}, before.depth(),
+              depth());
   frozen_since_.reset();
   moved_at_ = now();
   polled_ = before.consumers == 0U && last_.consumers == 0U;
@@ -138,7 +142,8 @@ ConsumerStatus QueueProgress::evaluate_work(const Backlog& backlog, ConsumerWind
   if (is_within(lost_at_, window.for_events())) return lossy;
   // A message that kills its consumer leaves the queue without one most of the time.
   if (failures_.mostly_repeats()) return poison;
-  const bool pauses = window.allows_pauses && age().value < window.length;
+  const bool pauses = (window.allows_pauses && age().value < window.length) ||
+                      (in_batches_ && std::max(frozen(), age().value) < allowed_pause());
   const auto status = due() == 0 || pauses ? ok : evaluate_waiting(backlog, window.length);
   if (status == stopped) return status;
   if (has_poison_message(backlog, window.length)) return poison;

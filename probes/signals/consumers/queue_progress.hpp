@@ -3,6 +3,7 @@
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
+#include "probes/signals/common/rhythm.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
 #include "probes/signals/consumers/queue_failures.hpp"
 #include "probes/signals/consumers/queue_reading.hpp"
@@ -20,6 +21,8 @@ class QueueProgress {
   std::uint64_t depth() const { return last_.depth(); }
   ConsumerStatus status() const { return status_; }
   std::uint64_t redelivered() const { return redelivered_; }
+  /// Zero unless connected consumers acknowledge in slow, regular batches.
+  Nanoseconds allowed_pause() const { return in_batches_ ? rhythm_.allowed_pause({}) : Nanoseconds{}; }
   bool is_purpose_inferred() const {
     return last_.basis == UseBasis::name || last_.basis == UseBasis::settings;
   }
@@ -76,6 +79,8 @@ class QueueProgress {
   bool polled_ = false;     ///< messages were done without a subscribed consumer, so a client fetches them
   bool scheduled_ = false;  ///< the unacknowledged messages are held until they are due
   bool abandoned_ = false;
+  bool in_batches_ = false;
+  Rhythm rhythm_;
 };
 
 }  // namespace qw::signals

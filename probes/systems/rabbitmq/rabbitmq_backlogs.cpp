@@ -78,6 +78,8 @@ void add_counts(const wire::RabbitmqQueue& queue, Backlog& backlog) {
   backlog.added = queue.published;
   backlog.done = queue.done;
   backlog.redelivered = queue.redelivered;
+  // Celery's workers keep scheduled tasks unacknowledged, and this is their default queue.
+  backlog.consumer_is_waiting = queue.name == "celery" && backlog.waiting == 0;
   backlog.evicts = queue.ttl || queue.limited;
   if (queue.placement->type == "quorum") backlog.undeliverable = count_undeliverable(queue);
 }
