@@ -81,7 +81,7 @@ void Scopes::Group::keep_only(MemberNames those) {
 ScopeSamples Scopes::Group::report(std::string_view name, SteadyTime now, const ScopeSamples& of_views) {
   ScopeSamples out(name);
   leadership.report(now, replication, of_views, out);
-  if (leadership.is_led_by_stranger()) replication.forget_leaders();
+  if (leadership.is_led_by_stranger()) replication.note_outside_leader();
   replication.report(now, out);
   if (observed) last_observed = now;
   return out;
@@ -229,6 +229,12 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
 }
 
 void Scopes::add_gaps(std::vector<Warning>& into) const {
+  const auto before = into.size();
+  whole_.replication.add_gaps(into);
+  // The text does not name the scope, so further scopes would repeat it.
+  for (auto group = groups_.begin(); group != groups_.end() && into.size() == before; ++group)
+    group->second.replication.add_gaps(into);
+
   const auto is_unused = [](const auto& entry) { return entry.second.is_unused(); };
   if (const auto unused = std::ranges::count_if(locks_, is_unused); unused > 0)
     into.push_back(hint("no live holder has ever been seen for the lock " +

@@ -230,6 +230,10 @@ struct ReplicaPosition {
   std::optional<std::uint64_t> committed = std::nullopt;
   /// Of a leader: since the previous position for which this was reported, or since its promotion.
   ClientWrites writes = ClientWrites::unreported;
+  /// The server that the replica receives from directly, which may be another replica. Empty if unknown.
+  std::string source = {};
+  /// The furthest position that the replica knows to exist upstream, whether or not it has applied it.
+  std::optional<std::uint64_t> source_position = std::nullopt;
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -

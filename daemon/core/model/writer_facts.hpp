@@ -37,6 +37,7 @@ struct ReplicationChannel {
   std::string name = {};                             ///< empty for the default channel
   /// How far the source's binary log is applied. Nothing if the channel finds its place by GTIDs.
   std::optional<std::uint64_t> log_position = std::nullopt;
+  bool has_until = false;  ///< it was started with an UNTIL condition
 
   bool runs() const { return receives && applies; }
 };

@@ -7,8 +7,10 @@
 #include <vector>
 
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/replication/shard_lag.hpp"
+#include "probes/signals/replication/upstream_lag.hpp"
 
 namespace qw::signals {
 namespace {
@@ -19,7 +21,7 @@ constexpr MetricFamily kSeconds{
     metric::kReplicationLagSeconds, gauge,
     "Time since the leader passed the replica's position, from quorumwatch's history of leader positions, "
     "minus any configured delay. Grows while the replica is disconnected. While no leader is reachable, it "
-    "does not grow, and is absent if the replica has reached the leader's last known position. For a member "
+    "is measured against the furthest position that any replica has or knows of. For a member "
     "with replica shards, the worst of them counts too.",
     "member scope"};
 constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
@@ -28,12 +30,13 @@ constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
                                    "member scope"};
 constexpr MetricFamily kBytes{
     metric::kReplicationLagBytes, gauge,
-    "Bytes that the leader has written and the replica has not. Absent while the leader is unreachable, or a "
-    "MySQL replica is in an earlier binary log file.",
+    "Bytes that the leader has written and the replica has not. Without a reachable leader, a lower bound "
+    "or absent. Absent while a MySQL replica is in an earlier binary log file.",
     "member scope"};
 constexpr MetricFamily kEntries{
     metric::kReplicationLagEntries, gauge,
-    "Log entries that the leader has and the replica does not. Absent while the leader is unreachable.",
+    "Log entries that the leader has and the replica does not. Without a reachable leader, a lower bound "
+    "or absent.",
     "member scope"};
 constexpr MetricFamily kLinkUp{
     metric::kReplicationLinkUp, gauge,
@@ -62,6 +65,8 @@ constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes,  
 
 // More than the time on the way and between two looks explain.
 constexpr Nanoseconds kFarBehind = std::chrono::seconds(10);
+// Restarts and elections leave the lag unknown for a shorter time.
+constexpr Nanoseconds kUnknownIsGap = std::chrono::minutes(1);
 
 // Names and lineages come from the network too: beyond these numbers, those of earlier rounds are forgotten.
 constexpr std::size_t kMostHistories = 8;
@@ -85,6 +90,9 @@ struct Standpoint {
   ClientWrites writes_in_round = ClientWrites::unreported, writes_as_leader = ClientWrites::possible;
   /// Clients have written nothing beyond this position.
   std::optional<std::uint64_t> idle_from = std::nullopt;
+  std::optional<SteadyTime> unknown_since = std::nullopt;  ///< its lag
+  bool is_gap = false;                                     ///< in this round
+  bool outside_link_failed = false;                        ///< in any round so far
 
   /// Call it before `next` replaces `own`.
   void track_writes(const ReplicaPosition& next) {
@@ -170,9 +178,10 @@ void report_shards(const ShardLag& shards, ScopeSamples& out) {
 }
 
 /// A leader may replicate from a source outside the target, as the primary of a standby cluster does.
-void report_outside_source(const Standpoint& leader, ScopeSamples& out) {
+void report_outside_source(Standpoint& leader, ScopeSamples& out) {
   const auto& own = *leader.own;
-  if (own.link == Link::unknown || (own.link == Link::up && !own.told_lag)) return;
+  leader.outside_link_failed |= own.link == Link::down;
+  if (own.link == Link::unknown || (!own.told_lag && !leader.outside_link_failed)) return;
   out.add(kLinkUp, own.link == Link::up ? 1 : 0, {"member", leader.member});
   if (own.told_lag) report_seconds(leader, {*own.told_lag, true, std::nullopt}, out);
 }
@@ -197,6 +206,9 @@ struct Replication::State {
   std::vector<Standpoint> members;
   std::vector<History> histories;
   ShardLag shards;
+  UpstreamLag upstream;
+  UpstreamLag::Context context;  ///< of this round
+  bool fenced = false;
   std::size_t next = 0;
   bool leader_answered = false;  ///< in this round
 
@@ -206,6 +218,9 @@ struct Replication::State {
   void forget_old_histories();
   const History* find_history(const ReplicaPosition& replica) const;
   std::optional<Lag> measure(Standpoint& member, SteadyTime now) const;
+  void follow_upstream();
+  std::optional<Lag> measure_best(Standpoint& member, SteadyTime now) const;
+  void note_unknown(Standpoint& member, SteadyTime now) const;
   void report_furthest(ScopeSamples& out) const;
 };
 
@@ -216,13 +231,14 @@ Replication& Replication::operator=(Replication&&) noexcept = default;
 
 void Replication::begin() {
   state_->shards.begin();
+  state_->context = {};
   auto& members = state_->members;
   if (members.size() > kMostReplicas) {
     std::erase_if(members, [](const Standpoint& m) { return !m.own_now && !m.reported_now; });
   }
   for (auto& member : members) {
     if (!member.own_now && !member.reported_now) member.down_since.reset();
-    member.own_now = member.reported_now = false;
+    member.own_now = member.reported_now = member.is_gap = false;
     member.writes_in_round = ClientWrites::unreported;
   }
   for (auto& history : state_->histories) {
@@ -234,6 +250,8 @@ void Replication::begin() {
 
 void Replication::observe(const Facts& facts) {
   state_->shards.observe(facts);
+  state_->fenced = facts.traits.fencing == Fencing::fenced;
+  if (!facts.unanswered.empty()) state_->context.all_responded = false;
   for (const auto& position : facts.positions) {
     auto& member = state_->look_up(position.member);
     const bool own = position.reported_by == position.member;
@@ -250,7 +268,8 @@ void Replication::keep_only(const MemberNames& members) {
   state_->next = 0;
 }
 
-void Replication::forget_leaders() {
+void Replication::note_outside_leader() {
+  state_->context.has_outside_leader = true;
   state_->histories.clear();
   for (auto& member : state_->members) member.complete_until.reset();
 }
@@ -259,11 +278,13 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
   state_->leader_answered = std::ranges::any_of(state_->members, &Standpoint::leads);
   state_->follow_leaders();
   state_->forget_old_histories();
+  state_->follow_upstream();
   if (!state_->leader_answered) state_->report_furthest(out);
   for (auto& member : state_->members) {
     const auto* position = member.position();
     if (!position || member.leads()) {
       member.down_since.reset();
+      member.unknown_since.reset();
       if (member.leads()) report_outside_source(member, out);
       if (member.leads()) report_commits(member, out);
       continue;
@@ -276,8 +297,12 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
     }
     member.learn_link();
     if (!member.linked()) out.note(Urgency::unsettled);
-    const auto lag = state_->measure(member, now);
-    if (!lag) continue;
+    const auto lag = state_->measure_best(member, now);
+    if (!lag) {
+      state_->note_unknown(member, now);
+      continue;
+    }
+    member.unknown_since.reset();
     if (lag->age - member.delay() > kFarBehind) out.note(Urgency::unsettled);
     report_seconds(member, *lag, out);
     if (!lag->distance || position->unit == PositionUnit::timestamp) continue;
@@ -285,6 +310,22 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
     out.add(family, static_cast<double>(*lag->distance), {"member", member.member});
   }
   report_shards(state_->shards, out);
+}
+
+void Replication::add_gaps(std::vector<Warning>& into) const {
+  for (const auto& member : state_->members) {
+    if (!member.is_gap) continue;
+    const std::string text =
+        state_->leader_answered
+            ? "replication lag is unknown, because the replica reports no position in the leader's log: "
+              "check which server it replicates from, and whether it is still synchronizing"
+            : "replication lag is unknown, because no member reports a position to compare it with: "
+              "add the replica's leader to 'members'";
+    // A single address of a consensus cluster may be a load balancer, or this node's own member.
+    const bool is_only_address = state_->fenced && state_->members.size() == 1;
+    into.push_back(is_only_address ? hint(text, member.member)
+                                   : gap(GapPart::replication, GapReason::unavailable, text, member.member));
+  }
 }
 
 std::optional<std::uint64_t> Replication::diverged(std::string_view member, std::string_view survivor) const {
@@ -446,6 +487,44 @@ std::optional<Lag> Replication::State::measure(Standpoint& member, SteadyTime no
     lag.at_least = !member.complete_until;
   }
   return lag;
+}
+
+void Replication::State::follow_upstream() {
+  if (leader_answered) {
+    upstream = {};
+    return;
+  }
+  std::vector<const ReplicaPosition*> replicas;
+  for (const auto& member : members) {
+    if (const auto* position = member.position()) replicas.push_back(position);
+  }
+  upstream.observe(replicas, context);
+}
+
+// Without a leader, both measurements are lower bounds.
+std::optional<Lag> Replication::State::measure_best(Standpoint& member, SteadyTime now) const {
+  const auto lag = measure(member, now);
+  const auto& replica = *member.position();
+  const auto behind = upstream.measure(replica);
+  if (!behind || (lag && lag->age > behind->age)) return lag;
+  return Lag{std::max(behind->age, replica.told_lag.value_or(Nanoseconds{})), true,
+             replica.file_span == 0 ? std::optional(behind->distance) : std::nullopt};
+}
+
+void Replication::State::note_unknown(Standpoint& member, SteadyTime now) const {
+  // A broken link and a failed leader have their own alerts.
+  const bool leader_may_be_down = !leader_answered && !context.has_outside_leader &&
+                                  (fenced || !context.all_responded || !histories.empty());
+  if (!member.linked() || leader_may_be_down) return member.unknown_since.reset();
+  // Some replicas have no position until their leader writes (ZooKeeper).
+  const auto has_just_grown = [](const History& history) {
+    const auto points = history.past.points();
+    return history.now && points.size() > 1 && points[points.size() - 2].position < points.back().position;
+  };
+  const bool is_expected = !member.position()->lineage.empty() || context.has_outside_leader ||
+                           std::ranges::any_of(histories, has_just_grown);
+  if (!member.unknown_since && is_expected) member.unknown_since = now;
+  member.is_gap = member.unknown_since && now - *member.unknown_since >= kUnknownIsGap;
 }
 
 void Replication::State::report_furthest(ScopeSamples& out) const {

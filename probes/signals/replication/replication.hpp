@@ -4,6 +4,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -26,7 +27,9 @@ class Replication {
   void keep_only(const MemberNames& members);
   void report(SteadyTime now, ScopeSamples& out);
   /// The log goes on where nobody looks, so what earlier leaders wrote measures no lag any more.
-  void forget_leaders();
+  void note_outside_leader();
+  /// After report(): the replicas whose lag has stayed unknown, although no failure explains it.
+  void add_gaps(std::vector<Warning>& into) const;
 
   /// What `member` has that the history of `survivor` has not, going by their last positions; nothing where
   /// the positions do not say. Of two leaders: what is lost when `survivor` stays.

@@ -23,6 +23,15 @@ const ReplicationChannel& slowest_channel(const Writer& writer) {
   return *std::ranges::max_element(writer.state.channels, {}, &ReplicationChannel::behind);
 }
 
+/// The replicas through which the server receives its transactions. A ring has no such order.
+std::vector<const Writer*> relays_of(const Topology& topology, const Writer& writer) {
+  auto chain = topology.chain_of(writer);
+  if (writer.leads || std::ranges::count(chain, topology.source_of(*chain.back())) > 0) return {};
+  std::erase_if(chain,
+                [&](const Writer* hop) { return hop == &writer || !topology.needs_its_channels(*hop); });
+  return chain;
+}
+
 /// How far the server has applied the binary log of its only source.
 std::optional<std::uint64_t> applied_position(const Writer& writer) {
   return writer.state.channels.size() == 1 ? writer.state.channels.front().log_position : std::nullopt;
@@ -151,7 +160,18 @@ void Positions::add(const Topology& topology, const Writer& writer, Facts& into)
   position.unit = PositionUnit::entries;
   position.link = link_of(topology, writer);
   position.told_lag = reported_lag(topology, writer);
-  if (topology.needs_its_channels(writer)) position.delay = slowest_channel(writer).delay;
+  if (topology.needs_its_channels(writer)) {
+    const auto* const source = topology.source_of(writer);
+    position.source = source != nullptr ? source->state.member : slowest_channel(writer).address;
+    position.delay = slowest_channel(writer).delay;
+  }
+  // A replica that has everything from a lagging relay reports no lag of its own.
+  for (const auto* relay : relays_of(topology, writer)) {
+    const auto& channel = slowest_channel(*relay);
+    if (position.told_lag && has_answered(relay))
+      position.told_lag = std::max(position.told_lag, channel.behind);
+    position.delay = std::max(position.delay, channel.delay);
+  }
 
   const auto* const leader = writer.leads ? &writer : topology.other_leader(writer);
   if (leader == nullptr) return;

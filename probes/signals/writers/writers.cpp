@@ -27,6 +27,18 @@ void drop_derived(Facts& facts) {
   });
 }
 
+std::string describe_stopped_channel(const ReplicationChannel& channel) {
+  if (channel.connecting && channel.applies)
+    return channel.error.empty() ? "connecting to " + channel.address : channel.error;
+  const bool has_receiver = channel.receives || channel.connecting;
+  const std::string threads = channel.applies ? "the receiver is stopped"
+                              : has_receiver  ? "the applier is stopped"
+                                              : "the receiver and the applier are stopped";
+  if (!channel.error.empty()) return threads + ": " + channel.error;
+  return threads + (channel.has_until ? " and an UNTIL condition is set" : " without an error") +
+         (channel.receives ? ", while the receiver is running" : "");
+}
+
 void add_channels(const Topology& topology, const Writer& writer, Facts& into) {
   if (!writer.state.channels_known) return;
   auto channels =
@@ -42,11 +54,9 @@ void add_channels(const Topology& topology, const Writer& writer, Facts& into) {
       if (!channel.name.empty()) into.readings.back().labels.emplace_back("name", channel.name);
     }
     if (channel.runs() || ++stopped > kMaxChannelErrors) continue;
-    const std::string state = channel.connecting && channel.applies ? "connecting to " + channel.address
-                                                                    : "stopped without an error";
     reasons.append(reasons.empty() ? "" : ", ")
         .append(channel.name.empty() ? "" : "channel " + channel.name + ": ")
-        .append(channel.error.empty() ? state : channel.error);
+        .append(describe_stopped_channel(channel));
   }
   add_reading(kMysqlStopped, writer.state, stopped, std::move(reasons), into);
 }

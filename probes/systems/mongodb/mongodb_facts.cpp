@@ -206,6 +206,15 @@ bool depends_on_arbiter(const MongoReport& primary) {
   return arbiters > 0 && with_data <= voters / 2;
 }
 
+/// Heartbeats give the primary's position even if the primary is not a member of the target.
+void set_sync_source(const wire::mongodb::Status& status, const MongoPeers& peers, ReplicaPosition& out) {
+  if (!status.sync_source.empty()) out.source = member_called(status.sync_source, peers);
+  for (const auto& row : status.rows) {
+    if (row.healthy && row.state == MongoState::primary && row.applied)
+      out.source_position = row.applied->timestamp;
+  }
+}
+
 void add_oplog_position(const MongoReport& report, const LeadershipClaim& claim, const MongoPeers& peers,
                         Facts& into) {
   const auto applied = applied_by(report).value_or(wire::mongodb::OpTime());
@@ -227,6 +236,7 @@ void add_oplog_position(const MongoReport& report, const LeadershipClaim& claim,
   } else {
     out.link = link_of_secondary(report, claim);
     out.delay = report.hello.delay;
+    if (report.status) set_sync_source(*report.status, peers, out);
     if (known) out.told_lag = lag_in_oplog(applied, claim, peers);
   }
   into.positions.push_back(std::move(out));

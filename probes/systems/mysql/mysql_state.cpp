@@ -33,7 +33,8 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .behind = time(either("seconds_behind_source", "seconds_behind_master")),
           .delay = time(row["sql_delay"]),
           .name = sanitize(either("channel_name", "connection_name")),
-          .log_position = by_position ? applied : std::nullopt};
+          .log_position = by_position ? applied : std::nullopt,
+          .has_until = !row["until_condition"].empty() && row["until_condition"] != "None"};
 }
 
 std::string MysqlState::origin() const {

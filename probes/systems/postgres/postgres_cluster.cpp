@@ -84,11 +84,15 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
   const auto primaries = std::ranges::count_if(outcomes, [this](const auto& one) {
     return one.said && !one.said->in_recovery && same_.representative(one.member) == one.member;
   });
+  const bool member_is_missing = std::ranges::any_of(outcomes, [this](const auto& one) {
+    return !one.said || (one.said->in_recovery && kept_for(one.member).standby->link == Link::down);
+  });
   for (const auto& outcome : outcomes) {
     if (!outcome.said) continue;
     const PostgresSaid& said = *outcome.said;
     facts.responded.push_back({said.member});
     add_claim(said, facts);
+    kept_.at(said.member)->consumers.add_readings(said, member_is_missing, facts);
     add_position(said, facts);
     add_senders(said, facts);
     add_postgres_readings(said, hides_history(said), kept_.at(said.member)->waiting_commits, facts);
@@ -153,6 +157,7 @@ void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
     auto& standby = *kept_.at(said.member)->standby;
     if (standby.started != said.started) standby.timeline = 0;
     standby.started = said.started;
+    standby.replayed = said.replayed.value_or(0);
     standby.sender = said.receiver ? streams_.sender_of(said) : "";
     standby.link = links_.link_of(said, standby.sender);
     if (said.receiver && said.receiver->timeline) standby.timeline = *said.receiver->timeline;
@@ -233,7 +238,12 @@ void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const 
     const auto& known = *kept_for(said.member).standby;
     timeline = known.timeline > 0 ? std::optional(known.timeline) : said.known_timeline;
     position.link = known.link;
+    if (said.receiver && !said.receiver->sender_host.empty()) {
+      position.source = same_.representative(known.sender);
+      position.source_position = said.receiver->sender_end;
+    }
   } else {
+    position.link = kept_for(said.member).consumers.link();
     position.forked_from = fork_of(said);
     position.writes = said.writes;
   }
@@ -249,10 +259,11 @@ void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const 
 /// not full yet, for as long as that takes.
 std::optional<Nanoseconds> PostgresCluster::wanted_delay(const PostgresSaid& standby,
                                                          const Timeline& timeline) const {
-  const auto* const leader = only_leader_of(timeline);
   const auto segment = standby.segment_size;
-  if (!standby.receiver && standby.fed_by_archive.value_or(false) && leader != nullptr && segment > 0) {
-    const auto archived = kept_for(*leader).leading->written / segment * segment;
+  const auto end =
+      !standby.receiver && standby.fed_by_archive.value_or(false) ? end_of(timeline) : std::nullopt;
+  if (end && segment > 0) {
+    const auto archived = *end / segment * segment;
     // The last record of a segment mostly ends in the next one.
     const auto record = segment / 16;
     if (*standby.replayed + record >= archived) return Nanoseconds::max();
@@ -260,14 +271,28 @@ std::optional<Nanoseconds> PostgresCluster::wanted_delay(const PostgresSaid& sta
   return standby.apply_delay > Nanoseconds{} ? std::optional(standby.apply_delay) : std::nullopt;
 }
 
-/// What a primary says of its replicas. One that is not a member has the name that it gave itself.
+/// Without a primary, the furthest standby that streams stands in for it.
+std::optional<std::uint64_t> PostgresCluster::end_of(const Timeline& timeline) const {
+  if (const auto* const leader = only_leader_of(timeline)) return kept_for(*leader).leading->written;
+  std::optional<std::uint64_t> end;
+  for (const auto& [member, kept] : kept_) {
+    if (kept->standby && kept->standby->timeline == timeline.second)
+      end = std::max(end.value_or(0), kept->standby->replayed);
+  }
+  return end;
+}
+
+/// What a server says of its replicas. One that is not a member has the name that it gave itself.
 void PostgresCluster::add_senders(const PostgresSaid& said, Facts& into) const {
   const auto receivers = receivers_.find(said.member);
-  if (said.in_recovery || !said.timeline || receivers == receivers_.end()) return;
+  const auto timeline =
+      said.in_recovery ? kept_for(said.member).standby->timeline : said.timeline.value_or(0);
+  if (timeline == 0 || receivers == receivers_.end()) return;
   std::set<std::string> named;
   for (const auto& [sender, member] : receivers->second) {
+    if (said.in_recovery && member) continue;
     std::string name = member.value_or(sender.application);
-    if (!member && named.contains(name)) name += "@" + sender.address;
+    if (!member && (said.in_recovery || named.contains(name))) name += "@" + sender.address;
     const std::string first = name;
     for (int i = 2; named.contains(name); ++i) name = fmt::format("{}#{}", first, i);
     if (name.empty()) continue;
@@ -278,7 +303,7 @@ void PostgresCluster::add_senders(const PostgresSaid& said, Facts& into) const {
     position.reported_by = said.member;
     position.asked = said.asked;
     position.role = Role::replica;
-    position.lineage = lineage(said.system, *said.timeline);
+    position.lineage = lineage(said.system, timeline);
     position.position = *sender.replayed;
     position.link = member ? links_.seen_by(said.member, *member) : (flows ? Link::up : Link::down);
     into.positions.push_back(std::move(position));

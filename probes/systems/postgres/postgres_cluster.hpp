@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "probes/common/members/same_server.hpp"
+#include "probes/systems/postgres/postgres_consumers.hpp"
 #include "probes/systems/postgres/postgres_facts.hpp"
 #include "probes/systems/postgres/postgres_links.hpp"
 #include "probes/systems/postgres/postgres_readings.hpp"
@@ -54,6 +55,7 @@ class PostgresCluster {
     std::uint64_t timeline = 0;  ///< that it received last
     std::string sender;          ///< a member, or whom it names; empty: it receives from nobody
     Link link = Link::unknown;   ///< to it, in this look
+    std::uint64_t replayed = 0;
   };
   struct Leader {
     std::string name;
@@ -67,6 +69,7 @@ class PostgresCluster {
     std::optional<Leading> leading;
     std::optional<Standby> standby;
     std::vector<PostgresCommit> waiting_commits;
+    PostgresConsumers consumers;
   };
 
   /// Empty if `name` is not a member.
@@ -77,6 +80,7 @@ class PostgresCluster {
   void add_claim(const PostgresSaid& said, Facts& into);
   void add_position(const PostgresSaid& said, Facts& into) const;
   std::optional<Nanoseconds> wanted_delay(const PostgresSaid& standby, const Timeline& timeline) const;
+  std::optional<std::uint64_t> end_of(const Timeline& timeline) const;
   void add_senders(const PostgresSaid& said, Facts& into) const;
   bool hides_history(const PostgresSaid& said) const;
   std::optional<Fork> fork_of(const PostgresSaid& leader) const;

@@ -123,7 +123,8 @@ void read_receiver(const PostgresTable& table, PostgresSaid& into) {
                        .sender_port = static_cast<std::uint16_t>(row.number(Column::sender_port).value_or(0)),
                        .silent_for = row.milliseconds(Column::silent_for),
                        .slot = row.name(Column::slot),
-                       .application = row.name(Column::application)};
+                       .application = row.name(Column::application),
+                       .sender_end = row.lsn(Column::sender_end)};
   if (into.receiver->timeline == 0) into.receiver->timeline.reset();
 }
 
@@ -157,6 +158,8 @@ void read_slots(const PostgresTable& table, PostgresSaid& into) {
     if (row.number(Column::lost)) slot.lost = row.flag(Column::lost);
     // A standby that has replayed less than the slot needs retains nothing for it.
     if (bytes) slot.retained = static_cast<std::uint64_t>(std::max<std::int64_t>(*bytes, 0));
+    slot.confirmed = row.lsn(Column::confirmed);
+    slot.logical = row.flag(Column::logical);
     into.slots.push_back(std::move(slot));
   }
 }
@@ -187,7 +190,8 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .sessions = row.number(Column::sessions),
                    .idle_clients = row.number(Column::idle_clients),
                    .write_checks = row.number(Column::write_checks).value_or(0),
-                   .cluster_name = row.name(Column::cluster_name)};
+                   .cluster_name = row.name(Column::cluster_name),
+                   .stopped_subscriptions = sanitize(row.text(Column::stopped_subscriptions).value_or(""))};
 }
 
 struct PartReader {

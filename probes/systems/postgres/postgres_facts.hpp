@@ -20,6 +20,7 @@ struct PostgresReceiver {
   std::optional<Nanoseconds> silent_for;  ///< since the last message, on the standby's own clock
   std::string slot;                       ///< from which it receives; empty: none
   std::string application;                ///< the name that it gives itself there
+  std::optional<std::uint64_t> sender_end = std::nullopt;  ///< of the sender's WAL, as of its last message
 };
 
 /// One receiver, as the server tells that sends to it.
@@ -39,6 +40,8 @@ struct PostgresSlot {
   std::optional<bool> active;  ///< nothing: another server has the say (a failover slot on a standby)
   std::optional<bool> lost;    ///< what it should have retained is gone; 12 does not tell
   std::optional<std::uint64_t> retained;
+  std::optional<std::uint64_t> confirmed = std::nullopt;  ///< by its consumer
+  bool logical = false;
 };
 
 /// A commit that waits for synchronous standbys. No other has the same process and time.
@@ -64,6 +67,7 @@ struct PostgresActivity {
   std::optional<std::uint64_t> idle_clients = std::nullopt;
   std::uint64_t write_checks = 0;  ///< sessions of any daemon's write check
   std::string cluster_name = {};
+  std::string stopped_subscriptions = {};  ///< the names of those that are enabled and receive nothing
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.

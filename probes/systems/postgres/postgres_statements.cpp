@@ -53,7 +53,7 @@ constexpr std::string_view kReceiver =
     "SELECT status, received_tli, sender_host, sender_port,"
     " (extract(epoch FROM clock_timestamp() - last_msg_receipt_time) * 1000)::bigint, slot_name,"
     " coalesce(substring(conninfo FROM '(?:^| )application_name=([^ ]*)'),"
-    "  substring(conninfo FROM '(?:^| )fallback_application_name=([^ ]*)'))"
+    "  substring(conninfo FROM '(?:^| )fallback_application_name=([^ ]*)')), latest_end_lsn"
     " FROM pg_stat_wal_receiver";
 
 // Logical decoding (change capture, subscribers) always uses a slot.
@@ -68,7 +68,7 @@ constexpr std::string_view kSlots =
     "SELECT slot_name, CASE WHEN NOT (pg_is_in_recovery() AND {synced}) THEN active::int END, {lost}::int,"
     " pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() "
     "END,"
-    "  restart_lsn)"
+    "  restart_lsn), coalesce(confirmed_flush_lsn, restart_lsn), (slot_type = 'logical')::int"
     " FROM pg_replication_slots ORDER BY coalesce({lost}, false) DESC, restart_lsn NULLS LAST, slot_name"
     " LIMIT {most}";
 
@@ -100,7 +100,7 @@ constexpr std::string_view kActivity =
     "  coalesce(sum((extract(epoch FROM state_change) * 1000000)::bigint % 1000000000000)"
     "   FILTER (WHERE {client}), 0) END,"
     " count(*) FILTER (WHERE application_name LIKE 'quorumwatch%' AND"
-    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name')"
+    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'), {subscriptions}"
     " FROM pg_stat_get_activity(NULL)";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =
@@ -109,6 +109,11 @@ constexpr std::string_view kChangedRows =
 constexpr std::string_view kSessionCount =
     "(SELECT sum(pg_stat_get_db_sessions(oid)) FROM pg_database"
     " WHERE current_setting('track_counts')::bool)";
+// An apply worker that is not blocked requests a message after half of wal_receiver_timeout.
+constexpr std::string_view kStoppedSubscriptions =
+    "(SELECT string_agg(subname, ', ') FROM pg_subscription WHERE subenabled AND subname NOT IN"
+    " (SELECT subname FROM pg_stat_subscription WHERE now() - last_msg_receipt_time <"
+    "  coalesce(nullif(current_setting('wal_receiver_timeout'), '0'), '100 years')::interval))";
 constexpr std::string_view kClientSession =
     "datid IS NOT NULL AND coalesce(backend_type, '') NOT IN ('autovacuum worker', 'walsender') AND"
     " application_name NOT LIKE 'quorumwatch%' AND application_name NOT LIKE 'Patroni%'";
@@ -129,6 +134,7 @@ std::vector<std::string> statements(int server_version, bool is_confirmation) {
   out.push_back(fmt::format(kCommits, kMaxRows));
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
+                            fmt::arg("subscriptions", kStoppedSubscriptions),
                             fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),

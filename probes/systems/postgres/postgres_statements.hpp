@@ -36,13 +36,22 @@ struct IdentityColumn {
   enum : std::size_t { system, recovery_timeline, checkpoint_timeline };
 };
 struct ReceiverColumn {
-  enum : std::size_t { status, timeline, sender_host, sender_port, silent_for, slot, application };
+  enum : std::size_t {
+    status,
+    timeline,
+    sender_host,
+    sender_port,
+    silent_for,
+    slot,
+    application,
+    sender_end
+  };
 };
 struct SenderColumn {
   enum : std::size_t { application, address, state, synchronous, replayed, replied, slot, logical };
 };
 struct SlotColumn {
-  enum : std::size_t { name, active, lost, retained };
+  enum : std::size_t { name, active, lost, retained, confirmed, logical };
 };
 struct CommitColumn {
   enum : std::size_t { process, began };
@@ -62,7 +71,8 @@ struct ActivityColumn {
     sessions,
     idle_clients,
     write_checks,
-    cluster_name
+    cluster_name,
+    stopped_subscriptions
   };
 };
 

@@ -77,7 +77,7 @@ class FactWriter {
 void FactWriter::operator()(const RedisNodeState& node) {
   add_claim(node);
   if (node.role && !node.loading) add_own_position(node);
-  if (node.leads()) add_positions_of_replicas(node);
+  if (node.leads() || (node.follows() && node.info.link_up == true)) add_positions_of_replicas(node);
   add_times(node.member, node.pinged, node.clock);
 }
 
@@ -127,6 +127,7 @@ void FactWriter::add_own_position(const RedisNodeState& node) {
   own.asked = node.informed;
   own.role = node.leads() ? Role::leader : Role::replica;
   if (has_link) own.link = *info.link_up ? Link::up : Link::down;
+  if (node.follows()) own.source = names_.leader_at(info.master_host, info.master_port);
   if (!has_position) return;
   own.lineage = info.replid;
   own.position = *position;
@@ -146,6 +147,7 @@ void FactWriter::add_positions_of_replicas(const RedisNodeState& master) {
     ReplicaPosition seen;
     seen.member = names_.name_of(replica.ip, replica.port);
     if (seen.member.empty()) continue;  // one of the members, which tell it themselves
+    if (!master.leads() && names_.is_member(seen.member)) continue;
     seen.reported_by = master.member;
     seen.asked = master.informed;
     seen.role = Role::replica;

@@ -109,7 +109,8 @@ Result<Status> read_status(const bson::Document& reply) {
     out.rows.push_back({.name = clean_name(row.text("name")),
                         .healthy = self || row.number("health") > 0,
                         .state = state_of(row.count("state")),
-                        .applied_term = row.child("optime").count("t")});
+                        .applied_term = row.child("optime").count("t"),
+                        .applied = read_optime(row.child("optime"))});
     if (!self) continue;
     out.config_term = row.count("configTerm");
     out.uptime = duration_of(row.count("uptime"), std::chrono::seconds(1));

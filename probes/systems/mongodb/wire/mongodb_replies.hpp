@@ -75,6 +75,7 @@ struct Status {
     bool healthy = false;
     State state = State::unknown;
     std::optional<std::uint64_t> applied_term = std::nullopt;
+    std::optional<OpTime> applied = std::nullopt;
   };
   State state = State::unknown;
   std::optional<std::uint64_t> term = std::nullopt;
