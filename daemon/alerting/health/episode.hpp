@@ -1,0 +1,37 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <utility>
+
+#include "daemon/alerting/health/policy.hpp"
+
+namespace qw::health {
+
+/// The problems that share a clock. All times are durations in seconds, so they stay valid after a restart.
+struct Episode {
+  Problems problems;       ///< in the order of the table; empty if only the gaps are remembered
+  double failing = 0;      ///< the outage clock: failing time, less a part of the healthy time
+  double calm = 0;         ///< since all problems were shown to have ended
+  double longest_gap = 0;  ///< between two failures
+};
+using Episodes = std::map<std::pair<Group, Labels>, Episode>;
+
+Episodes::key_type episode_key(const Problem& problem);
+/// The labels that distinguish the problems of one code and target.
+Labels identity_of(const Problem& problem);
+
+/// One probe round of a target, or the causes at one time.
+struct Step {
+  Problems observed;
+  double elapsed = 0;  ///< since the previous step
+  WallTime now;
+  /// Whether there is evidence that a problem, which is not observed, has ended.
+  std::function<bool(const Problem&)> has_ended;
+  /// The reported cause that keeps the daemon from seeing the target, if any.
+  const Problem* blinding = nullptr;
+};
+
+/// Advances the clocks, and decides which problems are reported.
+void advance(Episodes& episodes, Step step, const Policy& policy);
+
+}  // namespace qw::health

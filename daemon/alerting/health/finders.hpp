@@ -1,0 +1,42 @@
+#pragma once
+#include <map>
+#include <string>
+#include <vector>
+
+#include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/health/survey.hpp"
+
+/// Finders state and word what one round shows. They have no timers and ignore each other's alerts.
+namespace qw::health {
+
+/// What the finders remember of a target between rounds.
+struct Memory {
+  std::map<std::string, std::string, std::less<>> last_leaders;  ///< by scope
+};
+
+void find_outages(Survey& survey, Memory& memory);
+void find_data_risks(Survey& survey);
+
+inline void find_problems(Survey& survey, Memory& memory) {
+  find_outages(survey, memory);
+  find_data_risks(survey);
+}
+
+/// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
+std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
+
+// The journal adds measurements to these statements.
+
+/// "a, b and c"
+std::string join_names(const std::vector<std::string>& names);
+/// `duration` is " for 12 s", or empty.
+std::string describe_absence(const LeadershipRow& row, std::string_view duration, std::string_view last_leader);
+std::string describe_voters(const LeadershipRow& row);
+std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders);
+inline constexpr std::string_view kIsolatedText =
+    "leader accepts writes while cut off from the majority, so they may be lost";
+inline constexpr std::string_view kIdentitySplitText =
+    "members belong to different clusters, each of which may elect its own leader";
+inline constexpr std::string_view kTargetDownText = "all probes failed";
+
+}  // namespace qw::health

@@ -1,0 +1,31 @@
+#pragma once
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "daemon/alerting/health/problem.hpp"
+
+namespace qw::health {
+
+/// What the configuration and the loaded rules mean for the verdict.
+struct Policy {
+  struct Alert {
+    std::string severity;
+    std::optional<double> wait = std::nullopt;  ///< the `for` of an override
+    bool is_prompt = true;                      ///< the rule has no `for` of its own
+  };
+  /// A missing code has no alert. If the map is empty, Prometheus is assumed to evaluate the shipped rules.
+  std::map<const Code*, Alert> alerts;
+  bool explain = false;           ///< `causes.explain`
+  bool keep_without_data = true;  ///< `rules.no_data`
+  /// Whether `alerting.relabel` drops an alert with these labels. May be null.
+  std::function<bool(const Labels&)> is_dropped;
+
+  Severity severity_of(const Code& code) const;
+  std::optional<double> wait_of(const Code& code) const;
+  /// Whether the alert of `problem` is sent, and is at least as urgent as the alert of `other`.
+  bool covers(const Problem& problem, const Code& other) const;
+};
+
+}  // namespace qw::health

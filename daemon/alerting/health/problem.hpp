@@ -1,0 +1,94 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/core/model/round.hpp"
+
+namespace qw::health {
+
+using journal::Severity;
+
+/// In ascending order of harm.
+enum class Impact : std::uint8_t { degraded, blind, outage, data };
+/// The value of the `impact` label.
+std::string_view name(Impact impact);
+
+/// The problems of one group and scope share a clock and a headline.
+enum class Group : std::uint8_t {
+  none,      ///< each problem has its own clock
+  service,   ///< the cluster, or one scope, does not serve its clients
+  shards,    ///< some partitions, slots or ranges are unavailable
+  failover,  ///< the leader would not be replaced
+  split,     ///< several sides may accept writes
+  cause,     ///< the warning and the page for one cause
+};
+
+/// What shows that a problem has ended, besides a normal value of its metric or a response from all the
+/// members that it concerns.
+enum class Proof : std::uint8_t { nothing_else, leader, any_response };
+
+/// One kind of problem.
+struct Code {
+  std::string_view name;  ///< the value of the `code` label
+  std::string_view alert;
+  Impact impact = Impact::degraded;
+  Severity severity = Severity::warning;  ///< of the shipped rule
+  Group group = Group::none;
+  double wait = 0;    ///< seconds until it is reported, unless the finder sets Problem::wait
+  double calm = 0;    ///< seconds of recovery until it ends; longer if it has been flapping
+  double bridge = 0;  ///< a gap of fewer seconds does not restart the wait
+  Proof proof = Proof::nothing_else;
+  bool needs_history = false;  ///< the first rounds after a restart cannot show it
+  bool inferred = false;       ///< a daemon that cannot reach the members finds it in a healthy cluster too
+  bool yields = false;         ///< a headline hides it even without `causes.explain`
+  std::string_view what = {};  ///< of the journal's condition
+};
+
+/// Within a group, the most specific code comes first.
+std::span<const Code> codes();
+/// Null if there is no such code.
+const Code* find_code(std::string_view name);
+/// The impact of any alert, including those whose rule compares a measurement with a threshold.
+Impact impact_of(std::string_view alert, Severity severity);
+
+enum class Presence : std::uint8_t { observed, unknown, recovered };
+
+enum class Stage : std::uint8_t {
+  waiting,   ///< it has not lasted long enough for an alert
+  hidden,    ///< the alert of another problem reports it
+  reported,  ///< its alert fires, unless that is disabled
+};
+
+struct Problem {
+  // Set by the finder.
+  const Code* code = nullptr;
+  TargetId target;      ///< empty for a cause
+  Labels labels;        ///< of its alert, without alertname and severity
+  std::string subject;  ///< with `code->what`, the key of the journal's condition
+  /// Continues "redis sessions: ", and ends with a full stop. It is a label value, so it has no measurements.
+  std::string text;
+  std::string first_step;
+  std::optional<double> value;      ///< a measurement for the description; by default the problem's age
+  std::string metric;               ///< the metric that shows it
+  std::set<std::string> witnesses;  ///< of a cause: the members that it has affected
+  double wait = 0;
+  double lasted = 0;  ///< seconds without a break; a finder sets it if the signal knows the start
+
+  // Set by the verdict.
+  Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
+  Severity severity = Severity::warning;  ///< after overrides
+  WallTime since;
+  Presence presence = Presence::observed;
+  Stage stage = Stage::waiting;
+  bool is_headline = false;  ///< it stays reported until all problems of its group have ended
+  bool is_restored = false;  ///< it has not been observed since the probe was created
+  double absent = 0;         ///< seconds since it was last observed
+};
+using Problems = std::vector<Problem>;
+
+}  // namespace qw::health

@@ -1,0 +1,74 @@
+#pragma once
+#include <initializer_list>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/alerting/health/problem.hpp"
+#include "daemon/core/model/leaders.hpp"
+
+namespace qw::health {
+
+inline std::string_view label(const Sample* sample, std::string_view name) {
+  return sample->series->labels.get(name);
+}
+inline bool is_zero(double value) {
+  return value == 0;
+}
+inline bool is_positive(double value) {
+  return value > 0;
+}
+
+/// Looks up the samples of one round, and collects the problems that the finders see in them.
+class Survey {
+ public:
+  using Selection = std::vector<const Sample*>;
+  using Test = bool (*)(double);
+
+  explicit Survey(const Round& round) : round_(&round) {}
+
+  const Round& round() const { return *round_; }
+  std::string_view system() const { return round_->target.system; }
+
+  /// The samples of a metric whose value passes the test, if there is one.
+  Selection select(std::string_view metric, Test test = nullptr) const;
+  /// The same for one label value. It uses an index, so it may be called for each member or scope.
+  Selection select(std::string_view metric, std::string_view name, std::string_view value,
+                   Test test = nullptr);
+  const LeadershipRow& leadership(std::string_view scope);
+  /// Whether the daemon's own "read" or "write" succeeded.
+  bool has_completed(std::string_view operation);
+  /// Whether the round shows that a problem, which it does not contain, has ended.
+  bool shows_end_of(const Problem& problem);
+
+  /// "10.0.0.1:5432 on db-1", or only the member if its host has no other name.
+  std::string with_host(std::string_view member) const;
+  /// " No response from a on db-1 (timeout), b (refused)." Empty if all members respond.
+  const std::string& unreachable();
+  /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
+  std::string reason(std::string_view intro, std::string_view metric, std::string_view member = {});
+
+  /// Adds a problem with the labels of the sample, except those in `without`. Of several problems with the
+  /// same code and labels, the first counts. The reference is valid until the next call.
+  Problem& add(std::string_view code, const Sample* sample, std::string text,
+               std::initializer_list<std::string_view> without = {});
+  Problems& found() { return found_; }
+
+ private:
+  bool has_working_leader(const Problem& problem);
+
+  const Round* round_;
+  Problems found_;
+  std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
+  std::optional<std::vector<LeadershipRow>> rows_;
+  std::optional<std::string> unreachable_;
+};
+
+/// " INTRO a, b, c, d, e and others." Empty without names.
+std::string sentence(std::string_view intro, std::vector<std::string> names);
+/// The same for the members of the samples.
+std::string sentence(std::string_view intro, const Survey::Selection& samples);
+
+}  // namespace qw::health

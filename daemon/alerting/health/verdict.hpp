@@ -1,0 +1,51 @@
+#pragma once
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/health/episode.hpp"
+
+namespace qw::health {
+
+/// Decides which problems each target has, and which of them are reported. The rounds supply the time.
+class Verdict {
+ public:
+  Verdict();
+  ~Verdict();
+  Verdict(const Verdict&) = delete;
+  Verdict& operator=(const Verdict&) = delete;
+
+  /// Changes apply from the next round.
+  Policy& policy();
+  /// Call it when the causes change, before on_round() of the round that changed them.
+  void on_causes(causes::Causes causes);
+  /// In order of time. Returns whether a problem began or ceased to be reported.
+  bool on_round(const Round& round);
+  /// Ends the problems of the targets that are no longer probed.
+  void forget_if(const std::function<bool(const TargetId&)>& is_gone);
+
+  /// The gauges that have changed or need renewal, as one derived round for each target and one for the
+  /// causes. A round without samples withdraws its series.
+  std::vector<RoundPtr> take_series(SteadyTime now);
+
+  /// Of all targets and causes, worst first.
+  Problems problems() const;
+  Problems problems_of(const TargetId& target) const;
+
+  /// The state to save. It is immutable, so a worker may read it.
+  std::vector<std::shared_ptr<const Episodes>> state() const;
+  /// Continues an episode of an earlier run or of another daemon.
+  void restore(Episode episode);
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+/// The problems that a single round of each target shows, for `quorumwatch once`.
+Problems problems_in(std::span<const Round> rounds, const causes::Causes& causes);
+
+std::span<const MetricFamily* const> families();
+
+}  // namespace qw::health
