@@ -1,0 +1,15 @@
+#pragma once
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+/// Prepares text for people.
+namespace qw {
+
+/// As sanitize(), but a text that is too long ends after a whole word, with an ellipsis.
+std::string shorten(std::string_view text, std::size_t max_bytes);
+
+/// A sort key that compares numbers by value, so that 10.0.0.9 precedes 10.0.0.10.
+std::string numeric_order(std::string_view name);
+
+}  // namespace qw
