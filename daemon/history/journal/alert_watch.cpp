@@ -28,16 +28,6 @@ Severity severity_of(const Labels& labels) {
   return word == "info" ? Severity::info : Severity::warning;
 }
 
-/// "QuorumwatchReplicationLag member=10.0.0.2:6379": what tells it from others of its name and target.
-std::string name_of(const Labels& labels) {
-  std::string out(labels.get("alertname"));
-  for (const auto& [name, value] : labels) {
-    if (name == "alertname" || name == "severity" || name == "system" || name == "target") continue;
-    out += fmt::format(" {}={}", name, value);
-  }
-  return subject_of(out);
-}
-
 std::uint64_t hash_of(const Labels& labels) {
   constexpr std::hash<std::string_view> kText;
   std::uint64_t hash = 0;
@@ -174,7 +164,7 @@ class Tell {
                 .change = change,
                 .severity = severity,
                 .target = target_of(alert),
-                .subject = name_of(alert.labels),
+                .subject = alert_subject(alert.labels),
                 .what = std::string(what),
                 .text = std::move(text),
                 .evidence = evidence_of(alert)};
@@ -191,6 +181,15 @@ class Tell {
 };
 
 }  // namespace
+
+std::string alert_subject(const Labels& labels) {
+  std::string out(labels.get("alertname"));
+  for (const auto& [name, value] : labels) {
+    if (name == "alertname" || name == "severity" || name == "system" || name == "target") continue;
+    out += fmt::format(" {}={}", name, value);
+  }
+  return subject_of(out);
+}
 
 AlertWatch::All AlertWatch::read(const rules::RuleEngine& engine) {
   All out;
@@ -233,8 +232,8 @@ AlertWatch::Open AlertWatch::open() const {
     for (const auto& entry : states->all()) {
       const auto& alert = *entry.alert;
       if (alert.state == AlertState::inactive) continue;
-      out.emplace(target_of(alert), name_of(alert.labels), rules::name(alert.state));
-      if (alert.unknown_since) out.emplace(target_of(alert), name_of(alert.labels), kUnknown);
+      out.emplace(target_of(alert), alert_subject(alert.labels), rules::name(alert.state));
+      if (alert.unknown_since) out.emplace(target_of(alert), alert_subject(alert.labels), kUnknown);
     }
   }
   return out;

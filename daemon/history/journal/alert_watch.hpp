@@ -12,6 +12,9 @@
 
 namespace qw::journal {
 
+/// "QuorumwatchReplicationLag member=10.0.0.2:6379": distinguishes an alert from the others of its target.
+std::string alert_subject(const Labels& labels);
+
 /// Finds which alerts became pending, fire, ended or are unknown since the last look. Pure, and reads only:
 /// it keeps what the rules made, so that a look costs little where nothing changed.
 class AlertWatch {

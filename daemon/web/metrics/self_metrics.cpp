@@ -12,6 +12,7 @@
 #include <prometheus/counter.h>
 #include <prometheus/gauge.h>
 #include <prometheus/registry.h>
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/version.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/probe_counters.hpp"
@@ -29,6 +30,9 @@ constexpr MetricFamily kBuildInfo{
     "version revision compiler"};
 constexpr MetricFamily kConfigSuccessful{"quorumwatch_config_last_reload_successful", gauge,
                                          "Whether the last attempt to load the configuration succeeded.", ""};
+constexpr MetricFamily kConfigError{
+    "quorumwatch_config_last_reload_error_info", gauge,
+    "Always 1. The label gives the error of the last reload. Absent if it succeeded.", "reason"};
 constexpr MetricFamily kConfigTimestamp{"quorumwatch_config_last_reload_success_timestamp_seconds", gauge,
                                         "Unix time of the last successful configuration load.", ""};
 constexpr MetricFamily kTaskFailures{"quorumwatch_coroutine_failures_total", counter,
@@ -56,6 +60,7 @@ constexpr MetricFamily kJumps{"quorumwatch_wall_clock_jumps_total", counter,
 
 constexpr std::array kFamilies{kBuildInfo,
                                kConfigSuccessful,
+                               kConfigError,
                                kConfigTimestamp,
                                kTaskFailures,
                                kLoopLag,
@@ -176,6 +181,8 @@ struct SelfMetrics::Impl {
   GaugeFamily& last_jump = add_gauge(registry, kLastJump);
   prometheus::Counter& task_failures = add_counter(registry, kTaskFailures).Add({});
   GaugeFamily& config_successful = add_gauge(registry, kConfigSuccessful);
+  GaugeFamily& config_errors = add_gauge(registry, kConfigError);
+  prometheus::Gauge* config_error = nullptr;
   GaugeFamily& config_timestamp = add_gauge(registry, kConfigTimestamp);
   std::map<TargetId, Target> targets_by_id;
   std::mutex shared_mutex;  ///< guards the next two
@@ -244,7 +251,11 @@ void SelfMetrics::task_failed(std::string_view) {
   impl_->task_failures.Increment();
 }
 
-void SelfMetrics::config_reloaded(bool successful, WallTime at) {
+void SelfMetrics::config_reloaded(bool successful, WallTime at, std::string_view error) {
+  constexpr std::size_t kMaxErrorBytes = 400;
+  if (auto* previous = std::exchange(impl_->config_error, nullptr)) impl_->config_errors.Remove(previous);
+  if (!error.empty())
+    impl_->config_error = &impl_->config_errors.Add({{"reason", shorten(error, kMaxErrorBytes)}}, 1.0);
   impl_->config_successful.Add({}).Set(successful ? 1 : 0);
   if (successful) impl_->config_timestamp.Add({}).Set(seconds(at));
 }

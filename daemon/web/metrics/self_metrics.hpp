@@ -33,9 +33,8 @@ class SelfMetrics {
   void loop_lag(Nanoseconds lag);           ///< quorumwatch_event_loop_lag_seconds
   void wall_clock_jumped(Nanoseconds by);   ///< quorumwatch_wall_clock_jumps_total
   void task_failed(std::string_view task);  ///< quorumwatch_coroutine_failures_total
-  void config_reloaded(
-      bool successful,
-      WallTime at);  ///< quorumwatch_config_last_reload_{successful,success_timestamp_seconds}
+  /// quorumwatch_config_last_reload_{successful,success_timestamp_seconds,error_info}
+  void config_reloaded(bool successful, WallTime at, std::string_view error = {});
   /// The statistics of the other components; collect() uses the latest.
   void set_snapshot(DaemonSnapshot snapshot);
 

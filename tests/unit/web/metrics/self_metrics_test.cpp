@@ -242,6 +242,7 @@ TEST_F(SelfMetricsTest, EveryFamilyIsDescribedOnceAndAsItIsExported) {
   self_.round_finished(failed(ErrorKind::timeout));
   self_.round_finished(*RoundBuilder("etcd", "a").build());
   self_.config_reloaded(true, clock_.wall());
+  self_.config_reloaded(false, clock_.wall(), "q.yml:3:5: unknown key");
   self_.wall_clock_jumped(std::chrono::seconds(1));
   daemon_.dns_cache_age = std::chrono::seconds(1);
   daemon_.oldest_jobs["disk"] = {};
