@@ -96,8 +96,10 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .fallback = 300},
     {.threshold = Threshold::slot_retained_bytes,
      .key = "slot_retained_bytes",
-     .doc = "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
-            "warns. Accepts units, as in `50GiB`.",
+     .doc =
+         "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
+         "warns. Accepts units, as in `50GiB`. Unless this is set, a slot of any size also warns if it stops "
+         "advancing.",
      .metric = metric::kPostgresSlotRetainedBytes,
      .family = threshold_family(
          metric::kThresholdSlotRetainedBytes,

@@ -415,5 +415,27 @@ TEST_F(Queue, KeepsAnUnhealthyStatusWhileTheListCannotBeRead) {
   EXPECT_FALSE(seen_("consumer_status", "topic", "jobs"));
 }
 
+TEST_F(Queue, AcknowledgingInSlowBatchesIsHealthyOnceItHasRepeated) {
+  pass(1);
+  for (const std::string_view status : {"stalled", "stalled", "ok", "ok"}) {
+    EXPECT_EQ(pass(35, 10), status);
+    EXPECT_EQ(pass(1, 10, 360), "ok");
+  }
+  EXPECT_GT(seen_("consumer_allowed_pause_seconds"), 180);
+  EXPECT_EQ(pass(55, 10), "stalled");
+  pass(1, 0, 550);
+  backlog_.consumers = 0;
+  EXPECT_EQ(pass(14, 10), "stopped");
+}
+
+TEST_F(Queue, AStallOfOnlyUnacknowledgedMessagesNamesTheSetting) {
+  backlog_.unacknowledged = 3;
+  EXPECT_EQ(pass(14), "stalled");
+  EXPECT_THAT(describe(consumers_of(seen_.last().samples).at(0)), testing::HasSubstr("'holds_messages'"));
+  pass(1, 1);
+  EXPECT_EQ(describe(consumers_of(seen_.last().samples).at(0)),
+            "4 messages are pending, including 3 delivered but not acknowledged");
+}
+
 }  // namespace
 }  // namespace qw::signals

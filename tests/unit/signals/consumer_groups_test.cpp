@@ -304,5 +304,71 @@ TEST_F(Steady, TheEarlierBacklogOfAPartitionWithoutACommitIsUnknown) {
   EXPECT_EQ(story.status(), "ok") << "it may have begun at the end on purpose";
 }
 
+/// The same job as a member of its group.
+class MemberCheckpoints : public Checkpoints {
+ protected:
+  MemberCheckpoints() {
+    auto& group = story.group("g");
+    group.state = ConsumerState::stable;
+    group.members = 1;
+    group.assigned["t"] = {0};
+  }
+  int polls_until_stalled() {
+    int polls = 0;
+    for (; story.status() != "stalled" && polls < 1000; ++polls) poll_committing_every(1'000'000);
+    return polls;
+  }
+};
+
+TEST_F(MemberCheckpoints, ASlowRhythmIsOkUntilACommitIsOverdue) {
+  for (const auto& [polls, to_learn] : {std::pair(24, 1), std::pair(36, 1), std::pair(240, 2)}) {
+    SCOPED_TRACE(polls);
+    poll_committing_every(1);
+    story.restart();
+    number = 0;
+    for (int i = 0; i < to_learn * polls; ++i) poll_committing_every(polls);
+    for (int i = 0; i < 3 * polls; ++i) {
+      poll_committing_every(polls);
+      ASSERT_EQ(story.status(), "ok") << i;
+      ASSERT_LT(story.of("lag_seconds"), story.of("allowed_pause_seconds"));
+    }
+    EXPECT_NEAR(polls_until_stalled(), polls * 1.5, 4);
+  }
+}
+
+TEST_F(MemberCheckpoints, OneStallIsNoRhythm) {
+  for (int i = 0; i < 20; ++i) poll_committing_every(1);
+  for (int i = 0; i < 100; ++i) poll_committing_every(1'000'000);
+  poll_committing_every(1);
+  EXPECT_EQ(story.of("allowed_pause_seconds"), kNothing);
+  EXPECT_LE(polls_until_stalled(), 6);
+}
+
+TEST_F(Steady, RareCommitsThatLeaveTheBacklogAreNoRhythm) {
+  for (int period = 0; period < 4; ++period) {
+    intervals(35, 0);
+    EXPECT_EQ(story.status(), "stalled");
+    interval(1);
+  }
+}
+
+TEST_F(Steady, StalledPartitionsAreNotDescribedAsTheWholeGroup) {
+  auto& group = story.group("g");
+  for (std::int32_t partition = 1; partition < 50; ++partition) {
+    story.log("t", partition);
+    group.commit("t", partition, 0).assigned["t"].push_back(partition);
+  }
+  intervals(2);
+  story.write("t", 42, 3);
+  story.write("t", 7, 4);
+  intervals(6);
+  EXPECT_EQ(describe(consumers_of(story.samples()).at(0)),
+            "2 of 50 partitions (7, 42) have not advanced, and 7 messages are pending");
+  std::erase(group.assigned["t"], 42);
+  intervals(2);
+  EXPECT_EQ(describe(consumers_of(story.samples()).at(0)),
+            "1 of 50 partitions (42) has no consumer, and 7 messages are pending");
+}
+
 }  // namespace
 }  // namespace qw::signals

@@ -214,5 +214,35 @@ TEST(MysqlChannel, HasALogPositionOnlyIfItFollowsByPosition) {
   EXPECT_FALSE(position("0", "binlog.2147483647"));
 }
 
+TEST_F(MysqlPositions, WithoutAPrimaryAReplicaInheritsTheLagAndDelayOfItsRelay) {
+  add_replica_without_gtids("b", "outside");
+  add_replica_without_gtids("c", "b");
+  channel("b").behind = 300s;
+  poll();
+  EXPECT_EQ(lag("c"), 300);
+  EXPECT_EQ(seen_.last().facts->positions.at(1).source, "b");
+  channel("b").delay = 300s;
+  poll();
+  EXPECT_EQ(lag("c"), 0);
+}
+
+TEST_F(MysqlPositions, NamesTheThreadThatStopped) {
+  pair_without_gtids();
+  const auto reason = [this](const char* receiver, const char* applier, const char* until) {
+    channel("b") = read_mysql_channel({{{"master_uuid", "a"},
+                                        {"slave_io_running", receiver},
+                                        {"slave_sql_running", applier},
+                                        {"until_condition", until}}});
+    poll(1);
+    std::string details;
+    for (const auto& reading : seen_.last().facts->readings) details += reading.detail;
+    return details;
+  };
+  EXPECT_EQ(reason("Yes", "No", "Master"),
+            "the applier is stopped and an UNTIL condition is set, while the receiver is running");
+  EXPECT_EQ(reason("No", "Yes", "None"), "the receiver is stopped without an error");
+  EXPECT_EQ(reason("No", "No", "None"), "the receiver and the applier are stopped without an error");
+}
+
 }  // namespace
 }  // namespace qw::probes

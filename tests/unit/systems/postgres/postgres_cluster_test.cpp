@@ -532,5 +532,51 @@ TEST_F(PostgresClusterTest, WarnsAboutPartsThatCannotBeMonitored) {
   EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_active", kFirst, "s64"));
 }
 
+TEST_F(PostgresClusterTest, AStandbyReportsItsSourceAndItsUnlistedReplicas) {
+  auto relay = standby_rows(), last = standby_rows("0/3000080");
+  relay.senders = {sender("walreceiver", "10.0.0.3", "streaming", "1"),
+                   sender("reports", "10.0.9.9", "streaming", "1")};
+  last.receiver = {{"streaming", "1", "10.0.0.2", "5432", "10", std::nullopt, "walreceiver", "0/3000100"}};
+  const Facts facts = poll({responding(1, relay), responding(2, last)});
+  EXPECT_EQ(replicas_in(facts), (std::set<std::string>{kSecond, kThird, "reports@10.0.9.9"}));
+  const auto* position = position_of(facts, kThird, kThird);
+  ASSERT_TRUE(position);
+  EXPECT_EQ(position->source, kSecond);
+  EXPECT_EQ(position->source_position, kSegment3 + 0x100);
+}
+
+TEST_F(PostgresClusterTest, ASlotStallsOnlyWithABacklogThatNothingExplains) {
+  auto primary = primary_rows();
+  primary.slots = {{"stuck", "1", "0", "128", "0/3000080", "1"},
+                   {"unused", "0", "0", "128", "0/3000080", "0"},
+                   {"idle", "0", "0", "128", "0/3000100", "1"},
+                   {"archiver", "1", "0", "256", "0/3000000", "0"},
+                   {"pg_1_sync_2_3", "0", "0", "128", "0/3000080", "1"}};
+  Facts facts;
+  const auto stalled = [&facts](const char* slot) {
+    return reading_of(facts, "quorumwatch_postgres_slot_stalled_seconds", kFirst, slot);
+  };
+  for (int i = 0; i <= 90; ++i) facts = poll({responding(0, primary)});
+  for (const auto* slot : {"stuck", "unused"}) EXPECT_EQ(stalled(slot), 90) << slot;
+  for (const auto* slot : {"idle", "archiver", "pg_1_sync_2_3"}) EXPECT_EQ(stalled(slot), 0) << slot;
+
+  primary.slots[0][postgres::SlotColumn::confirmed] = "0/3000090";
+  facts = poll({responding(0, primary), unreachable(1)});
+  EXPECT_EQ(stalled("stuck"), 0);
+  EXPECT_FALSE(stalled("unused")) << "it may belong to the unreachable member";
+}
+
+TEST_F(PostgresClusterTest, AFailingSubscriptionIsALinkThatStaysDownWhileItsWorkerRestarts) {
+  const auto link = [this](const char* stopped) {
+    auto primary = primary_rows();
+    primary.activity.resize(postgres::ActivityColumn::stopped_subscriptions);
+    primary.activity.emplace_back(stopped);
+    return poll({responding(0, primary)}).positions.at(0).link;
+  };
+  EXPECT_EQ(link(""), Link::unknown);
+  for (const auto* stopped : {"orders", "", "orders", ""}) EXPECT_EQ(link(stopped), Link::down);
+  EXPECT_EQ(link(""), Link::up);
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -425,5 +425,18 @@ TEST(Rabbitmq, AQueueInTheDefaultVirtualHostIsUsedUntilItDeadLetters) {
   EXPECT_EQ(cluster.value("quorumwatch_target_incomplete", "part", "write_check"), 1);
 }
 
+TEST(Rabbitmq, UnacknowledgedCeleryTasksAreScheduledWhileNoneIsReady) {
+  const auto are_scheduled = [](std::string_view name, int ready) {
+    const auto queue = fmt::format(R"({{"name":"{}","vhost":"/","node":"a","type":"classic","consumers":1,)"
+                                   R"("messages":{},"messages_ready":{},"messages_unacknowledged":3}})",
+                                   name, ready + 3, ready);
+    const TextCluster single(kRabbitmq, {broker(queue)}, kUser);
+    return single.round().facts->backlogs.at(0).consumer_is_waiting;
+  };
+  EXPECT_TRUE(are_scheduled("celery", 0));
+  EXPECT_FALSE(are_scheduled("celery", 1));
+  EXPECT_FALSE(are_scheduled("orders", 0));
+}
+
 }  // namespace
 }  // namespace qw::probes
