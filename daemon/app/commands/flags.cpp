@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw {
@@ -193,6 +194,18 @@ Result<void> set_suggest(Flags& flags, const std::string& /*value*/) {
   flags.suggest = true;
   return {};
 }
+Result<void> set_sends(Flags& flags, const std::string& /*value*/) {
+  flags.sends = true;
+  return {};
+}
+Result<void> add_undelivered(Flags& flags, const std::string& value) {
+  const auto ends = split(value, '/');
+  const auto from = parse_timestamp(ends.front()), to = parse_timestamp(ends.back());
+  if (ends.size() != 2 || !from || !to || *to < *from)
+    return bad("expected a period such as 2026-11-21T09:30:00Z/2026-11-21T09:35:00Z");
+  flags.undelivered.emplace_back(*from, *to);
+  return {};
+}
 Result<void> set_anonymous(Flags& flags, const std::string& /*value*/) {
   flags.anonymous = true;
   return {};
@@ -277,6 +290,18 @@ const std::vector<Flag>& all_flags() {
        "propose thresholds for noisy lag alerts; --since then defaults to 7d",
        false,
        set_suggest,
+       {Command::replay}},
+      {"sends",
+       "",
+       "with --output=json, print the requests that Alertmanager would have received",
+       false,
+       set_sends,
+       {Command::replay}},
+      {"undelivered",
+       "FROM/TO",
+       "with --sends, a period in which Alertmanager is unreachable (RFC 3339); repeatable",
+       true,
+       add_undelivered,
        {Command::replay}},
       {"root",
        "DIR",

@@ -47,11 +47,14 @@ struct Flags {
   log::Options log;
   std::string target;  ///< `once TARGET`: "name" or "system/name"; empty: all. `explain ALERT`: its name;
                        ///< `report TARGET` as once; `replay FILE`
-  std::vector<std::string> files;         ///< of check-rules and test-rules; never empty there
-  std::vector<std::string> targets;       ///< of record: "name" or "system/name"; empty: all
-  std::vector<std::string> rules;         ///< of replay; empty: those of the configuration
-  std::vector<std::string> compare;       ///< of replay: other rules; empty: none
-  bool suggest = false;                   ///< of replay
+  std::vector<std::string> files;    ///< of check-rules and test-rules; never empty there
+  std::vector<std::string> targets;  ///< of record: "name" or "system/name"; empty: all
+  std::vector<std::string> rules;    ///< of replay; empty: those of the configuration
+  std::vector<std::string> compare;  ///< of replay: other rules; empty: none
+  bool suggest = false;              ///< of replay
+  bool sends = false;                ///< of replay
+  /// Of replay: the periods in which Alertmanager is unreachable.
+  std::vector<std::pair<WallTime, WallTime>> undelivered;
   bool anonymous = false;                 ///< of record
   std::optional<Nanoseconds> record_for;  ///< how long from now on
   bool lint_fatal = false;                ///< warnings of check-rules are an error
