@@ -7,6 +7,7 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "probes/signals/leadership/elections.hpp"
 #include "probes/signals/leadership/isolation.hpp"
+#include "probes/signals/leadership/leader_silence.hpp"
 #include "probes/signals/leadership/quorum.hpp"
 #include "probes/signals/leadership/roster.hpp"
 #include "probes/signals/leadership/split_brain.hpp"
@@ -113,6 +114,9 @@ constexpr const MetricFamily* kFamilies[] = {
     &kDiverged,          &kUnchecked,  &kIsolated,   &kUnfenced,    &kLeaderOrder,   &kMemberLeftBehind,
     &kMemberRegressions, &kSideInfo};
 
+// Unless the failover time is known. A failover manager also takes longer to notice silence than a crash.
+constexpr Nanoseconds kFailoverAfterSilence = std::chrono::seconds(45);
+
 // A replica that is rebuilt takes its leader's epoch, which may be lower. Only that leader can regress.
 bool copies_its_epoch(const LeadershipClaim& claim, const Roster& roster, const Traits& traits) {
   if (traits.fencing == Fencing::fenced || claim.votes || claim.claim != Claim::not_leader || !claim.follows)
@@ -130,7 +134,9 @@ struct Leadership::State {
   SplitBrain split_brain;
   Isolation isolation;
   Absence absence;
-  bool concerned = false;  ///< somebody has spoken of leading or of votes
+  LeaderSilence silence;
+  bool fell_silent = false;  ///< the leader stopped responding while replicas still reported a link to it
+  bool concerned = false;    ///< somebody has spoken of leading or of votes
   /// When somebody was last known to lead; before that is known, when the first question went out.
   std::optional<SteadyTime> last_led;
   /// The members follow a leader that is none of them (a standby cluster), and none has led since. That they
@@ -159,6 +165,7 @@ void Leadership::begin() {
   for (auto& member : state_->roster.members()) member.holds_lock.reset();
   state_->elections.begin();
   state_->isolation.begin();
+  state_->silence.begin();
 }
 
 void Leadership::observe(const Facts& facts) {
@@ -181,6 +188,7 @@ void Leadership::observe(const Facts& facts) {
   for (const auto& membership : facts.memberships) s.roster.hear(membership);
   for (const auto& unanswered : facts.unanswered) s.elections.miss(s.roster.miss(unanswered));
   s.isolation.observe(facts);
+  s.silence.observe(facts);
 }
 
 void Leadership::resume_absence(SteadyTime since) {
@@ -243,7 +251,9 @@ void Leadership::State::report_leader(const Standing& standing, SteadyTime now, 
   if (standing.views) out.add(kViews, *standing.views);
   if (standing.views > 1U) out.note(Urgency::unsettled);
 
-  if (!last_led || standing.led) last_led = roster.round_began();
+  const bool is_led = standing.led && (standing.leader != nullptr || !silence.has_stopped());
+  if (standing.led) fell_silent = silence.last_work().has_value();
+  if (!last_led || standing.led) last_led = silence.last_work().value_or(roster.round_began());
   for (const auto& member : roster.members()) {
     if (member.reign) last_led = std::max(*last_led, member.reign->last.sent);
   }
@@ -251,8 +261,10 @@ void Leadership::State::report_leader(const Standing& standing, SteadyTime now, 
   const bool no_report = traits.leader_reports_itself && roles_were_known &&
                          std::ranges::any_of(roster.members(), &Member::answered);
   const bool knows = standing.led || !led_elsewhere;
+  const auto failover_time =
+      fell_silent ? traits.failover_time.value_or(kFailoverAfterSilence) : traits.failover_time;
   if ((standing.anybody || no_report) && knows)
-    absence.report(standing.led ? Nanoseconds{} : now - *last_led, traits.failover_time, out);
+    absence.report(is_led ? Nanoseconds{} : now - *last_led, failover_time, out);
 }
 
 void Leadership::State::report_elections(SteadyTime now, ScopeSamples& out) const {
