@@ -19,4 +19,10 @@ std::optional<unsigned> http_status(const Error& error) {
   return status ? std::optional(static_cast<unsigned>(*status)) : std::nullopt;
 }
 
+bool is_server_full(const Error& error) {
+  // PostgreSQL's too_many_connections, and MySQL's ER_CON_COUNT_ERROR and ER_CANT_CREATE_THREAD.
+  const auto& code = error.code();
+  return code == kServerFull || code == "53300" || code == "1040" || code == "1135";
+}
+
 }  // namespace qw::codes

@@ -12,6 +12,11 @@ namespace qw::codes {
 inline constexpr std::string_view kEndOfStream = "EOF";   ///< the peer closed the connection; not a reset
 inline constexpr std::string_view kNotHttp = "NOT_HTTP";  ///< the response is in another protocol
 inline constexpr std::string_view kCertificateExpired = "X509_CERT_HAS_EXPIRED";  ///< the peer's
+/// The server's connection limit is reached, in a system that has no code for that.
+inline constexpr std::string_view kServerFull = "SERVER_FULL";
+
+/// Whether the server accepts no further connection from any client.
+bool is_server_full(const Error& error);
 
 /// "HTTP_404".
 std::string http(unsigned status);

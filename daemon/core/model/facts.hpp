@@ -304,7 +304,8 @@ struct Warning {
 
 /// A member that responded. A probe round succeeds if there is one.
 struct Responded {
-  std::string member;  ///< empty: the target has no named members, or an old recording does not name it
+  std::string member;     ///< empty: the target has no named members, or an old recording does not name it
+  bool by_alias = false;  ///< the server responded only at another member's address
 };
 
 /// A member that could not be asked, and why. Unknown is a state: its claim is not "not leader".

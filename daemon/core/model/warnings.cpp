@@ -8,10 +8,10 @@ namespace qw {
 
 std::string_view name(GapPart part) {
   static constexpr std::array<std::string_view, std::to_underlying(GapPart::write_check) + 1> kNames{
-      "alarms",     "backends",       "certificates", "clocks",      "consumer_groups",
-      "events",     "leadership",     "lock_canary",  "locks",       "membership",
-      "partitions", "queues",         "replication",  "round_trips", "scopes",
-      "staleness",  "topic_settings", "workflows",    "write_check"};
+      "alarms",          "backends",   "certificates",   "clocks",      "connections",
+      "consumer_groups", "events",     "leadership",     "lock_canary", "locks",
+      "membership",      "partitions", "queues",         "replication", "round_trips",
+      "scopes",          "staleness",  "topic_settings", "workflows",   "write_check"};
   return kNames[std::to_underlying(part)];
 }
 

@@ -16,6 +16,7 @@ enum class GapPart : std::uint8_t {
   backends,
   certificates,
   clocks,
+  connections,
   consumer_groups,
   events,
   leadership,

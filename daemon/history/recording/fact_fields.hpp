@@ -283,6 +283,8 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io("file_span", x.file_span);
   io("committed", x.committed);
   io("writes", x.writes);
+  io.text("source", x.source, Text::member);
+  io("source_position", x.source_position);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {
@@ -422,6 +424,7 @@ void fields(auto& io, Is<Warning> auto& x) {
 
 void fields(auto& io, Is<Responded> auto& x) {
   io.text("member", x.member, Text::member);
+  io("by_alias", x.by_alias);
 }
 
 void fields(auto& io, Is<Unanswered> auto& x) {
@@ -518,6 +521,7 @@ void fields(auto& io, Is<ReplicationChannel> auto& x) {
   io("delay", x.delay);
   io.text("name", x.name, Text::cluster);
   io("log_position", x.log_position);
+  io("has_until", x.has_until);
 }
 
 void fields(auto& io, Is<WriterState> auto& x) {

@@ -93,6 +93,8 @@ class HttpMember {
   /// A new connection to the member, with the same credentials. It inherits the connection limit and the
   /// backoff of the previous sibling, if that has been released.
   std::shared_ptr<HttpMember> sibling() const;
+  /// As sibling(), but with a connection limit and a backoff of its own.
+  std::shared_ptr<HttpMember> clone() const;
   /// A second connection to the member, for a listing that outlasts the probe round.
   std::shared_ptr<HttpMember> listing_client();
 
@@ -108,7 +110,6 @@ class HttpMember {
                                            std::function<Result<void>(std::string_view)> put,
                                            SteadyTime deadline);
   Error masked(const Error& error) const;
-  std::shared_ptr<HttpMember> clone() const;
 
   net::Net* net_;
   const Clock* clock_source_;

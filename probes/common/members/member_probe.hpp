@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "probes/common/members/check_reserve.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -29,13 +30,16 @@ class MemberProbe : public Probe {
     const bool is_confirmation = !question.only.empty();
     // A hanging member must leave time for query_cluster().
     const bool more = !is_confirmation && queries_cluster();
-    const auto members_deadline = more ? half_way(deadline) : deadline;
+    auto members_deadline = more ? half_way(deadline) : deadline;
+    const bool reserves_time = !is_confirmation && !more && sends_read_checks();
+    if (reserves_time) members_deadline = reserve_.members_deadline(clock_.steady(), deadline);
     std::vector<Task<Tried>> tasks;
     for (auto& client : clients_) {
       if (question.includes(client.name()))
         tasks.push_back(try_member(client, is_confirmation, members_deadline));
     }
     auto tried = co_await async::all(std::move(tasks));
+    if (reserves_time) reserve_.observe(clock_.steady(), members_deadline);
 
     std::vector<Answer<State>> answers;
     std::vector<Client*> responding;
@@ -85,6 +89,8 @@ class MemberProbe : public Probe {
                                    SteadyTime /*deadline*/) {
     co_return;
   }
+  /// Whether check_service() needs time within the round. A write check does not.
+  virtual bool sends_read_checks() const { return false; }
   /// Runs the read and write checks (common/service) once per round, even if no member has responded.
   virtual Task<void> check_service(std::span<const Answer<State>> /*answers*/, Facts& /*into*/,
                                    SteadyTime /*deadline*/) {
@@ -122,6 +128,7 @@ class MemberProbe : public Probe {
 
   const Clock& clock_;
   std::deque<Client> clients_;
+  CheckReserve reserve_;
 };
 
 }  // namespace qw::probes

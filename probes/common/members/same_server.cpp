@@ -108,6 +108,7 @@ void SameServer::join(Facts& facts) const {
   rename(facts.applied_states, names);
   rename(facts.readings, names);
   rename(facts.responded, names);
+  for (auto& response : facts.responded) response.by_alias = answered_for.contains(response.member);
 }
 
 }  // namespace qw::probes

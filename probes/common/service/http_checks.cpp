@@ -27,4 +27,13 @@ Task<CheckResult> check_http_read(HttpMember* member, std::string path, SteadyTi
                                               : http_check_failure(error);
 }
 
+Task<Result<void>> check_http_connection(std::shared_ptr<HttpMember> member, std::string path,
+                                         SteadyTime deadline) {
+  const auto reply = co_await member->exchange(net::HttpRequest("GET", std::move(path)), deadline);
+  member->close();
+  if (!reply) co_return std::unexpected(reply.error());
+  if (reply->status == 429) co_return std::unexpected(member->refusal_in(*reply));
+  co_return Result<void>();
+}
+
 }  // namespace qw::probes

@@ -20,6 +20,16 @@ bool write_check_field(config::Fields& fields, std::string_view write,
   });
 }
 
+bool write_check_and_failover_fields(config::Fields& fields, std::string_view write,
+                                     Nanoseconds& failover_time) {
+  fields.optional("failover_time", &failover_time,
+                  "How long your failover manager takes to replace a primary. Use 1s if there is none. With "
+                  "0, the daemon estimates the time.");
+  return write_check_field(fields, write, [&failover_time](config::Fields& inner) {
+    inner.optional("failover_time", &failover_time, "An alias of the target's `failover_time`.");
+  });
+}
+
 class WriteCheck::State {
  public:
   explicit State(const ProbeContext& context)

@@ -16,6 +16,10 @@ namespace qw::probes {
 bool write_check_field(config::Fields& fields, std::string_view write,
                        const std::function<void(config::Fields&)>& keys = {});
 
+/// As write_check_field(), and declares `failover_time`, which is also accepted as a key of `write_check`.
+bool write_check_and_failover_fields(config::Fields& fields, std::string_view write,
+                                     Nanoseconds& failover_time);
+
 /// Where a system's clients send their writes. signals::WriteGate decides whether the check may do the same.
 struct WriteRoute {
   enum class Kind : std::uint8_t { leader, shard_leaders, leader_or, any_of, standalone, none };

@@ -8,6 +8,7 @@
 #include <span>
 #include <string_view>
 
+#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/text.hpp"
 #include "probes/signals/service/service_metrics.hpp"
 
@@ -49,6 +50,26 @@ bool is_servers_fault(const Unanswered& member) {
          (kind == ErrorKind::timeout && member.error.step() > ErrorStep::connect);
 }
 
+bool has_other_leader(const Unanswered& server, const Facts& facts) {
+  return std::ranges::any_of(facts.claims, [&server](const LeadershipClaim& claim) {
+    return claim.claim == Claim::leader && claim.scope == server.scope;
+  });
+}
+
+/// A server that has no connection left for the probe has none for other new clients either.
+ServiceResult refusal_of_full_server(const Unanswered& server, const Facts& facts) {
+  const auto follows_it = [&server](const LeadershipClaim& claim) { return claim.follows == server.member; };
+  const bool are_all_full = facts.responded.empty() &&
+                            std::ranges::all_of(facts.unanswered, codes::is_server_full, &Unanswered::error);
+  return {.member = server.member,
+          .asked = server.asked,
+          .outcome = ServiceOutcome::refused,
+          .reported = true,
+          .essential = are_all_full ||
+                       (std::ranges::any_of(facts.claims, follows_it) && !has_other_leader(server, facts)),
+          .reason = "new connections fail: " + server.error.message()};
+}
+
 }  // namespace
 
 /// Without a reachable member there is no write to fail. A daemon that is cut off must not report an outage,
@@ -87,6 +108,10 @@ void Service::observe(const Facts& facts) {
     if (result.outcome == ServiceOutcome::refused) add_failure(result, kOutageLimit, kByRefusal);
     if (result.outcome == ServiceOutcome::unavailable)
       add_failure(result, kOutageLimit + failover_allowance(result, facts.traits), kByTimeout);
+  }
+  for (const auto& member : facts.unanswered) {
+    if (codes::is_server_full(member.error))
+      add_failure(refusal_of_full_server(member, facts), kOutageLimit, kByRefusal);
   }
   if (const auto outage = find_total_outage(facts)) {
     now = std::max(now, outage->asked.received);
@@ -209,15 +234,20 @@ void Service::judge(Operation operation, const Facts& facts) {
 
   const auto is_essential = [](const auto& entry) { return entry.second->essential; };
   const auto overdue = [](const auto& entry) { return entry.second->lasted - entry.second->limit; };
+  const auto is_checked = [](const auto& entry) { return entry.second->checked; };
+  const auto half = (std::ssize(facts.responded) + std::ssize(facts.unanswered)) / 2;
   auto decisive = failing.begin();
   if (std::ranges::any_of(failing, is_essential)) {
     std::erase_if(failing, std::not_fn(is_essential));
     decisive = std::ranges::max_element(failing, {}, overdue);
+  } else if (operation == Operation::read && std::ranges::count_if(failing, is_checked) > half) {
+    // Clients stay with a member that responds with errors, so most of them fail.
+    decisive += half;
+    std::ranges::nth_element(failing, decisive, std::ranges::greater(), overdue);
   } else {
     // A member that makes no statement may be healthy, and so may an unreachable one.
     const bool covers_all =
-        failing.size() >= facts.responded.size() ||
-        std::ranges::all_of(failing, [](const auto& entry) { return entry.second->checked; });
+        failing.size() >= facts.responded.size() || std::ranges::all_of(failing, is_checked);
     if (any_succeeds || !covers_all || failing.size() <= facts.unanswered.size()) return;
     decisive = std::ranges::min_element(failing, {}, overdue);
   }

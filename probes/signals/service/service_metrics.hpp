@@ -34,20 +34,20 @@ inline constexpr MetricFamily kMemberDiskFault{metric::kMemberDiskFault, MetricT
                                                "1 while the member reports that writes to its disk fail or "
                                                "hang. kind is full, stalled or failed. Absent otherwise.",
                                                "kind member"};
-inline constexpr MetricFamily kServiceOutage{
-    "quorumwatch_service_outage_seconds",
-    MetricType::gauge,
-    "How long the operation has been failing on a primary, or on all members that were checked. Absent "
-    "otherwise.",
-    "operation",
-    {.when = journal::FaultWhen::not_zero,
-     .kind = journal::Kind::target,
-     .severity = journal::Severity::critical,
-     .alert = "QuorumwatchWritesFailing",
-     .what = "outage",
-     .label = "operation",
-     .text = "the cluster does not serve these requests",
-     .flickers = true}};
+inline constexpr MetricFamily kServiceOutage{"quorumwatch_service_outage_seconds",
+                                             MetricType::gauge,
+                                             "How long the operation has been failing on a primary, on most "
+                                             "members or on all that were checked. Absent "
+                                             "otherwise.",
+                                             "operation",
+                                             {.when = journal::FaultWhen::not_zero,
+                                              .kind = journal::Kind::target,
+                                              .severity = journal::Severity::critical,
+                                              .alert = "QuorumwatchWritesFailing",
+                                              .what = "outage",
+                                              .label = "operation",
+                                              .text = "the cluster does not serve these requests",
+                                              .flickers = true}};
 inline constexpr MetricFamily kServiceOutageLimit{
     "quorumwatch_service_outage_limit_seconds", MetricType::gauge,
     "How long the outage may last before it pages. Includes the system's failover time if a failover can end "

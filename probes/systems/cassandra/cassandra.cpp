@@ -8,6 +8,7 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/cassandra/cassandra_gaps.hpp"
@@ -34,7 +35,8 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
         clock_profile_(options.clock_profile),
         same_(options.access),
         staleness_(context.memory.keep<CassandraStaleness>(options.table, options.table)),
-        write_check_(context, options.write_check) {}
+        write_check_(context, options.write_check),
+        connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {}
 
  private:
   using NodeAnswer = Answer<CassandraState>;
@@ -117,6 +119,13 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
                              std::make_shared<CassandraConnection>(client_of(node).sibling("write check")));
     };
     co_await write_check_.run(WriteRoute::any_of(std::move(coordinators)), connect, into, deadline);
+
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      return std::bind_front(
+          &CassandraConnection::check_startup,
+          std::make_shared<CassandraConnection>(client_of(name).sibling("connection check")));
+    };
+    co_await connection_check_.run(prepare, into, deadline);
   }
 
   void finish(Facts& facts, bool /*is_confirmation*/) override { same_.join(facts); }
@@ -126,6 +135,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
   Balancers balancers_;
   std::shared_ptr<CassandraStaleness> staleness_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
 };
 
 ProbeMaker read_cassandra(config::Fields& fields) {

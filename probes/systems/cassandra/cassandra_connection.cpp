@@ -58,6 +58,15 @@ Task<Result<std::unique_ptr<net::Stream>>> CassandraConnection::open(SteadyTime 
   co_return stream;
 }
 
+Task<Result<void>> CassandraConnection::check_startup(std::shared_ptr<CassandraConnection> self,
+                                                      SteadyTime deadline) {
+  const auto stream = co_await self->connector_.connect(deadline);
+  if (!stream) co_return std::unexpected(stream.error());
+  const auto reply = co_await exchange_frames(**stream, Secret(wire::cql::write_startup()),
+                                              self->login_.password.value, deadline);
+  co_return reply ? Result<void>() : std::unexpected(reply.error());
+}
+
 /// The stream is put back only after a complete reply.
 Task<Result<SqlAnswer>> CassandraConnection::query(std::string statement, SteadyTime deadline,
                                                    wire::cql::Consistency consistency) {

@@ -19,6 +19,8 @@ class CassandraConnection {
                                 wire::cql::Consistency consistency = wire::cql::Consistency::one);
   /// Another connection to the same node, within the same connection limit.
   CassandraConnection sibling(std::string purpose) const;
+  /// A ConnectionCheck::Attempt. It does not log in, which would cost the node a bcrypt comparison.
+  static Task<Result<void>> check_startup(std::shared_ptr<CassandraConnection> self, SteadyTime deadline);
   void close() { stream_.reset(); }
 
  private:

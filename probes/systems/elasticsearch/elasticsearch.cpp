@@ -19,6 +19,8 @@
 #include "probes/common/members/member_probe.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
+#include "probes/common/service/http_checks.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
@@ -51,7 +53,8 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
         nodes_(options.access.member_names(), context.memory),
         positions_(options.shard_interval),
         read_check_(context.clock, options.read_check),
-        write_check_(context, options.write_check) {}
+        write_check_(context, options.write_check),
+        connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {}
 
  private:
   /// The cluster state does not identify the node that sent it, so the second request is needed for the claim
@@ -140,6 +143,11 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
       return std::bind_front(&check_write, client_of(node).sibling(), privileges_);
     };
     co_await write_check_.run(WriteRoute::any_of(std::move(coordinators)), connect, into, deadline);
+
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      return std::bind_front(&check_http_connection, client_of(name).clone(), "/");
+    };
+    co_await connection_check_.run(prepare, into, deadline);
   }
 
   /// A node without a master still reports its shards in their old roles.
@@ -169,6 +177,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   ShardPositions positions_;
   ReadCheck read_check_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   std::shared_ptr<WritePrivileges> privileges_ = std::make_shared<WritePrivileges>();
 };
 

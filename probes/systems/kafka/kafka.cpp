@@ -18,6 +18,7 @@
 #include "probes/common/listings/listing_pace.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/check_result.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/kafka/kafka_controllers.hpp"
 #include "probes/systems/kafka/kafka_ends.hpp"
@@ -53,6 +54,12 @@ constexpr std::size_t kLargeMetadataBytes = 256U << 10U;
 constexpr ListingSubject kKafkaSubject{
     .part = GapPart::consumer_groups, .things = "consumer groups", .remedy = "select fewer with 'groups'"};
 
+Task<Result<void>> check_kafka_connection(std::shared_ptr<KafkaConnection> connection, SteadyTime deadline) {
+  const auto opened = co_await connection->open(deadline);
+  connection->close();
+  co_return opened;
+}
+
 class Kafka final : public Probe {
  public:
   Kafka(const ProbeContext& context, const KafkaOptions& options, std::shared_ptr<net::TlsContext> tls,
@@ -68,7 +75,9 @@ class Kafka final : public Probe {
         kept_(context.memory.keep<Kept>("", context, options)),
         brokers_(access_, options.bootstrap_at),
         broker_names_(context, "brokers"),
-        controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory) {
+        controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory),
+        connection_check_(context, ConnectionCheck::pace(access_.tls || !access_.login->mechanism.empty()),
+                          [this](const Facts&, const std::string& name) { return leads_partitions(name); }) {
     // The canary learns the brokers from the cluster, so it needs a first address and the current secrets.
     if (options.canary.enabled && !bootstrap_.empty())
       canary_ =
@@ -110,6 +119,7 @@ class Kafka final : public Probe {
       named_controller_.add_warnings(facts);
     }
     add_responded(question, facts);
+    if (question.only.empty()) co_await check_connections(facts, deadline);
     co_return facts;
   }
 
@@ -144,6 +154,28 @@ class Kafka final : public Probe {
     }
     if (members.empty() && !facts.groups.empty()) members.insert(facts.groups.front().coordinator);
     for (const auto& member : members) facts.responded.push_back({member});
+  }
+
+  const KafkaBroker* broker_named(const std::string& name) {
+    const auto all = brokers_.all();
+    const auto found = std::ranges::find(all, name, &KafkaBroker::name);
+    return found == all.end() ? nullptr : *found;
+  }
+
+  bool leads_partitions(const std::string& name) {
+    const auto* broker = broker_named(name);
+    return broker != nullptr && cluster_.leaders().contains(broker->address.id);
+  }
+
+  Task<void> check_connections(Facts& into, SteadyTime deadline) {
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      const auto* broker = broker_named(name);
+      if (broker == nullptr) return {};
+      auto connection = access_.connect(broker->connection.address(), "connection check");
+      return std::bind_front(&check_kafka_connection,
+                             std::make_shared<KafkaConnection>(std::move(connection)));
+    };
+    co_await connection_check_.run(prepare, into, deadline);
   }
 
   SteadyTime part(SteadyTime deadline, int percent) const {
@@ -471,6 +503,7 @@ class Kafka final : public Probe {
   KafkaNamedController named_controller_;
   KafkaReassignments reassignments_;
   KafkaControllers controllers_;
+  ConnectionCheck connection_check_;
   std::shared_ptr<Canary> canary_;
   ListingPace pace_;                                                    ///< of the groups and their offsets
   bool defers_groups_ = false;                                          ///< in this round

@@ -18,6 +18,7 @@
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/mongodb/mongodb_facts.hpp"
 #include "probes/systems/mongodb/mongodb_horizons.hpp"
@@ -31,6 +32,12 @@
 namespace qw::probes {
 namespace {
 
+Task<Result<void>> check_mongo_connection(std::shared_ptr<MongoConnection> connection, SteadyTime deadline) {
+  const auto reply = co_await connection->hello(deadline);
+  connection->close();
+  co_return reply ? Result<void>() : std::unexpected(reply.error());
+}
+
 class Mongodb final : public Probe {
  public:
   Mongodb(const ProbeContext& context, MongoOptions options, std::shared_ptr<net::TlsContext> tls)
@@ -39,7 +46,8 @@ class Mongodb final : public Probe {
         tls_(std::move(tls)),
         kept_(context.memory.keep<Kept>()),
         same_(options_.access, context.memory),
-        write_check_(context, options_.write_check) {
+        write_check_(context, options_.write_check),
+        connection_check_(context, ConnectionCheck::pace(/*is_costly=*/true), &ConnectionCheck::is_leader) {
     for (const auto& address : options_.access.members) add_server(address).configured = true;
     update_servers();
   }
@@ -79,6 +87,7 @@ class Mongodb final : public Probe {
       add_mongo_service_facts(replies.reports, facts);
       facts.service.push_back(not_verified(Operation::read, "the monitoring user can read no data"));
       co_await check_writes(replies.reports, facts, deadline);
+      co_await check_connections(facts, deadline);
     }
     co_return facts;
   }
@@ -163,6 +172,16 @@ class Mongodb final : public Probe {
     co_await write_check_.run(std::move(route), connect, into, deadline);
   }
 
+  Task<void> check_connections(Facts& into, SteadyTime deadline) {
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      if (!servers_.contains(name)) return {};
+      auto connection = servers_.at(name).member->connection().sibling("connection check");
+      return std::bind_front(&check_mongo_connection,
+                             std::make_shared<MongoConnection>(std::move(connection)));
+    };
+    co_await connection_check_.run(prepare, into, deadline);
+  }
+
   /// Adds and removes the servers that are not configured. Does not change kept state.
   std::vector<Warning> update_servers() {
     auto found = kept_->shards.list();
@@ -190,6 +209,7 @@ class Mongodb final : public Probe {
   std::shared_ptr<Kept> kept_;
   SameServer same_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   Balancers balancers_;
 };
 

@@ -14,6 +14,7 @@
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/signals/writers/writer_metrics.hpp"
@@ -33,12 +34,13 @@ constexpr std::string_view kMysqlVariables =
     "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
     "'datadir','log_bin','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_"
     "provider',"
+    "'max_connections',"
     "'wsrep_node_name','wsrep_sync_wait','group_replication_group_name','group_replication_single_primary_"
     "mode','rpl_semi_sync_master_enabled','rpl_semi_sync_source_enabled','innodb_flush_log_at_timeout')";
 constexpr std::string_view kMysqlStatus =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Uptime','Slave_running','wsrep_cluster_status',"
     "'wsrep_cluster_size','wsrep_cluster_state_uuid','wsrep_incoming_addresses','wsrep_local_state',"
-    "'wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns','Com_insert',"
+    "'Threads_connected','wsrep_ready','wsrep_local_recv_queue','wsrep_flow_control_paused_ns','Com_insert',"
     "'Com_insert_select','Com_update','Com_update_multi','Com_delete','Com_delete_multi','Com_replace',"
     "'Com_load','Binlog_cache_use','Binlog_stmt_cache_use','Ongoing_anonymous_transaction_count',"
     "'Rpl_semi_sync_master_status','Rpl_semi_sync_master_wait_sessions','Rpl_semi_sync_master_yes_tx',"
@@ -249,11 +251,15 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
         replication_(options.member_names(), options.never_primary, context.memory),
         service_(options.member_names(), options.never_primary, options.read_check, context.memory),
         write_check_(context, options.write_check),
+        connection_check_(
+            context, ConnectionCheck::pace(options.access.tls.enabled),
+            [this](const Facts&, const std::string& member) { return service_.is_primary(member); }),
         polled_(context.memory.keep_each<MysqlPolledServer>(options.member_names())) {}
 
  private:
   Task<Result<MysqlAnswer>> query_member(MysqlConnection& member, bool /*is_confirmation*/,
                                          SteadyTime deadline) override {
+    member.allow_renewal(connection_check_.has_connected(member.name()));
     MysqlPoll poll(member, !by_position_.empty(), deadline);
     auto answer = co_await poll.run();
     if (!answer) co_return answer;
@@ -283,9 +289,8 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
     service_.add_facts(answers, into);
     // The gate must not take two addresses of one server for two primaries.
     same_.join(into);
-    if (options_.write_check && !answers.empty())
-      failover_time_ =
-          options_.failover_time > Nanoseconds{} ? options_.failover_time : mysql_failover_time(answers);
+    // A failover manager leaves no trace on the servers, so only the write check assumes that there is none.
+    if (options_.write_check && !answers.empty()) failover_time_ = mysql_failover_time(answers);
 
     for (const auto& answer : answers) polled_.at(answer.member)->identity = answer.state.identity();
     const WriteCheck::Connect connect = [this](const std::string& member) {
@@ -293,10 +298,17 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
     };
     auto route = mysql_write_route(answers, into);
     co_await write_check_.run(std::move(route), connect, into, deadline);
+
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      return std::bind_front(&MysqlConnection::check_login,
+                             std::make_shared<MysqlConnection>(client_of(name).for_logins()));
+    };
+    co_await connection_check_.run(prepare, into, deadline);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
-    facts.traits.failover_time = failover_time_;
+    facts.traits.failover_time =
+        options_.failover_time > Nanoseconds{} ? options_.failover_time : failover_time_;
     if (!is_confirmation) return;
     same_.join(facts);
     // Readings compare members, and a confirmation queries only some of them.
@@ -309,6 +321,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   MysqlReplication replication_;
   MysqlService service_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   ProbeMemory::ByMember<MysqlPolledServer> polled_;
   std::optional<Nanoseconds> failover_time_;
   std::set<std::string> by_position_;  ///< members that follow their source by file and position
@@ -356,13 +369,8 @@ ProbeMaker read_mysql(config::Fields& fields) {
 
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "the probe's own statements");
-  options.write_check = write_check_field(
-      fields, "replacing the server's row in `quorumwatch.write_check`", [&options](config::Fields& inner) {
-        inner.optional("failover_time", &options.failover_time,
-                       "How long an external tool, such as Orchestrator, takes to replace a primary. With 0, "
-                       "alerts wait only for "
-                       "failovers that the servers perform themselves.");
-      });
+  options.write_check = write_check_and_failover_fields(
+      fields, "replacing the server's row in `quorumwatch.write_check`", options.failover_time);
 
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto tokens = make_aws_tokens(

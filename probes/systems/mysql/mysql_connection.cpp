@@ -254,9 +254,22 @@ MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, 
 MysqlConnection MysqlConnection::for_writes() const {
   auto other = *this;
   other.close();
+  other.may_renew_ = true;
   other.backoffs_ = write_backoffs_;
   other.turns_ = std::make_shared<HandshakeTurns>();
   return other;
+}
+
+MysqlConnection MysqlConnection::for_logins() const {
+  auto other = for_writes();
+  other.backoffs_ = std::make_shared<Backoffs>();
+  return other;
+}
+
+Task<Result<void>> MysqlConnection::check_login(std::shared_ptr<MysqlConnection> self, SteadyTime deadline) {
+  const auto opened = co_await self->open("connection check", deadline);
+  self->close();
+  co_return opened;
 }
 
 Task<Result<void>> MysqlConnection::connect_for(std::string statement, SteadyTime deadline) {
@@ -267,7 +280,7 @@ Task<Result<void>> MysqlConnection::connect_for(std::string statement, SteadyTim
 }
 
 Task<Result<SqlAnswer>> MysqlConnection::query(std::string statement, SteadyTime deadline) {
-  if (handle_ && clock_.steady() - opened_ < kMysqlKept) {
+  if (handle_ && (!may_renew_ || clock_.steady() - opened_ < kMysqlKept)) {
     const auto admitted = co_await limit_->admit(peer_, statement, deadline);
     if (!admitted) co_return std::unexpected(admitted.error());
     auto answer = co_await execute(statement, deadline);

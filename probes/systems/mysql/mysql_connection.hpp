@@ -28,6 +28,11 @@ class MysqlConnection {
 
   /// A new connection for the write check, within the same connection limit.
   MysqlConnection for_writes() const;
+  /// The same for check_login(), which is a ConnectionCheck::Attempt.
+  MysqlConnection for_logins() const;
+  static Task<Result<void>> check_login(std::shared_ptr<MysqlConnection> self, SteadyTime deadline);
+  /// Whether query() may replace a connection because of its age.
+  void allow_renewal(bool allowed) { may_renew_ = allowed; }
 
   const std::string& name() const { return name_; }
   /// Connects if necessary, also if the server has closed the connection. Column names are in lower case.
@@ -69,6 +74,7 @@ class MysqlConnection {
   std::shared_ptr<Backoffs> backoffs_, write_backoffs_;
   std::shared_ptr<Handle> handle_;
   SteadyTime opened_;
+  bool may_renew_ = true;
   std::shared_ptr<HandshakeTurns> turns_ = std::make_shared<HandshakeTurns>();
 };
 

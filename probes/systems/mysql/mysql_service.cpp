@@ -113,10 +113,11 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
 
   const auto rejected = number("connection_errors_max_connections");
   const auto before = std::exchange(servers_.at(answer.member)->rejected_connections, rejected);
-  if (before && rejected > before) {
-    into.service.push_back(
-        reported_refusal(answer.member, answer.times, Operation::read, is_primary,
-                         "the server rejects new connections because max_connections is reached"));
+  // MariaDB does not count the clients that it rejects after their login.
+  const auto limit = number("max_connections");
+  if ((before && rejected > before) || (limit && number("threads_connected") >= limit)) {
+    into.service.push_back(reported_refusal(answer.member, answer.times, Operation::read, is_primary,
+                                            "new connections fail: max_connections is reached"));
   }
 }
 

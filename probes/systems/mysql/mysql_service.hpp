@@ -18,6 +18,8 @@ class MysqlService {
 
   /// `into` has the other facts of the poll.
   void add_facts(std::span<const MysqlAnswer> answers, Facts& into);
+  /// As of the last poll.
+  bool is_primary(const std::string& member) const { return servers_.at(member)->was_primary; }
 
  private:
   struct Server {

@@ -2,6 +2,7 @@
 // mirrors. Queries the monitoring port of every server, which has no login. A stream is visible only if one
 // of its servers is a member of the target.
 #include <set>
+#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/url.hpp"
@@ -14,6 +15,7 @@
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
@@ -46,6 +48,22 @@ bool is_nats_peer_active(const wire::NatsPeer& peer) {
   return !peer.offline && peer.inactive_for > Nanoseconds{} && peer.inactive_for < kLostAfter;
 }
 
+/// /varz costs the server about as much as a probe round.
+constexpr ConnectionCheck::Pace kNatsVarzPace{std::chrono::seconds(75), 15};
+
+/// The monitoring port shares the file descriptors of the client port, but not its limit or its firewall
+/// rules.
+Task<Result<void>> check_nats_connections(std::shared_ptr<HttpMember> server, std::string path,
+                                          SteadyTime deadline) {
+  const auto is_full = co_await server->get(std::move(path), &wire::parse_nats_is_full, deadline);
+  server->close();
+  if (!is_full && is_full.error().step() == ErrorStep::connect)
+    co_return fail(ErrorKind::internal, is_full.error().message());
+  if (!is_full) co_return std::unexpected(is_full.error());
+  if (is_full->value) co_return fail(ErrorKind::rejected, "max_connections is reached", codes::kServerFull);
+  co_return Result<void>();
+}
+
 class NatsServers final : public MemberProbe<HttpMember, NatsState> {
  public:
   NatsServers(const ProbeContext& context, std::deque<HttpMember> members, const NatsOptions& options)
@@ -57,6 +75,10 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
 
   /// Where the next answers go; null for follow-up requests, which do not list consumers.
   void set_round(NatsRound* round) { round_ = round; }
+
+  ConnectionCheck::Attempt prepare_connection(const std::string& member) {
+    return std::bind_front(&check_nats_connections, client_of(member).clone(), options_.path + "/varz");
+  }
 
  private:
   using ServerAnswer = Answer<NatsState>;
@@ -370,6 +392,8 @@ class Nats final : public Probe {
       : servers_(context, std::move(members), options),
         listing_(context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)),
         write_check_(context, options.write_check.enabled),
+        connection_check_(
+            context, options.access.tls.enabled ? ConnectionCheck::pace(/*is_costly=*/true) : kNatsVarzPace),
         client_tls_(std::move(client_tls)),
         login_(options.write_check.login),
         check_stream_(context.memory.keep<NatsCheckStream>()),
@@ -397,6 +421,8 @@ class Nats final : public Probe {
     if (whole && facts) co_await listing_->add_backlogs(std::move(round), *facts, deadline);
     if (whole && facts && write_check_.is_enabled()) co_await remember_stream(*facts);
     if (whole && facts) co_await check_writes(*facts, deadline);
+    const ConnectionCheck::Prepare prepare = std::bind_front(&NatsServers::prepare_connection, &servers_);
+    if (whole && facts) co_await connection_check_.run(prepare, *facts, deadline);
     if (whole) in_round_ = false;
     co_return facts;
   }
@@ -433,6 +459,7 @@ class Nats final : public Probe {
   NatsServers servers_;
   std::shared_ptr<NatsListing> listing_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   std::shared_ptr<net::TlsContext> client_tls_;
   Login login_;
   std::shared_ptr<NatsCheckStream> check_stream_;

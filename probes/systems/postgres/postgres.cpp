@@ -21,6 +21,7 @@
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
@@ -44,6 +45,25 @@ constexpr Nanoseconds kFailureDetection = std::chrono::seconds(10);
 constexpr Nanoseconds kShortestExtraQuery = std::chrono::milliseconds(200);
 // Listing pg_wal costs the server one system call for each segment.
 constexpr Nanoseconds kWalListingInterval = std::chrono::seconds(30);
+// A smart shutdown waits for all sessions without notifying them. Only a new connection reveals it.
+constexpr ConnectionCheck::Pace kPostgresRenewal{std::chrono::minutes(1), 1};
+
+/// A new session costs the server a process, so the connection check's session replaces that of the probe.
+struct PostgresRenewal {
+  explicit PostgresRenewal(const PostgresConnection& probe)
+      : connection(probe.sibling(turns, "connection check")) {}
+
+  static Task<Result<void>> attempt(std::shared_ptr<PostgresRenewal> self, SteadyTime deadline) {
+    const auto opened = co_await self->connection.open(deadline);
+    // The probe also gives up its session if the server shuts down (57P03) or has lost its name.
+    self->is_due = opened || opened.error().code() == "57P03" || opened.error().step() == ErrorStep::resolve;
+    co_return self->is_due ? Result<void>() : opened;
+  }
+
+  HandshakeTurns turns;
+  PostgresConnection connection;
+  bool is_due = false;
+};
 
 struct Options {
   Access access;
@@ -67,11 +87,13 @@ class PostgresProbe final : public Probe {
         cluster_(members, options.access.found, context.memory),
         service_(members, options.read_check, context.memory),
         write_check_(context, options.write_check),
+        connection_check_(context, kPostgresRenewal, &ConnectionCheck::is_leader),
         failover_time_(options.failover_time),
         failover_(context.memory.keep<PostgresFailover>()) {
     for (const auto& member : members) {
       members_.push_back(
           {member, member.print(), PostgresConnection(context.net, context.clock, turns_, member, login)});
+      members_.back().connection.keep_session();
     }
   }
 
@@ -94,11 +116,11 @@ class PostgresProbe final : public Probe {
       co_await find_failover_manager(outcomes, deadline);
       co_await explain_missing_wal(outcomes, facts, deadline);
     }
-    if (write_check_.is_enabled()) {
-      facts.traits.failover_time =
-          failover_time_ > Nanoseconds{} ? failover_time_ : failover_->failover_time(members_.size() > 1);
-    }
-    if (!second_look) co_await check_writes(facts, deadline);
+    facts.traits.failover_time =
+        failover_time_ > Nanoseconds{} ? failover_time_ : failover_->failover_time(members_.size() > 1);
+    if (second_look) co_return facts;
+    co_await check_writes(facts, deadline);
+    co_await check_connections(facts, deadline);
     co_return facts;
   }
 
@@ -112,6 +134,11 @@ class PostgresProbe final : public Probe {
     SteadyTime next_wal_listing = {};
     PostgresUnsupported unsupported = {};
     PostgresWrites writes = {};
+    std::shared_ptr<PostgresRenewal> renewal = nullptr;
+
+    void renew() {
+      if (renewal && std::exchange(renewal->is_due, false)) connection.take_session(renewal->connection);
+    }
   };
 
   Member& member_named(const std::string& name) { return *std::ranges::find(members_, name, &Member::name); }
@@ -121,7 +148,7 @@ class PostgresProbe final : public Probe {
 
   /// Any server will do, because a manager configures the standbys like the primary.
   Task<void> find_failover_manager(const std::vector<PostgresOutcome>& outcomes, SteadyTime deadline) {
-    if (!write_check_.is_enabled() || failover_time_ > Nanoseconds{}) co_return;
+    if (failover_time_ > Nanoseconds{}) co_return;
     const bool is_due = failover_->is_due(context_.clock.steady());
     for (const auto& outcome : outcomes) {
       if (!outcome.said) continue;
@@ -166,17 +193,27 @@ class PostgresProbe final : public Probe {
     co_await write_check_.run(WriteRoute::leader(), connect, into, deadline);
   }
 
+  Task<void> check_connections(Facts& into, SteadyTime deadline) {
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      Member& member = member_named(name);
+      member.renewal = std::make_shared<PostgresRenewal>(member.connection);
+      return std::bind_front(&PostgresRenewal::attempt, member.renewal);
+    };
+    co_await connection_check_.run(prepare, into, deadline);
+    for (Member& member : members_) member.renew();
+  }
+
   Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
     const SteadyTime since = context_.clock.steady();
     const PostgresStatements statements = [&member, second_look](int version) {
       return member.unsupported.filter(postgres::statements(version, second_look));
     };
+    member.renew();
     auto exchange = co_await member.connection.exchange(statements, deadline);
     if (exchange) member.unsupported.update(*exchange);
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
     if (said) said->writes = member.writes.observe(*said, write_check_.uses(member.name));
     if (said) member.started = said->started;
-    if (said && said->activity.wal_waiters > 0) member.connection.postpone_renewal();
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
                               .asked = said ? said->asked : RequestTimes{since, context_.clock.steady()},
@@ -226,6 +263,7 @@ class PostgresProbe final : public Probe {
   PostgresCluster cluster_;
   PostgresService service_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   Nanoseconds failover_time_;
   std::shared_ptr<PostgresFailover> failover_;
   HandshakeTurns turns_;
@@ -249,13 +287,8 @@ void declare(config::Fields& fields, Options& options) {
                   "verify-ca and verify-full require tls.ca_file.");
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "the probe's own queries");
-  options.write_check = write_check_field(
-      fields, "committing a transaction that changes no data", [&options](config::Fields& inner) {
-        inner.optional(
-            "failover_time", &options.failover_time,
-            "How long the failover manager takes to replace a primary. With 0, the probe looks for "
-            "a manager, and alerts do not wait for a failover if it finds none.");
-      });
+  options.write_check = write_check_and_failover_fields(
+      fields, "committing a transaction that changes no data", options.failover_time);
 }
 
 std::string sslmode(const Options& options) {
@@ -312,9 +345,10 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::postgres});
 }
 
-constexpr std::array<const MetricFamily*, 8> kFamilies{
-    &kPostgresReadOnly,   &kPostgresReplayPaused, &kPostgresSynchronous, &kPostgresCommitsHanging,
-    &kPostgresSlotActive, &kPostgresSlotRetained, &kPostgresSlotLost,    &kPostgresHidden};
+constexpr std::array<const MetricFamily*, 10> kFamilies{
+    &kPostgresReadOnly,    &kPostgresReplayPaused,       &kPostgresSynchronous, &kPostgresCommitsHanging,
+    &kPostgresSlotActive,  &kPostgresSlotRetained,       &kPostgresSlotLost,    &kPostgresHidden,
+    &kPostgresSlotStalled, &kPostgresSubscriptionStopped};
 
 /// The commands select a server with -h alone. These functions let it be HOST/PORT.
 void add_postgres_port_functions(RunbookVariables& variables) {

@@ -98,9 +98,9 @@ PostgresConnection PostgresConnection::for_replication() const {
   return other;
 }
 
-PostgresConnection PostgresConnection::for_writes(HandshakeTurns& turns) const {
+PostgresConnection PostgresConnection::sibling(HandshakeTurns& turns, const char* purpose) const {
   PostgresConnection other(net_, clock_, turns, to_, login_);
-  other.purpose_ = "write check";
+  other.purpose_ = purpose;
   other.limit_ = limit_;
   return other;
 }
@@ -112,6 +112,14 @@ Task<Result<PostgresTable>> PostgresConnection::query(std::string statement, Ste
   co_return std::move(done->answers.front().table);
 }
 
+void PostgresConnection::take_session(PostgresConnection& other) {
+  handle_ = std::exchange(other.handle_, nullptr);
+  if (!handle_) return;
+  peer_ = other.peer_;
+  step_ = other.step_;
+  if (PQdb(handle_->conn) == kTemplate) close();
+}
+
 void PostgresConnection::close() {
   handle_.reset();
 }
@@ -119,7 +127,7 @@ void PostgresConnection::close() {
 Task<Result<PostgresExchange>> PostgresConnection::exchange(PostgresStatements statements,
                                                             SteadyTime deadline) {
   ended_in_order_ = false;
-  if (!std::exchange(renewal_postponed_, false) && clock_.steady() - opened_ > kLongestKept) close();
+  if (!keeps_session_ && clock_.steady() - opened_ > kLongestKept) close();
   bool told_to_end = false;
   if (handle_ && !is_usable()) {
     told_to_end = handle_->told_to_end;
@@ -297,9 +305,13 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
                     "server's own address and port",
                     error.message()));
   }
-  if (error.code() == kTooManyConnections && said.contains("for role")) {
-    return error.reworded(error.message() +
-                          ": probe this target from fewer daemons, or raise the role's CONNECTION LIMIT");
+  // Unlike the message, the name of the server's function is not translated.
+  const bool is_of_role = said.contains("for role") || said.contains("InitializeSessionUserId");
+  if (error.code() == kTooManyConnections && (is_of_role || said.contains("CheckMyDatabase"))) {
+    return {error.kind(),
+            fmt::format("{}: probe this target from fewer daemons, or raise the {}'s CONNECTION LIMIT",
+                        error.message(), is_of_role ? "role" : "database"),
+            kPostgresOwnLimit};
   }
   if (error.code() == kTooManyConnections) {
     return error.reworded(

@@ -15,6 +15,9 @@
 
 namespace qw::probes {
 
+/// The code for SQLSTATE 53300 if the limit is that of the role or the database, not that of the server.
+inline constexpr std::string_view kPostgresOwnLimit = "53300-own";
+
 /// How to log in, and what to ask of TLS; words and files as libpq has them.
 struct PostgresLogin {
   std::string username;
@@ -65,8 +68,8 @@ class PostgresConnection {
 
   /// A replication connection to the same server, within the same connection limit.
   PostgresConnection for_replication() const;
-  /// The write check's connection to the same server, within the same connection limit.
-  PostgresConnection for_writes(HandshakeTurns& turns) const;
+  /// Another connection to the same server, within the same connection limit.
+  PostgresConnection sibling(HandshakeTurns& turns, const char* purpose) const;
 
   /// Asks all of it in one go. A kept connection that the server has closed meanwhile is replaced once.
   /// Where the login's database is not there, one that every server has is taken. Errors name no secret.
@@ -77,8 +80,12 @@ class PostgresConnection {
   /// closed afterwards.
   Task<Result<PostgresTable>> command(std::string text, SteadyTime deadline);
   void close();
-  /// Keeps the session for the next exchange, whatever its age. A stalled disk may block a new login.
-  void postpone_renewal() { renewal_postponed_ = true; }
+  /// Opens a new session.
+  Task<Result<void>> open(SteadyTime deadline);
+  /// The session no longer ends after a minute, because the caller replaces it with take_session().
+  void keep_session() { keeps_session_ = true; }
+  /// Ends this connection's session, and continues with that of `other` if it has one.
+  void take_session(PostgresConnection& other);
 
   /// The address of the last connection, without the port; empty before the first.
   const std::string& peer() const { return peer_; }
@@ -87,7 +94,6 @@ class PostgresConnection {
 
  private:
   struct Handle;
-  Task<Result<void>> open(SteadyTime deadline);
   Task<Result<void>> open_any_database(SteadyTime deadline);
   Task<Result<void>> open_database(std::string database, SteadyTime deadline);
   Task<Result<void>> open_at(std::string address, std::string database, SteadyTime deadline);
@@ -117,7 +123,7 @@ class PostgresConnection {
   std::string peer_;
   ErrorStep step_ = ErrorStep::unknown;  ///< that the newest connection has reached
   bool ended_in_order_ = false;
-  bool renewal_postponed_ = false;
+  bool keeps_session_ = false;
   const char* purpose_ = "statements";
 };
 

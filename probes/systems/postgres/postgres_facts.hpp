@@ -67,6 +67,7 @@ struct PostgresActivity {
   std::optional<std::uint64_t> idle_clients = std::nullopt;
   std::uint64_t write_checks = 0;  ///< sessions of any daemon's write check
   std::string cluster_name = {};
+  bool connections_exhausted = false;      ///< only reserved connections are left
   std::string stopped_subscriptions = {};  ///< the names of those that are enabled and receive nothing
 };
 

@@ -84,6 +84,11 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
                               .outcome = ServiceOutcome::succeeded});
     }
     add_postgres_process(server, into);
+    if (server.activity.connections_exhausted) {
+      into.service.push_back(reported_refusal(server.member, server.asked, Operation::read,
+                                              !server.in_recovery,
+                                              "new connections fail: max_connections is reached"));
+    }
     if (server.in_recovery) continue;
     if (!server.system.empty())
       into.histories.push_back(

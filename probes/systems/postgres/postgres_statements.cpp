@@ -100,7 +100,10 @@ constexpr std::string_view kActivity =
     "  coalesce(sum((extract(epoch FROM state_change) * 1000000)::bigint % 1000000000000)"
     "   FILTER (WHERE {client}), 0) END,"
     " count(*) FILTER (WHERE application_name LIKE 'quorumwatch%' AND"
-    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'), {subscriptions}"
+    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'), {subscriptions},"
+    " (count(*) FILTER (WHERE backend_type = 'client backend') >= current_setting('max_connections')::int"
+    "  - current_setting('superuser_reserved_connections')::int"
+    "  - coalesce(current_setting('reserved_connections', true)::int, 0))::int"
     " FROM pg_stat_get_activity(NULL)";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =

@@ -72,7 +72,8 @@ struct ActivityColumn {
     idle_clients,
     write_checks,
     cluster_name,
-    stopped_subscriptions
+    stopped_subscriptions,
+    connections_exhausted
   };
 };
 

@@ -33,7 +33,7 @@ constexpr std::string_view kReadOnlySource =
 
 struct PostgresWriter {
   PostgresWriter(const PostgresConnection& probe, std::uint64_t started)
-      : connection(probe.for_writes(turns)), statement(fmt::format(kCheckedWrite, started)) {}
+      : connection(probe.sibling(turns, "write check")), statement(fmt::format(kCheckedWrite, started)) {}
 
   HandshakeTurns turns;
   PostgresConnection connection;
@@ -43,7 +43,8 @@ struct PostgresWriter {
 CheckResult postgres_connection_failure(const Error& error) {
   // A server that is recovering from a crash rejects the clients too.
   if (error.code() == "57P03") return CheckResult::unavailable(error.message());
-  if (error.code() == "53300") return CheckResult::impossible(GapReason::limit, error.message());
+  if (error.code() == "53300" || error.code() == kPostgresOwnLimit)
+    return CheckResult::impossible(GapReason::limit, error.message());
   if (error.code() == "53100") return CheckResult::disk_full(error.message());
   return CheckResult::from(error);
 }

@@ -66,7 +66,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
                                     &wire::parse_rabbitmq_overview, deadline);
     if (!self) co_return std::unexpected(self.error());
     auto nodes = co_await member.get(
-        "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime",
+        "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime,"
+        "sockets_used,sockets_total,fd_used,fd_total",
         &wire::parse_rabbitmq_nodes, deadline);
     if (!nodes && nodes.error().kind() == ErrorKind::timeout)
       co_return NodeAnswer{
@@ -205,6 +206,11 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
       if (self == state.nodes.end()) continue;
       if (self->uptime && names_.contains(state.self))
         into.processes.push_back({.member = member, .asked = times, .uptime = self->uptime});
+      if (self->lacks_descriptors) {
+        into.service.push_back(
+            reported_refusal(member, times, Operation::read, false,
+                             "new connections fail: the node has no file descriptors left"));
+      }
     }
 
     into.service.push_back(not_verified(Operation::read, "a read would take a message from a queue"));

@@ -14,7 +14,9 @@
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
+#include "probes/common/members/check_reserve.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
 #include "probes/systems/redis/redis_cluster.hpp"
@@ -84,7 +86,7 @@ class RedisProbe final : public Probe {
   net::Net& net_;
   const Clock& clock_;
   RedisOptions options_;
-  bool had_timeout_ = false;  ///< a member used up its time in the previous round
+  CheckReserve reserve_;
   std::shared_ptr<net::TlsContext> tls_;
   std::shared_ptr<LoginTokens> tokens_;  ///< null without `aws_iam`
   std::string sentinel_master_;          ///< as configured; empty: it is not
@@ -93,6 +95,7 @@ class RedisProbe final : public Probe {
   std::shared_ptr<RedisTargetState> kept_;
   RedisGroup group_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   RedisCluster& cluster_ = kept_->cluster;
   bool has_polled_ = false;
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
@@ -140,7 +143,8 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
       sentinel_master_(options.sentinel_master.value_or("")),
       kept_(context.memory.keep<RedisTargetState>("", context, options)),
       group_(group_of(options), kept_->group_memory),
-      write_check_(context, options.write_check) {
+      write_check_(context, options.write_check),
+      connection_check_(context, ConnectionCheck::pace(tls != nullptr), &ConnectionCheck::is_leader) {
   for (const auto& address : options.nodes) add_node(address);
   follow_cluster();  // holds the state of discovered nodes before the previous probe releases it
   for (const auto& address : options.sentinel_nodes) {
@@ -161,10 +165,9 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   // A node that hangs must leave time for the keys.
   const bool with_keys = !second_look && (kept_->locks.any() || reads_messages());
   auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
-  // It must also leave time for the service checks of the other nodes.
-  if (!second_look && !with_keys && had_timeout_) soon -= (deadline - clock_.steady()) / 4;
+  if (!second_look && !with_keys) soon = reserve_.members_deadline(clock_.steady(), deadline);
   auto said = co_await ask_servers(std::move(question), soon);
-  if (!second_look) had_timeout_ = clock_.steady() >= soon;
+  if (!second_look) reserve_.observe(clock_.steady(), soon);
   bool complete = true;
   if (!second_look) {
     cluster_.learn(said, clock_.steady());
@@ -184,7 +187,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
       claim.claim = claim.claim == Claim::leader ? Claim::leader : Claim::unknown;
   }
   if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
-  if (options_.write_check) set_failover_time(said, facts.traits);
+  set_failover_time(said, facts.traits);
   if (!second_look) co_await check_service(said, facts, deadline);
   co_return facts;
 }
@@ -196,7 +199,9 @@ void RedisProbe::set_failover_time(const std::vector<RedisResponse>& responses, 
   };
   if (options_.failover_time > Nanoseconds{}) {
     traits.failover_time = options_.failover_time;
-  } else if (!options_.has_sentinels && !tokens_ && std::ranges::none_of(responses, is_clustered)) {
+  } else if (options_.write_check && !options_.has_sentinels && !tokens_ &&
+             std::ranges::none_of(responses, is_clustered)) {
+    // An operator leaves no trace on the servers, so only the write check assumes that there is none.
     traits.failover_time = Nanoseconds{};
   }
 }
@@ -215,6 +220,14 @@ Task<void> RedisProbe::check_service(const std::vector<RedisResponse>& responses
                            node.writes);
   };
   co_await write_check_.run(WriteRoute::shard_leaders(), connect, facts, deadline);
+
+  const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+    const auto node = std::ranges::find(nodes_, name, &Server::name);
+    if (node == nodes_.end()) return {};
+    return std::bind_front(&check_redis_connection,
+                           std::make_shared<RedisConnection>(node->connection.sibling("connection check")));
+  };
+  co_await connection_check_.run(prepare, facts, deadline);
 }
 
 Task<void> RedisProbe::ask_keys(Facts& facts, SteadyTime deadline) {
@@ -326,6 +339,7 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   if (const auto ip = cluster_.announced_ips().find(node.name); ip != cluster_.announced_ips().end())
     node.connection.fall_back_to(ip->second, options_.tls);
   const auto own_writes = std::exchange(node.writes->changes, 0);
+  node.connection.allow_renewal(connection_check_.has_connected(node.name));
   const RedisPipeline pipeline = node_pipeline();
   const auto exchange = co_await node.connection.exchange(pipeline, deadline);
   if (!exchange) co_return no_answer(node, since, exchange.error());

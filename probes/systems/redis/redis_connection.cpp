@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/ip/address.hpp>
 
+#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/net/resolver.hpp"
@@ -22,13 +24,29 @@ constexpr std::size_t kTellingPiece = 5;
 // Of a connection to a name.
 constexpr Nanoseconds kLongestKept = std::chrono::minutes(1);
 
+bool is_maxclients_error(const wire::RespValue& reply) {
+  return reply.is(wire::RespValue::Kind::error) && reply.text.starts_with("ERR max number of clients");
+}
+
 /// The code comes from the masked text, so that it cannot reveal the password either.
 Error masked_rejection(std::string_view prefix, const wire::RespValue& reply, const Secret& password) {
   const std::string text = without_secret(reply.text, password);
+  if (is_maxclients_error(reply)) return {ErrorKind::rejected, text, codes::kServerFull};
   return {ErrorKind::rejected, std::string(prefix) + text, text.substr(0, text.find(' '))};
 }
 
 }  // namespace
+
+Task<Result<void>> check_redis_connection(std::shared_ptr<RedisConnection> connection, SteadyTime deadline) {
+  RedisPipeline pipeline;
+  pipeline.add({"PING"});
+  const auto exchange = co_await connection->exchange(pipeline, deadline);
+  connection->close();
+  if (!exchange) co_return std::unexpected(exchange.error());
+  const auto& reply = exchange->answers.front().value;
+  if (is_maxclients_error(reply)) co_return std::unexpected(masked_rejection("", reply, Secret()));
+  co_return Result<void>();
+}
 
 bool is_host_name(const std::string& host) {
   boost::system::error_code error;
@@ -85,7 +103,10 @@ Task<void> RedisConnection::look_up_again(SteadyTime deadline) {
   if (!stream_ || now - opened_ <= kLongestKept || !is_host_name(connector_->address().host)) co_return;
   const auto addresses =
       co_await net_.resolver().resolve(connector_->address().host, now + (deadline - now) / 4);
-  if (addresses) close();
+  const auto is_peer = [this](const auto& address) {
+    return net::HostPort{address.to_string(), address_.port}.print() == peer_;
+  };
+  if (addresses && (may_renew_ || std::ranges::none_of(*addresses, is_peer))) close();
 }
 
 void RedisConnection::fall_back_to(const std::string& ip, const config::TlsOptions& tls) {

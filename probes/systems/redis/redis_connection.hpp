@@ -74,6 +74,8 @@ class RedisConnection {
   /// For a host name that may not resolve: connects to `ip` instead, and still verifies the certificate
   /// against the name.
   void fall_back_to(const std::string& ip, const config::TlsOptions& tls);
+  /// Whether an old connection to a name is replaced even though the name still has the same address.
+  void allow_renewal(bool allowed) { may_renew_ = allowed; }
   /// Forgets the connection: the next exchange opens a new one and logs in again.
   void close() { stream_.reset(); }
   /// The address of the last connection ("10.0.0.1:6379"); empty before the first.
@@ -100,10 +102,14 @@ class RedisConnection {
   RedisLogin login_;
   std::unique_ptr<net::Stream> stream_;
   SteadyTime opened_;
+  bool may_renew_ = true;
   std::string peer_;
   /// Of one exchange. Most are a few kilobytes; a Sentinel that monitors a thousand masters needs a megabyte.
   std::size_t most_bytes_ = 1U << 20U;
 };
+
+/// A ConnectionCheck::Attempt.
+Task<Result<void>> check_redis_connection(std::shared_ptr<RedisConnection> connection, SteadyTime deadline);
 
 /// Whether `host` must be looked up, and may lead elsewhere tomorrow: it is no IP address.
 bool is_host_name(const std::string& host);

@@ -88,12 +88,7 @@ void declare(config::Fields& fields, RedisOptions& options) {
   clock_profile_field(fields, options.clock_profile);
   unused_read_check_field(fields);
   options.write_check =
-      write_check_field(fields, "sending one SET to each master", [&options](config::Fields& inner) {
-        inner.optional("failover_time", &options.failover_time,
-                       "How long an external tool takes to replace a master. With 0, alerts wait for a "
-                       "failover only with "
-                       "Sentinels, Redis Cluster or `aws_iam`.");
-      });
+      write_check_and_failover_fields(fields, "sending one SET to each master", options.failover_time);
 }
 
 void check(config::Fields& fields, RedisOptions& options) {

@@ -27,7 +27,7 @@ struct RedisOptions {
   QueueOptions queues;
   std::vector<EventOptions> events;
   bool write_check = false;
-  Nanoseconds failover_time{};                       ///< a key of `write_check`; 0: not configured
+  Nanoseconds failover_time{};                       ///< 0: not configured
   std::vector<net::HostPort> nodes, sentinel_nodes;  ///< `members` and `sentinels`, read
   bool finds_members = false;                        ///< there may be none yet
   bool finds_sentinels = false;

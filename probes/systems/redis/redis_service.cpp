@@ -57,7 +57,7 @@ void RedisService::add_history(const RedisNodeState& node, const wire::RedisStor
 Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string member, SteadyTime deadline) {
   RedisPipeline pipeline;
   // Before Redis 7, INFO takes one section.
-  for (const std::string_view section : {"memory", "persistence", "errorstats", "keyspace"})
+  for (const std::string_view section : {"clients", "memory", "persistence", "errorstats", "keyspace"})
     pipeline.add({"INFO", section});
   const auto exchange = co_await poll->connection_of(member).exchange(pipeline, deadline);
   if (!exchange) co_return CheckResult::skipped(exchange.error().message());
@@ -72,6 +72,12 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
   const bool has_restarted = !master.run_id.empty() && master.run_id != node.info.run_id;
   if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id};
   add_history(node, storage, has_restarted, master, *poll->facts);
+
+  // The connection check follows this up in each round.
+  if (storage.free_clients && *storage.free_clients <= node.info.replicas.size()) {
+    poll->facts->service.push_back(reported_refusal(member, node.informed, Operation::read, true,
+                                                    "new connections fail: maxclients is reached"));
+  }
 
   const auto errors_before = std::exchange(master.memory_errors, storage.memory_errors);
   const auto replica_errors_before = std::exchange(master.replica_errors, storage.replica_errors);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/remembered_histories.hpp"
@@ -381,6 +382,73 @@ TEST_F(ServiceChecks, AFailedWriteKeepsItsDiskFault) {
   failing_ = "a";
   failure_ = CheckResult::disk_full("disk full");
   EXPECT_EQ(write(WriteCheck(context(), true), {"a"}).service.at(0).disk, DiskFault::full);
+}
+
+class NewConnections : public ServiceChecks {
+ protected:
+  Task<Result<void>> attempt(SteadyTime /*deadline*/) {
+    ++attempts_;
+    co_return outcome_;
+  }
+  /// The facts of the last round.
+  Facts run_rounds(int count, Nanoseconds interval = std::chrono::seconds(5)) {
+    const ConnectionCheck::Prepare prepare = [this](const std::string&) -> ConnectionCheck::Attempt {
+      return std::bind_front(&NewConnections::attempt, this);
+    };
+    Facts facts;
+    for (int round = 0; round < count; ++round) {
+      clock_.ahead += interval;
+      facts = Facts();
+      facts.responded.push_back({"a", by_alias_});
+      facts.claims.emplace_back().member = "a";
+      facts.claims.back().claim = Claim::leader;
+      run(check_.run(prepare, facts, clock_.steady() + qw::test::kNoHang));
+    }
+    return facts;
+  }
+
+  ConnectionCheck check_{context(), ConnectionCheck::pace(/*is_costly=*/false), &ConnectionCheck::is_leader};
+  Result<void> outcome_;
+  int attempts_ = 0;
+  bool by_alias_ = false;
+};
+
+TEST_F(NewConnections, AreRareAtAnyInterval) {
+  run_rounds(13, std::chrono::minutes(1));
+  EXPECT_EQ(attempts_, 2);
+  EXPECT_TRUE(check_.has_connected("a"));
+  run_rounds(100, Nanoseconds{});
+  EXPECT_EQ(attempts_, 2);
+  EXPECT_FALSE(check_.has_connected("a"));
+}
+
+TEST_F(NewConnections, ATimeoutIsConfirmedAndThenRetriedInEachRound) {
+  outcome_ = fail(ErrorKind::timeout, "timed out");
+  EXPECT_TRUE(run_rounds(7).service.empty());
+  const auto refusal = run_rounds(1).service.at(0);
+  EXPECT_EQ(refusal.reason, "new connections fail: timed out");
+  EXPECT_TRUE(refusal.essential);
+  outcome_ = {};
+  EXPECT_TRUE(run_rounds(1).service.empty());
+}
+
+TEST_F(NewConnections, AFullServerNeedsNoConfirmation) {
+  outcome_ = fail(ErrorKind::rejected, "Too many connections", "1040");
+  EXPECT_EQ(run_rounds(7).service.size(), 1U);
+}
+
+TEST_F(NewConnections, ARejectedAccountIsAGapAndIsNotRetriedSooner) {
+  outcome_ = fail(ErrorKind::rejected, "max_user_connections", "1226");
+  const auto facts = run_rounds(10);
+  EXPECT_TRUE(facts.service.empty());
+  EXPECT_EQ(facts.warnings.at(0).part, "connections");
+  EXPECT_EQ(attempts_, 1);
+}
+
+TEST_F(NewConnections, AreNotOpenedToAnAddressThatIsDown) {
+  by_alias_ = true;
+  run_rounds(10);
+  EXPECT_EQ(attempts_, 0);
 }
 
 }  // namespace

@@ -153,10 +153,35 @@ TEST_F(ServiceSignal, ASpareMemberIsNoOutage) {
   EXPECT_EQ(up("c"), 0);
 }
 
+TEST_F(ServiceSignal, FailedReadsOnAMajorityAreAnOutage) {
+  EXPECT_EQ(rounds_until_page([&](int round) {
+              add("a", kRead, ServiceOutcome::succeeded);
+              add("b", kRead, ServiceOutcome::refused);
+              add("c", kRead, round < 10 ? ServiceOutcome::succeeded : ServiceOutcome::refused);
+            }),
+            12);
+}
+
+TEST_F(ServiceSignal, AServerWithNoConnectionForTheProbeIsAnOutageIfItIsFollowed) {
+  const auto pages_for = [&](std::string_view code, const std::string& followed) {
+    for (int round = 0; round < 3; ++round) {
+      next_round({"b", "c"});
+      facts_.unanswered.front().error = Error(ErrorKind::rejected, "too many connections", code);
+      facts_.claims.emplace_back().follows = followed;
+      evaluate();
+    }
+    return pages();
+  };
+  EXPECT_FALSE(pages_for("1226", "a")) << "the limit of the account";
+  EXPECT_FALSE(pages_for("1040", "b"));
+  EXPECT_EQ(up("a"), 0);
+  EXPECT_TRUE(pages_for("1040", "a"));
+}
+
 TEST_F(ServiceSignal, AllMembersFailingIsAnOutageFromTheLastOneOn) {
   EXPECT_EQ(rounds_until_page([&](int round) {
-              add("a", kRead, ServiceOutcome::refused);
-              add("b", kRead, ServiceOutcome::refused);
+              add("a", kRead, ServiceOutcome::refused).reported = true;
+              add("b", kRead, ServiceOutcome::refused).reported = true;
               add("c", kRead, round < 10 ? ServiceOutcome::succeeded : ServiceOutcome::refused);
             }),
             12);

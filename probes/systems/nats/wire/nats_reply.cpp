@@ -193,6 +193,12 @@ Result<std::string> parse_nats_name(std::string_view body) {
   return root.finish(root.name("server_name"));
 }
 
+Result<bool> parse_nats_is_full(std::string_view body) {
+  const auto root = JsonReader::of(body);
+  const auto limit = root.if_count("max_connections");
+  return root.finish(limit > 0U && root.if_count("connections") >= limit);
+}
+
 Result<NatsRafts> parse_nats_raftz(std::string_view body) {
   auto root = JsonReader::of(body, kMaxJsonListBytes);
   NatsRafts out;

@@ -99,6 +99,8 @@ struct NatsConsumerChoice {
 std::unique_ptr<JsonStream<NatsJetStream>> stream_nats_jsz(NatsConsumerChoice choice);
 /// Of /varz.
 Result<std::string> parse_nats_name(std::string_view body);
+/// Whether /varz shows that max_connections is reached.
+Result<bool> parse_nats_is_full(std::string_view body);
 
 struct NatsRaft {
   bool leads = false, campaigns = false;

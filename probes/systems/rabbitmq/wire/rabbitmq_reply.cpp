@@ -99,9 +99,13 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
     const auto alarm = [&node](std::string_view key) {
       return node.has(key) ? std::optional(node.flag(key)) : std::nullopt;
     };
+    const auto is_used_up = [&node](std::string_view used, std::string_view total) {
+      return node.if_count(total) > 0U && node.if_count(used) >= node.if_count(total);
+    };
     out.push_back({node.name("name"), node.flag("running"), runs("mnesia"), node.names("partitions"),
                    runs("khepri"), alarm("mem_alarm"), alarm("disk_free_alarm"),
-                   node.if_count("uptime").transform(&bounded_time<std::chrono::milliseconds>)});
+                   node.if_count("uptime").transform(&bounded_time<std::chrono::milliseconds>),
+                   is_used_up("sockets_used", "sockets_total") || is_used_up("fd_used", "fd_total")});
   }
   return root.finish(std::move(out));
 }

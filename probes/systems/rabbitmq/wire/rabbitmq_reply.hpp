@@ -27,6 +27,7 @@ struct RabbitmqNode {
   bool khepri = false;  ///< Khepri is running; both are false while the node has no statistics
   std::optional<bool> memory_alarm = std::nullopt, disk_alarm = std::nullopt;
   std::optional<Nanoseconds> uptime = std::nullopt;
+  bool lacks_descriptors = false;  ///< the limit on sockets (before 4.0) or on open files is reached
 };
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 

@@ -5,7 +5,7 @@
 
 namespace qw::wire {
 
-/// From the INFO sections memory, persistence, errorstats and keyspace.
+/// From the INFO sections clients, memory, persistence, errorstats and keyspace.
 struct RedisStorage {
   bool evicts = false;
   bool exceeds_maxmemory = false;
@@ -16,6 +16,7 @@ struct RedisStorage {
   bool has_saved = false;                    ///< an RDB file since the start; not reported before 7
   std::optional<std::uint64_t> loaded_keys;  ///< from an RDB file or a master; since 7
   std::uint64_t keys = 0;
+  std::optional<std::uint64_t> free_clients;  ///< below maxclients, without counting replicas; since 6.2
 };
 RedisStorage read_redis_storage(std::string_view info);
 

@@ -80,6 +80,16 @@ TEST_F(MysqlWrites, AnUnflushedRedoLogAndRejectedConnectionsAreReported) {
   EXPECT_EQ(std::ranges::count(facts_.service, true, &ServiceResult::reported), 1);
 }
 
+TEST_F(MysqlWrites, TheConnectionLimitIsReportedWithoutACountedRejection) {
+  add_replicated();
+  set("a", "max_connections", 30);
+  for (const int connections : {29, 30}) {
+    set("a", "threads_connected", connections);
+    writers();
+    EXPECT_EQ(std::ranges::count(facts_.service, true, &ServiceResult::reported), connections - 29);
+  }
+}
+
 TEST_F(MysqlWrites, OnlyAReplicationErrorOnTheChecksTableStopsTheCheck) {
   add_replicated();
   channel("c").applies = false;

@@ -1,0 +1,128 @@
+#include "probes/common/service/connection_check.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "probes/common/service/check_result.hpp"
+
+namespace qw::probes {
+namespace {
+
+/// Allows for two lost packets, and ends before the next round at the default interval.
+constexpr Nanoseconds kConnectionTimeout = std::chrono::seconds(4);
+constexpr Nanoseconds kWaitForConnection = std::chrono::milliseconds(100);
+
+Task<void> store_connection_result(Task<Result<void>> attempt, std::shared_ptr<Result<void>> into) {
+  auto result = co_await std::move(attempt);
+  *into = std::move(result);
+}
+
+bool affects_other_clients(const Error& error) {
+  if (codes::is_server_full(error)) return true;
+  const bool is_local =
+      error.step() == ErrorStep::resolve || error.code() == "EPERM" || error.code() == "EACCES";
+  const auto kind = error.kind();
+  return !is_local &&
+         (kind == ErrorKind::timeout || kind == ErrorKind::refused || kind == ErrorKind::unreachable);
+}
+
+}  // namespace
+
+ConnectionCheck::ConnectionCheck(const ProbeContext& context, Pace pace, IsEssential is_essential)
+    : executor_(context.net.executor()),
+      clock_(&context.clock),
+      pace_(pace),
+      is_essential_(std::move(is_essential)) {}
+
+bool ConnectionCheck::is_leader(const Facts& facts, const std::string& member) {
+  return std::ranges::any_of(facts.claims, [&member](const LeadershipClaim& claim) {
+    return claim.claim == Claim::leader && claim.member == member;
+  });
+}
+
+bool ConnectionCheck::has_connected(const std::string& member) const {
+  const auto found = members_.find(member);
+  return found != members_.end() && found->second.has_connected;
+}
+
+Task<void> ConnectionCheck::run(Prepare prepare, Facts& into, SteadyTime deadline) {
+  // The probe itself reconnects to a member that did not respond.
+  std::set<std::string> responding;
+  for (const auto& response : into.responded) {
+    if (!response.by_alias) responding.insert(response.member);
+  }
+  for (const auto& failure : into.unanswered) responding.erase(failure.member);
+  std::erase_if(members_, [&responding](const auto& entry) { return !responding.contains(entry.first); });
+
+  std::set<std::string> full;  // according to the servers' own counters
+  for (const auto& result : into.service) {
+    if (result.reported && result.operation == Operation::read) full.insert(result.member);
+  }
+
+  const auto now = clock_->steady();
+  for (const auto& name : responding) {
+    const auto [entry, is_new] = members_.try_emplace(name);
+    auto& member = entry->second;
+    if (is_new) {
+      member.attempted = now;
+      continue;
+    }
+    member.has_connected = false;
+    collect(member);
+    // The allowance for jitter keeps an attempt from slipping into the next round.
+    const bool is_due = ++member.rounds >= pace_.rounds && now - member.attempted >= pace_.pause * 19 / 20;
+    if (member.job || !(is_due || member.failures > 0 || full.contains(name))) continue;
+    if (!member.attempt) member.attempt = prepare(name);
+    start(member, now + std::max<Nanoseconds>(kConnectionTimeout, deadline - now));
+  }
+
+  const auto until = now + std::min<Nanoseconds>(kWaitForConnection, (deadline - now) / 2);
+  for (auto& entry : members_) {
+    auto& member = entry.second;
+    if (member.job) co_await member.job->wait(until);
+    collect(member);
+    report(entry.first, member, into);
+  }
+}
+
+void ConnectionCheck::start(Member& member, SteadyTime deadline) {
+  member.attempted = clock_->steady();
+  member.rounds = 0;
+  if (!member.attempt) return;
+  auto task = store_connection_result(member.attempt(deadline), member.result);
+  member.job = std::make_unique<BackgroundJob>(executor_, *clock_, "connection check", std::move(task));
+}
+
+void ConnectionCheck::collect(Member& member) {
+  if (!member.job || !member.job->has_ended()) return;
+  member.job.reset();
+  const auto& result = *member.result;
+  member.has_connected = result.has_value();
+  member.failures = !result && affects_other_clients(result.error()) ? member.failures + 1 : 0;
+}
+
+void ConnectionCheck::report(const std::string& name, const Member& member, Facts& into) const {
+  if (member.result->has_value()) return;
+  const auto& error = member.result->error();
+  if (!affects_other_clients(error)) {
+    // Certificates have alerts of their own.
+    if (error.step() == ErrorStep::tls) return;
+    // A gap with the reason `timeout` would mean that a request of this very round has timed out.
+    const auto reason = error.kind() == ErrorKind::timeout ? GapReason::unavailable : gap_reason(error);
+    into.warnings.push_back(
+        gap(GapPart::connections, reason, "cannot check new connections: " + error.message(), name));
+    return;
+  }
+
+  // One failure may be packet loss, a pause of the daemon, or the start of a restart.
+  if (member.failures < 2 && !codes::is_server_full(error)) return;
+  const auto now = clock_->steady();
+  into.service.push_back(reported_refusal(name, {now, now}, Operation::read,
+                                          is_essential_ && is_essential_(into, name),
+                                          "new connections fail: " + error.message()));
+}
+
+}  // namespace qw::probes
