@@ -5,12 +5,11 @@ templates: [quorumwatch.tmpl]
 route:
   # Alerts that match no entry of `&receivers` below, including all warnings.
   receiver: tickets
-  # `cluster` is the usual external label of a site. If you use another one, replace `cluster` in every `group_by` and `equal`.
-  # Do not add `instance`, `node` or `pod`: each daemon's copy of an alert would notify separately.
-  group_by: [cluster, alertname, system, target, host]
-  # Two rule evaluations, which collects the alerts that one fault raises together on all daemons.
+  # `cluster` is the usual external label of a site. If you use another one, replace `cluster` in every `group_by`.
+  # Do not add `daemon`, `instance`, `node` or `pod`: each daemon's copy of an alert would page separately.
+  group_by: [cluster, system, target]
+  # Warnings wait for related alerts, and for the copies of other daemons. Pages have shorter times below.
   group_wait: 10s
-  # Daemons do not resolve their copies at the same moment, and with a shorter interval each would cause another message.
   group_interval: 1m
   repeat_interval: 4h
   routes:
@@ -19,93 +18,51 @@ route:
       receiver: dead-mans-switch
       repeat_interval: 1m
 
-    # Each route below selects a group, and `&receivers` then selects its receiver. A pager does not ring again for an acknowledged
-    # group, so different kinds of damage stay apart: a split brain that follows an outage must page again.
+    # Each route below is a group of its own, and `&receivers` then selects its receiver. A pager does not ring again for an
+    # acknowledged group, so different kinds of damage stay apart: a split brain that follows an outage must page again.
 
-    # Split brain. Sentinel replaces an isolated primary, so for Redis that is the same fault.
-    - matchers: ['alertname=~"Quorumwatch(SplitBrain|SplitBrainAcrossDaemons|IsolatedLeader|DivergedWrites)"', 'system="redis"']
-      group_by: &per_target [cluster, system, target]
+    # A pause of a daemon affects all its targets.
+    - matchers: ['alertname="QuorumwatchRoundsMissed"']
+      group_by: [cluster]
       routes: &receivers
         # Add one route per team here. `labels: {team: payments}` on a target sets the label.
         - matchers: ['team="payments"']
           receiver: payments-tickets
           routes:
-            - matchers: ['severity="critical"']
-              receiver: payments-pager
-        - matchers: ['severity="critical"']
-          receiver: pager
-    - matchers: ['alertname=~"Quorumwatch(SplitBrain|SplitBrainAcrossDaemons|GroupSplit|MetadataSplit|UnfencedTakeover|DivergedWrites)"']
-      group_by: *per_target
+            - {matchers: ['severity="critical"'], receiver: payments-pager, group_wait: 2s, group_interval: 5s}
+        - {matchers: ['severity="critical"'], receiver: pager, group_wait: 2s, group_interval: 5s}
+    # All warnings of a target. A test alert stays apart, so that it is delivered at once.
+    - matchers: ['alertname=~"Quorumwatch.+"', 'alertname!="QuorumwatchTestAlert"', 'severity!="critical"', 'target!=""']
       routes: *receivers
-
+    # Split brain. Sentinel replaces an isolated primary, so for Redis that is the same fault.
+    - matchers: ['alertname=~"Quorumwatch(SplitBrain|SplitBrainAcrossDaemons|IsolatedLeader|DivergedWrites)"', 'system="redis"']
+      routes: *receivers
+    - matchers: ['alertname=~"Quorumwatch(SplitBrain|SplitBrainAcrossDaemons|GroupSplit|MetadataSplit|UnfencedTakeover|DivergedWrites)"']
+      routes: *receivers
     # Lost or inconsistent data.
     - matchers: ['alertname=~"Quorumwatch(ClusterReset|ClusterIdentitySplit|EpochRegression|MemberDiverged)"']
-      group_by: *per_target
       routes: *receivers
-
     # Redis serves clients without the Sentinels' quorum, so this is not an outage.
     - matchers: ['alertname=~"Quorumwatch(QuorumLost|NoFailOver)"', 'system="redis"']
-      group_by: *per_target
       routes: *receivers
-
-    # An outage of the whole cluster.
+    # An outage of the whole cluster. Each daemon can see a different symptom.
     - matchers:
         - alertname=~"Quorumwatch(QuorumLost|NoMajority|NoLeader|IsolatedLeader|TargetDown|WritesFailing|ReadsFailing|CommitsHang|AlarmActive|LocksUnavailable)"
-        - severity="critical"
         - scope=""
-      group_by: *per_target
       routes: *receivers
-
     # An outage of some locks, shards or partitions, which must not absorb a later outage of the whole cluster.
     - matchers:
         - alertname=~"Quorumwatch(QuorumLost|NoLeader|IsolatedLeader|CommitsHang|SlotsUnserved|RangesUnavailable|PartitionsLeaderless|PartitionsUnderMinIsr)"
-        - severity="critical"
-      group_by: *per_target
       routes: *receivers
-
     - matchers: ['alertname=~"Quorumwatch(ClockSkewed|ClocksApart)"']
-      group_by: *per_target
       routes: *receivers
-
     # A host or its network. These causes have no `system` or `target` label.
     - matchers: ['alertname=~"Quorumwatch(HostPartitioned|HostUnreachable|MonitorIsolated|LinkFault)"']
       group_by: [cluster, host]
       routes: *receivers
-
-    # A pause of a daemon affects all its targets.
-    - matchers: ['alertname="QuorumwatchRoundsMissed"']
-      group_by: [cluster, alertname]
+    # Any other alert.
+    - group_by: [cluster, alertname, system, target, host]
       routes: *receivers
-
-    # All warnings of a target. A test alert stays apart, so that it is delivered at once.
-    - matchers: ['alertname=~"Quorumwatch.+"', 'alertname!="QuorumwatchTestAlert"', 'severity!="critical"', 'target!=""']
-      group_by: *per_target
-      routes: *receivers
-
-    # Any other alert has a group of its own. Page promptly for a second queue or member with the same alert.
-    - matchers: ['severity="critical"']
-      group_interval: 15s
-      routes: *receivers
-    - group_interval: 5m
-      routes: *receivers
-
-# Drop an alert that repeats another one. With `causes: {explain: true}`, the rules do this themselves within each daemon.
-# `team` and `severity` must be equal, so that an alert is dropped only if its receiver gets the other one.
-# Do not let causes and damage inhibit each other: damage has no label that says which host caused it.
-inhibit_rules:
-  - source_matchers: ['alertname="QuorumwatchSplitBrain"']
-    target_matchers: ['alertname=~"Quorumwatch(GroupSplit|MetadataSplit)"']
-    equal: [cluster, system, target, team, severity]
-  - source_matchers: ['alertname="QuorumwatchQuorumLost"', 'system!="redis"']
-    target_matchers: ['alertname=~"Quorumwatch(NoLeader|NoMajority|RangesUnavailable)"']
-    equal: [cluster, system, target, scope, team, severity]
-  - source_matchers: ['alertname="QuorumwatchViewsDiffer"']
-    target_matchers: ['alertname="QuorumwatchGossipViewsDiffer"']
-    equal: [cluster, system, target, team, severity]
-  # The exception: these warnings add nothing to the page.
-  - source_matchers: ['alertname="QuorumwatchQuorumLost"', 'scope=""', 'severity="critical"']
-    target_matchers: ['alertname=~"Quorumwatch(PartitionWithoutQuorum|MemberNotServing)"', 'severity!="critical"']
-    equal: [cluster, system, target, team]
 
 receivers:
   - name: pager

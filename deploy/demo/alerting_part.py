@@ -19,7 +19,7 @@ def alertmanager_config(receiver: str) -> str:
     with open(os.path.join(demo.ROOT, "deploy", "alertmanager.yml"), encoding="utf-8") as file:
         text = file.read().replace("https://hooks.example", receiver)
     for key, value in (("group_by", '["..."]'), ("group_wait", "0s"), ("group_interval", "1s")):
-        text = re.sub(rf"(?m)^( +{key}): .*", rf"\1: {value}", text)
+        text = re.sub(rf"({key}): (\[.*\]|\w+)", rf"\1: {value}", text)
     return text
 
 

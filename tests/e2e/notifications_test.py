@@ -81,6 +81,10 @@ def alert(name, annotations=None, **labels):
     }
 
 
+def summary(name):
+    return EXAMPLES[name][0]["annotations"]["summary"].removesuffix(".")
+
+
 def alerts(*names, **labels):
     return [alert(name, **labels) for name in names]
 
@@ -95,7 +99,16 @@ GROUPS = {
             "TargetDown control",
             "MemberNotServing control",
         ),
-        [("pager", "QuorumLost control@node-1", "TargetDown control")],
+        [
+            (
+                "pager",
+                "QuorumLost control@node-1",
+                "NoLeader control@node-1",
+                "NoLeader control@node-2",
+                "TargetDown control",
+            ),
+            ("tickets", "MemberNotServing control"),
+        ],
     ),
     "synonyms": (
         alerts(
@@ -106,28 +119,31 @@ GROUPS = {
             "ViewsDiffer shop",
             "GossipViewsDiffer shop",
         ),
-        [("pager", "SplitBrain shop"), ("pager", "QuorumLost shop"), ("tickets", "ViewsDiffer shop")],
+        [
+            ("pager", "SplitBrain shop", "GroupSplit shop"),
+            ("pager", "QuorumLost shop", "NoMajority shop"),
+            ("tickets", "ViewsDiffer shop", "GossipViewsDiffer shop"),
+        ],
     ),
-    "another target inhibits nothing": (
+    "another target pages separately": (
         alerts("QuorumLost control", "NoLeader orders"),
         [("pager", "QuorumLost control"), ("pager", "NoLeader orders")],
     ),
-    "another site inhibits nothing": (
+    "another site pages separately": (
         [alert("QuorumLost control", cluster="east"), alert("NoLeader control", cluster="west")],
         [("pager", "QuorumLost control"), ("pager", "NoLeader control")],
     ),
-    "another team inhibits nothing": (
+    "another team pages separately": (
         [alert("QuorumLost control", team="payments"), alert("NoLeader control")],
         [("payments-pager", "QuorumLost control"), ("pager", "NoLeader control")],
     ),
-    "a warning inhibits no page": (
+    "a warning absorbs no page": (
         [
             *alerts("QuorumLost shop", "SplitBrain shop", severity="warning"),
             *alerts("NoLeader shop", "GroupSplit shop"),
         ],
         [
-            ("tickets", "QuorumLost shop"),
-            ("tickets", "SplitBrain shop"),
+            ("tickets", "QuorumLost shop", "SplitBrain shop"),
             ("pager", "NoLeader shop"),
             ("pager", "GroupSplit shop"),
         ],
@@ -207,6 +223,8 @@ TEXTS = {
     ],
     "long name": [alert("SplitBrainAcrossDaemons sessions", target="customer-sessions-production-eu-west-1b")],
     "confirmed": alerts("SplitBrain sessions@node-1", "IsolatedLeader sessions@node-3"),
+    "long summary": [alert("NoLeader orders", {"summary": "replication " * 20})],
+    "copies": [alert("NoLeader orders", {"description": f"Seen by {name}."}, daemon=name) for name in ("a", "b")],
     "site": [alert("NoLeader orders", cluster="east")],
     "link": [alert("LinkFault node-1/node-2")],
     "foreign": [{"labels": {"alertname": "BackupMissing", "severity": "page"}, "annotations": {}}],
@@ -278,11 +296,11 @@ def configuration(folder, receivers):
             routes = [*extra, *routes]
         # The interval is also the timeout of a delivery, after which a busy machine would get the notification twice.
         route["group_interval"] = "5m"
+        # A busy machine can take longer than a page's `group_wait` to dispatch the alerts of one case.
+        route["group_wait"] = "10s"
         return route | {"routes": routes}
 
     config["route"] = adjust(config["route"])
-    for rule in config["inhibit_rules"]:
-        rule["equal"].append("case")
     return json.dumps(config)
 
 
@@ -391,7 +409,7 @@ class Notifications(unittest.TestCase):
                     [(receiver, *sorted(group)) for (receiver, _), group in expected.items()],
                 )
 
-    def test_grouping_and_inhibition(self):
+    def test_grouping(self):
         for case, (_, expected) in GROUPS.items():
             with self.subTest(case):
                 self.assertCountEqual(
@@ -424,16 +442,16 @@ class Notifications(unittest.TestCase):
         names = {name for match in re.findall(r'"Quorumwatch\(?([\w|]+)', text) for name in match.split("|")}
         self.assertEqual(names - EXAMPLES.keys(), {"Watchdog", "TestAlert"})
 
-    def test_the_text_has_the_cause_each_damage_once_the_first_step_and_one_link(self):
+    def test_the_text_has_the_first_step_the_cause_each_damage_once_and_one_link(self):
         title, text, event = self.message("split brain")
-        self.assertEqual(title, "redis sessions: split brain")
+        self.assertEqual(title, "redis sessions: " + summary("SplitBrain"))
         self.assertEqual(
             text.splitlines(),
             [
+                "First step: Stop writes to 10.0.1.1.",
                 f"Cause: {CAUSE}",
                 "Problem: as seen from node-2, two leaders accept writes.",
                 "Problem: 774B were written only to 10.0.1.1.",
-                "First step: Stop writes to 10.0.1.1.",
                 "Reported by: node-1, node-2",
                 INCIDENT,
             ],
@@ -448,8 +466,10 @@ class Notifications(unittest.TestCase):
             with self.subTest(name):
                 labels, annotations = example["labels"], example["annotations"]
                 title, text, _ = self.received("slack", name)
-                self.assertLessEqual(len(title), 64)
-                self.assertTrue(title.replace(" ", "").lower().endswith(":" + name.lower()), title)
+                self.assertLessEqual(len(title), 120)
+                self.assertTrue(title.endswith(": " + summary(name)), title)
+                # Slack collapses a message after 700 characters.
+                self.assertIn(" ".join(annotations.get("first_step", "").split()), html.unescape(text)[:700])
                 description = annotations["description"].removeprefix(
                     f"{labels.get('system')} {labels.get('target')}: "
                 )
@@ -458,19 +478,25 @@ class Notifications(unittest.TestCase):
 
     def test_titles(self):
         for case, title in (
-            ("long name", "customer-ses…on-eu-west-1b: split brain across daemons"),
-            ("site", "east postgres orders: no leader"),
-            ("link", "node-1 and node-2: link fault"),
-            ("many warnings", "Warning: postgres orders: member unanswered"),
-            ("confirmed", "redis sessions: split brain"),
+            ("long name", "customer-ses…on-eu-west-1b: " + summary("SplitBrainAcrossDaemons")),
+            ("long summary", "postgres orders:" + " replication" * 8 + "…"),
+            ("site", "east postgres orders: " + summary("NoLeader")),
+            ("link", "node-1 and node-2: " + summary("LinkFault")),
+            ("many warnings", "Warning: postgres orders: " + summary("MemberUnanswered")),
+            ("confirmed", "redis sessions: " + summary("SplitBrain")),
         ):
             with self.subTest(case):
                 self.assertEqual(self.message(case).title, title)
 
+    def test_the_copies_of_two_daemons_are_one_problem(self):
+        text = self.message("copies").text
+        self.assertEqual(text.count("Problem: "), 1, text)
+        self.assertRegex(text, "Reported by: (a, b|b, a)")
+
     def test_text_from_servers_stays_text(self):
         self.assertEqual(
             self.message("markup").text.splitlines()[:-1],
-            [f"Cause: {MARKUP}", f"Problem: {MARKUP} . First step: none", f"First step: {MARKUP}"],
+            [f"First step: {MARKUP}", f"Cause: {MARKUP}", f"Problem: {MARKUP} . First step: none"],
         )
         slack, mail = self.received("slack", "markup"), self.received("email", "markup")
         self.assertNotRegex(slack.title + slack.text, "[<>]")
@@ -487,7 +513,7 @@ class Notifications(unittest.TestCase):
         title, text, event = self.message("foreign")
         self.assertEqual(
             (title, text.strip(), event["payload"]["severity"]),
-            ("quorumwatch: backup missing", "Problem: BackupMissing", "error"),
+            ("quorumwatch: BackupMissing", "Problem: BackupMissing", "error"),
         )
 
     def test_the_end_of_the_fault_closes_the_incident(self):
@@ -496,7 +522,8 @@ class Notifications(unittest.TestCase):
         last = self.message("resolved", resolved=True)
         self.assertEqual(last.raw["event_action"], "resolve")
         self.assertEqual(
-            (last.title, last.raw["dedup_key"]), ("Resolved: postgres orders: no leader", first.raw["dedup_key"])
+            (last.title, last.raw["dedup_key"]),
+            ("Resolved: postgres orders: " + summary("NoLeader"), first.raw["dedup_key"]),
         )
         self.assertEqual(
             last.text.splitlines()[:-1], ["No longer firing: " + EXAMPLES["NoLeader"][0]["annotations"]["summary"]]

@@ -38,9 +38,8 @@ class Pager(http.server.ThreadingHTTPServer):
         """deploy/alertmanager.yml with every webhook pointing here, and without the delays for grouping."""
         text = Path(ROOT, "deploy/alertmanager.yml").read_text(encoding="utf-8")
         text = text.replace("[quorumwatch.tmpl]", json.dumps([f"{ROOT}/deploy/quorumwatch.tmpl"]))
-        text = text.replace("https://hooks.example", "http://{}:{}".format(*self.server_address)).replace(
-            "group_wait: 10s", "group_wait: 0s"
-        )
+        text = text.replace("https://hooks.example", "http://{}:{}".format(*self.server_address))
+        text = re.sub(r"group_wait: \w+", "group_wait: 0s", text)
         return re.sub(r"group_interval: \w+", "group_interval: 1s", text)
 
     def alerts(self, receiver, status="firing", **labels):
