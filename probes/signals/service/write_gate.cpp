@@ -27,6 +27,14 @@ bool reports_partition(const ClusterView& view) {
   return std::ranges::count(view.peers, PeerState::partitioned, &PeerView::state) > 0;
 }
 
+/// Group Replication's primary keeps its role in a minority, but knows that it cannot commit.
+bool has_lost_its_group(const LeadershipClaim& claim, const Facts& facts) {
+  return claim.claim == Claim::leader && facts.traits.fencing == Fencing::fenced &&
+         std::ranges::any_of(facts.views, [&claim](const ClusterView& view) {
+           return view.member == claim.member && view.serving == false;
+         });
+}
+
 /// The older of two fenced leaders cannot commit, so it matters only while it responds.
 std::set<std::string> find_split_scopes(const Round& round) {
   std::set<std::string> scopes;
@@ -66,6 +74,11 @@ void WriteGate::derive_roles(const Facts& facts) {
   };
   std::ranges::copy_if(facts.claims, std::back_inserter(roles_.claims), matters);
   std::ranges::copy_if(facts.memberships, std::back_inserter(roles_.memberships), matters);
+  if (std::ranges::count(roles_.claims, Claim::leader, &LeadershipClaim::claim) > 1) {
+    for (auto& claim : roles_.claims) {
+      if (has_lost_its_group(claim, facts)) claim.claim = Claim::not_leader;
+    }
+  }
 
   // A server may be listed under two addresses.
   for (const auto& writer : facts.writers) {

@@ -187,6 +187,19 @@ TEST_F(WriteGateTest, OneChannelMakesAGroupAStandby) {
   EXPECT_EQ(poll().admit_cluster("").objection, "");
 }
 
+TEST_F(WriteGateTest, AFencedLeaderIsNoRivalOnceItReportsThatItCannotServe) {
+  for (const bool serving : {true, false}) {
+    facts_.traits.fencing = Fencing::fenced;
+    leader("a");
+    leader("b");
+    replica("c", "b");
+    auto& view = facts_.views.emplace_back();
+    view.member = "a";
+    view.serving = serving;
+    EXPECT_EQ(admitted(), serving ? "" : "b");
+  }
+}
+
 TEST_F(WriteGateTest, FollowersCanForwardToAFencedLeaderThatIsUnreachable) {
   facts_.traits.fencing = Fencing::fenced;
   absent("a");
