@@ -18,7 +18,12 @@ class Rabbitmq(Harmless, rabbitmq.Rabbitmq):
         "messages": Bound("The queue holds one message", fixed=1),
         "log bytes": Bound("under 2 KB for each check", per_check=2000),
     }
-    true_pages = {"old_leader": {"SplitBrain": "Mnesia stays partitioned, and both sides accept changes."}}
+    true_pages = {
+        "old_leader": {
+            "SplitBrain": "Mnesia stays partitioned, and both sides accept changes.",
+            "MetadataSplit": "This alert reports the same partition.",
+        }
+    }
     spent_by = ("old_leader",)
 
     def api(self, method, path, body=None):
