@@ -96,6 +96,8 @@ struct LeadershipClaim {
   std::optional<unsigned> shard_stores = std::nullopt;
   /// Whether the member's failover manager holds the leader lock; nothing if unknown.
   std::optional<bool> holds_lock = std::nullopt;
+  /// A recent sync of the member's log took longer than this. Each slow sync is reported once.
+  std::optional<Nanoseconds> slow_sync = std::nullopt;
 };
 
 /// The members that one member counts, by its own configuration.

@@ -196,6 +196,7 @@ void fields(auto& io, Is<LeadershipClaim> auto& x) {
   io("stores_shards", x.stores_shards);
   io("shard_stores", x.shard_stores);
   io("holds_lock", x.holds_lock);
+  io("slow_sync", x.slow_sync);
 }
 
 void fields(auto& io, Is<Membership> auto& x) {
@@ -648,6 +649,9 @@ void fields(auto& io, Is<DataHistory> auto& x) {
   io.text("scope", x.scope, Text::scope);
   io.text("identity", x.identity, Text::cluster);
   io("position", x.position);
+  io("portable", x.portable);
+  io("resettable", x.resettable);
+  io.text("unit", x.unit, Text::word);
 }
 
 void fields(auto& io, Is<ReplacedHistory> auto& x) {

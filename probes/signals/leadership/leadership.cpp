@@ -29,6 +29,14 @@ constexpr MetricFamily kViews{metric::kLeaderViews, gauge,
                               "Number of distinct leaders that members report for the newest epoch; 1 means "
                               "agreement, 0 means no leader.",
                               "scope"};
+constexpr MetricFamily kDissent{
+    "quorumwatch_leader_dissent_info", gauge,
+    "1 while members name different leaders. reason lists their views, with the minority first.",
+    "reason scope"};
+constexpr MetricFamily kElectionReason{"quorumwatch_leader_election_info", gauge,
+                                       "1 for 15 minutes after the latest election, if its reason is known: "
+                                       "a handover, a slow disk or an unreachable leader.",
+                                       "reason scope"};
 constexpr MetricFamily kRegressions{metric::kLeaderEpochRegressionsTotal, counter,
                                     "Number of times a member's epoch decreased, which indicates a restored "
                                     "backup, a wiped disk or a different cluster.",
@@ -108,11 +116,11 @@ constexpr MetricFamily kMemberRegressions{
     "Number of times this member's epoch decreased. Absent until the first time.", "member scope"};
 
 constexpr const MetricFamily* kFamilies[] = {
-    &kLeaders,           &kClaim,      &kEpoch,      &kElections,   &kRecent,        &kAbsent,
-    &kAbsentLimit,       &kStalled,    &kViews,      &kRegressions, &kQuorumMembers, &kNeeded,
-    &kTolerated,         &kTwoMembers, &kSplitBrain, &kLeftBehind,  &kOverlap,       &kOverlaps,
-    &kDiverged,          &kUnchecked,  &kIsolated,   &kUnfenced,    &kLeaderOrder,   &kMemberLeftBehind,
-    &kMemberRegressions, &kSideInfo};
+    &kLeaders,           &kClaim,      &kEpoch,      &kElections,     &kRecent,        &kAbsent,
+    &kAbsentLimit,       &kStalled,    &kViews,      &kRegressions,   &kQuorumMembers, &kNeeded,
+    &kTolerated,         &kTwoMembers, &kSplitBrain, &kLeftBehind,    &kOverlap,       &kOverlaps,
+    &kDiverged,          &kUnchecked,  &kIsolated,   &kUnfenced,      &kLeaderOrder,   &kMemberLeftBehind,
+    &kMemberRegressions, &kSideInfo,   &kDissent,    &kElectionReason};
 
 // Unless the failover time is known. A failover manager also takes longer to notice silence than a crash.
 constexpr Nanoseconds kFailoverAfterSilence = std::chrono::seconds(45);
@@ -134,6 +142,7 @@ struct Leadership::State {
   SplitBrain split_brain;
   Isolation isolation;
   Absence absence;
+  std::string dissent;  ///< outlives the samples of a round
   LeaderSilence silence;
   bool fell_silent = false;  ///< the leader stopped responding while replicas still reported a link to it
   bool concerned = false;    ///< somebody has spoken of leading or of votes
@@ -249,7 +258,11 @@ void Leadership::State::report_leader(const Standing& standing, SteadyTime now, 
     if (stalled > std::chrono::minutes(1)) out.note(Urgency::unsettled);
   }
   if (standing.views) out.add(kViews, *standing.views);
-  if (standing.views > 1U) out.note(Urgency::unsettled);
+  if (standing.views > 1U) {
+    dissent = describe_views(roster);
+    out.add(kDissent, 1, {"reason", dissent});
+    out.note(Urgency::unsettled);
+  }
 
   const bool is_led = standing.led && (standing.leader != nullptr || !silence.has_stopped());
   if (standing.led) fell_silent = silence.last_work().has_value();
@@ -270,6 +283,7 @@ void Leadership::State::report_leader(const Standing& standing, SteadyTime now, 
 void Leadership::State::report_elections(SteadyTime now, ScopeSamples& out) const {
   if (const auto epoch = elections.newest_epoch()) out.add(kEpoch, static_cast<double>(*epoch));
   elections.tally().report(now, out);
+  if (!elections.reason().empty()) out.add(kElectionReason, 1, {"reason", elections.reason()});
   out.add(kRegressions, static_cast<double>(elections.regressions()));
   for (const auto& member : roster.members()) {
     if (member.regressions > 0)

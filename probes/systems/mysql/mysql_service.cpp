@@ -144,7 +144,8 @@ void MysqlService::add_facts(std::span<const MysqlAnswer> answers, Facts& into) 
       into.histories.push_back(
           {.member = answer.member, .identity = sanitize(state.values["wsrep_cluster_state_uuid"])});
     } else if (state.gtids && (answer.member == primary || is_group_writer)) {
-      into.histories.push_back({.member = answer.member, .position = count_transactions(*state.gtids)});
+      into.histories.push_back(
+          {.member = answer.member, .position = count_transactions(*state.gtids), .resettable = true});
     }
   }
 }

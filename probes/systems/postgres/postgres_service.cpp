@@ -15,6 +15,8 @@ namespace {
 constexpr std::size_t kCrashesOfLoop = 3;
 constexpr Nanoseconds kCrashWindow = std::chrono::minutes(5);
 constexpr Nanoseconds kStableAfterCrash = std::chrono::seconds(30);
+/// pg_upgrade keeps the WAL position. A new cluster and its first base backups stay below this one.
+constexpr std::uint64_t kWalOfNewCluster = 256U << 20U;
 
 void add_postgres_process(const PostgresSaid& server, Facts& into) {
   // After the crash of a backend, the postmaster stays and restarts all other processes.
@@ -91,8 +93,10 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
     }
     if (server.in_recovery) continue;
     if (!server.system.empty())
-      into.histories.push_back(
-          {.member = server.member, .identity = server.system, .position = server.written});
+      into.histories.push_back({.member = server.member,
+                                .identity = server.system,
+                                .position = server.written,
+                                .portable = server.written > kWalOfNewCluster});
     add_postgres_write_evidence(server, into);
     add_crash_loop(server, into);
   }

@@ -120,8 +120,10 @@ constexpr std::string_view kStoppedSubscriptions =
 constexpr std::string_view kClientSession =
     "datid IS NOT NULL AND coalesce(backend_type, '') NOT IN ('autovacuum worker', 'walsender') AND"
     " application_name NOT LIKE 'quorumwatch%' AND application_name NOT LIKE 'Patroni%'";
+// A bulk statement on an unlogged table can be in the same wait at every poll while it makes progress.
 constexpr std::string_view kDataWait =
-    "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')";
+    "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')"
+    " AND query !~* '^[[:space:]]*(copy|create|alter|vacuum|cluster|reindex|insert.*select)'";
 
 }  // namespace
 

@@ -50,6 +50,9 @@ void RedisService::add_history(const RedisNodeState& node, const wire::RedisStor
     into.histories.push_back({.member = node.member, .position = 0});
   } else if (keeps_data && storage.keys >= kKeysOfData) {
     into.histories.push_back({.member = node.member, .position = kKeysOfData});
+  } else if (keeps_data && master.has_held_data && storage.keys == 0) {
+    // The keys were consumed or have expired, so the master may start empty from now on.
+    into.histories.push_back({.member = node.member, .position = 0, .resettable = true});
   }
   master.has_held_data = master.has_held_data || storage.keys >= kKeysOfData;
 }

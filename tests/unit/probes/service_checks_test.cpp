@@ -95,9 +95,11 @@ class ServiceChecks : public ::testing::Test {
       Facts facts;
       facts.responded.push_back({"a"});
       facts.histories = *histories;
+      facts.processes = {process};
       co_return facts;
     }
     const std::vector<DataHistory>* histories;
+    MemberProcess process;
   };
   static Task<void> poll(Probe* probe, Facts* into) {
     auto facts = co_await probe->ask(Question(), SteadyTime());
@@ -449,6 +451,40 @@ TEST_F(NewConnections, AreNotOpenedToAnAddressThatIsDown) {
   by_alias_ = true;
   run_rounds(10);
   EXPECT_EQ(attempts_, 0);
+}
+
+TEST_F(ServiceChecks, ARestoreOrAnUpgradeThatKeepsThePositionIsNoReset) {
+  replaced_after({{.member = "a", .identity = "old", .position = 900, .portable = true}});
+  EXPECT_THAT(replaced_after({{.member = "a", .identity = "new", .position = 900, .portable = true}}),
+              IsEmpty());
+  EXPECT_EQ(replaced_after({{.member = "a", .identity = "empty", .position = 500, .portable = true}}).size(),
+            1U);
+}
+
+TEST_F(ServiceChecks, PositionsInDifferentUnitsAreNotCompared) {
+  replaced_after({{.member = "a", .position = 9000}});
+  EXPECT_THAT(replaced_after({{.member = "a", .position = 100, .unit = "revision"}}), IsEmpty());
+  EXPECT_EQ(replaced_after({{.member = "a", .position = 1, .unit = "revision"}}).size(), 1U);
+}
+
+TEST_F(ServiceChecks, APositionThatClientsResetIsLostDataOnlyAfterARestart) {
+  std::vector<DataHistory> histories;
+  auto source = std::make_unique<HistorySource>(&histories);
+  auto& process = source->process;
+  const auto probe = with_remembered_histories(std::move(source), context());
+  const auto resets_after = [&](std::uint64_t position, int uptime) {
+    histories = {{.member = "a", .position = position, .resettable = true}};
+    process.member = "a";
+    process.asked.received += std::chrono::seconds(5);
+    process.uptime = std::chrono::seconds(uptime);
+    Facts facts;
+    run(poll(probe.get(), &facts));
+    return facts.replaced_histories.size();
+  };
+  resets_after(900, 100);
+  EXPECT_EQ(resets_after(0, 105), 0U);
+  resets_after(900, 110);
+  EXPECT_EQ(resets_after(0, 2), 1U);
 }
 
 }  // namespace
