@@ -1,0 +1,73 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""`quorumwatch status` reports the running daemon's verdict while a real Redis server fails."""
+
+import json
+import re
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from support.daemon import LocalDaemon
+from support.measured import Program
+from support.paths import DAEMON
+from support.ports import free_port
+from support.waiting import PATIENCE, until
+
+
+def status(url, *words):
+    return subprocess.run(
+        [DAEMON, "status", *words],
+        env={"QUORUMWATCH_URL": url},
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
+
+
+class StatusCommand(unittest.TestCase):
+    def test_an_outage_of_one_target(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-status-")))
+        servers, targets = {}, []
+        for name in ("jobs", "sessions"):
+            port = free_port()
+            command = ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--dir", str(folder)]
+            log = folder / f"{name}.log"
+            servers[name] = Program(command, log)
+            self.addCleanup(servers[name].stop)
+            until(lambda log=log: b"Ready to accept" in log.read_bytes(), PATIENCE, "Redis to start")
+            targets.append({"system": "redis", "name": name, "members": [f"127.0.0.1:{port}"], "interval": "2s"})
+        (folder / "q.yml").write_text(json.dumps({"targets": targets}), encoding="utf-8")
+        daemon = LocalDaemon(folder, folder / "q.yml")
+        self.addCleanup(daemon.stop)
+
+        def screen():
+            return status(daemon.url).stdout
+
+        until(lambda: status(daemon.url, "--fail-on=warning").returncode == 0, PATIENCE, screen, pause=1)
+        self.assertRegex(screen(), r"jobs +redis +healthy +1/1 +127\.0\.0\.1:")
+
+        servers["jobs"].stop()
+        until(lambda: "(paged)" in screen(), PATIENCE, screen, pause=1)
+        text = screen()
+        self.assertRegex(text, r"(?s)^Health: critical.*First step: \w.*jobs +redis +critical +0/1")
+        self.assertIn("jobs", daemon.get(re.search(rf"Details: +{re.escape(daemon.url)}(\S+)", text)[1]))
+        self.assertEqual(json.loads(status(daemon.url, "--json").stdout)["verdict"]["state"], "critical")
+
+        self.assertEqual(status(daemon.url).returncode, 0)
+        self.assertEqual(status(daemon.url, "--fail-on=warning").returncode, 3)
+        self.assertEqual(status(daemon.url, "redis/jobs", "--fail-on=critical").returncode, 3)
+        self.assertEqual(status(daemon.url, "sessions", "--fail-on=critical").returncode, 0)
+        misspelled = status(daemon.url, "sesions", "--fail-on=critical")
+        self.assertEqual(misspelled.returncode, 1)
+        self.assertIn("did you mean 'sessions'?", misspelled.stderr)
+
+    def test_no_daemon_is_an_error(self):
+        done = status(f"http://127.0.0.1:{free_port()}")
+        self.assertEqual((done.returncode, done.stdout), (1, ""))
+        self.assertIn("set QUORUMWATCH_URL", done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
