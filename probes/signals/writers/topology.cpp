@@ -174,10 +174,13 @@ bool Topology::needs_its_channels(const Writer& writer) const {
 const Writer* Topology::other_leader(const Writer& writer) const {
   if (const auto* source = source_of(writer); source != nullptr && source->leads && writer.is_following())
     return source;
+  // A group has one history, and a deposed primary that still claims its role has only a part of it.
+  const auto rank = [&writer](const Writer& leader) {
+    return std::pair(writer.state.elected ? leader.transactions.count() : 0, leader.observed_at());
+  };
   const Writer* out = nullptr;
   for (const auto& [name, other] : writers_) {
-    if (other.leads && &other != &writer && (out == nullptr || other.observed_at() > out->observed_at()))
-      out = &other;
+    if (other.leads && &other != &writer && (out == nullptr || rank(other) > rank(*out))) out = &other;
   }
   return out;
 }

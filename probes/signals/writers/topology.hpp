@@ -27,8 +27,8 @@ class Topology {
   Claim claim_of(const Writer& writer) const;
   /// Null if no source of the server is a member.
   const Writer* source_of(const Writer& writer) const;
-  /// The leader that the server follows, otherwise the other leader that answered last. Null if there is
-  /// none.
+  /// The leader that the server follows, otherwise the other leader that answered last, or in a group the
+  /// one that is furthest ahead. Null if there is none.
   const Writer* other_leader(const Writer& writer) const;
   /// The server, its source and so on, up to but not including a leader that is not the server itself.
   std::vector<const Writer*> chain_of(const Writer& writer) const;

@@ -244,5 +244,20 @@ TEST_F(MysqlPositions, NamesTheThreadThatStopped) {
   EXPECT_EQ(reason("No", "No", "None"), "the receiver and the applier are stopped without an error");
 }
 
+TEST_F(MysqlPositions, ASecondaryIsNotMeasuredAgainstADeposedPrimary) {
+  add_group_member("a", true);
+  for (const std::string name : {"b", "c"}) {
+    add_group_member(name, name == "b");
+    write(name, "group:1-20");
+    auto& rows = servers_[name].group.value();
+    rows[0].values["member_id"] = "b";
+    rows[1].values["member_id"] = "c";
+  }
+  poll(10);
+  EXPECT_EQ(seen_("leaders"), 2);
+  EXPECT_EQ(entries("c"), 0);
+  EXPECT_EQ(lag("c"), 0);
+}
+
 }  // namespace
 }  // namespace qw::probes
