@@ -103,6 +103,7 @@ deep_long() {
   might "one fault, one page" tests/deep/multi_host
   might "random faults" tests/deep/campaign
   might "rare faults" tests/deep/rare_faults
+  might "lag without a leader" tests/deep/replica_lag
   might "healthy set-ups" tests/deep/healthy
   QW_PATIENCE=240 might "a busy hour" tests/deep/busy_hour
   might "a Celery application" tests/deep/celery
