@@ -6,6 +6,7 @@
 #include <array>
 #include <string_view>
 
+#include "config/rules.hpp"
 #include "daemon/core/base/ascii.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -77,9 +78,13 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
       "prometheus", "The Prometheus that mode `shadow` watches.",
       [&](Fields& inner) { http_fields(inner, options.prometheus, "URL of the Prometheus server."); });
   fields.check("mode", options.mode != "shadow" || watches, "shadow needs alerting.prometheus");
-  fields.optional("external_labels", &options.external_labels,
-                  "Labels added to every alert that does not already have them, as in Prometheus' `global` "
-                  "section. They must match those of Prometheus for Alertmanager to deduplicate alerts.");
+  fields.optional(
+      "external_labels", &options.external_labels,
+      "Labels added to every alert that does not already have them, as in Prometheus' `global` "
+      "section. They must match those of Prometheus for Alertmanager to deduplicate alerts. "
+      "If several daemons probe a target, give each its own value of `daemon`, so that none can "
+      "resolve the alerts of another. A value `env:NAME` is read from that environment variable.");
+  expand_label_values(fields, "external_labels", options.external_labels);
   for (const auto& [name, value] : options.external_labels) {
     fields.check("external_labels", is_label_name(name), fmt::format("'{}' is not a valid label name", name));
   }
@@ -90,8 +95,8 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
                 options.relabel.push_back(std::move(step));
               });
   fields.optional("resend_interval", &options.resend_interval,
-                  "Interval at which an alert is resent while it fires and for 15 minutes after it resolves. "
-                  "Alertmanager expires a firing alert after four missed resends.");
+                  "Interval at which a firing alert is resent. Alertmanager expires an alert 9 minutes after "
+                  "it was last sent, and the watchdog after four missed resends.");
   fields.check("resend_interval",
                options.resend_interval >= std::chrono::seconds(1) &&
                    options.resend_interval <= std::chrono::minutes(2),

@@ -108,6 +108,10 @@ rules:
   overrides:
     QuorumwatchReplicationLag: {for: 5m, labels: {team: database}}
     QuorumwatchClockUnproved: {enabled: false}
+    # Network faults only warn, because a cluster that they harm raises its own critical alert.
+    QuorumwatchHostPartitioned: {labels: {severity: warning}}
+    QuorumwatchLinkFault: {labels: {severity: warning}}
+    QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
   # The labels that Prometheus adds when it scrapes this daemon, so that Alertmanager deduplicates their alerts. `env:NAME` reads
   # an environment variable.
   scrape_labels: {job: quorumwatch, instance: "10.0.0.9:10979"}
@@ -125,8 +129,9 @@ alerting:
   # QuorumwatchWatchdog always fires, so its absence shows that alerting is broken. Route it to a dead man's switch,
   # never to a pager. false disables it.
   watchdog: true
-  # Must match the external_labels of your Prometheus for deduplication.
-  external_labels: {cluster: example}
+  # Give each daemon its own value of `daemon`, so that none can resolve the alerts of another. For deduplication, Prometheus must
+  # add that label when it scrapes this daemon, and have the others as its external_labels.
+  external_labels: {cluster: example, daemon: monitor-1}
   # Send no alerts while this Prometheus evaluates the same rules.
   # mode: shadow
   # prometheus: {url: "http://10.0.8.1:9090"}

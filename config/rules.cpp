@@ -32,13 +32,9 @@ void scrape_labels(Fields& fields, std::map<std::string, std::string>& labels) {
                   "match, Alertmanager deduplicates the alerts that both send. If set, /metrics omits "
                   "ALERTS, which Prometheus writes itself. A value `env:NAME` is read from that environment "
                   "variable, so Pods can share a configuration.");
-  for (auto& [name, value] : labels) {
+  for (const auto& [name, value] : labels)
     fields.check("scrape_labels", is_label_name(name), "a key is not a valid label name");
-    auto found = label_value(value);
-    fields.check("scrape_labels", found.has_value(),
-                 found ? "" : fmt::format("{}: {}", name, found.error().message()));
-    if (found) value = std::move(*found);
-  }
+  expand_label_values(fields, "scrape_labels", labels);
 }
 
 void override_fields(Fields& fields, RuleOverride& change) {
@@ -97,6 +93,14 @@ void section(Fields& fields, RulesOptions& options) {
 }
 
 }  // namespace
+
+void expand_label_values(Fields& fields, std::string_view key, std::map<std::string, std::string>& labels) {
+  for (auto& [name, value] : labels) {
+    auto found = label_value(value);
+    fields.check(key, found.has_value(), found ? "" : fmt::format("{}: {}", name, found.error().message()));
+    if (found) value = std::move(*found);
+  }
+}
 
 void rules_fields(Fields& fields, RulesOptions& options) {
   fields.object("rules", "The rules that the daemon evaluates.",

@@ -31,6 +31,9 @@ struct RulesOptions {
   bool operator==(const RulesOptions&) const = default;
 };
 
+/// Replaces each value `env:NAME` with that environment variable, and reports problems at `key`.
+void expand_label_values(Fields& fields, std::string_view key, std::map<std::string, std::string>& labels);
+
 /// Declares the root key.
 void rules_fields(Fields& fields, RulesOptions& options);
 

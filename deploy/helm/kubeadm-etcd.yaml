@@ -3,6 +3,9 @@ mesh: {enabled: false}
 nodeSelector: {kubernetes.io/os: linux, node-role.kubernetes.io/control-plane: ""}
 secrets: [etcd-client]
 config:
+  # Each Pod labels its own copy of an alert, so that it cannot resolve the copy of another.
+  alerting:
+    external_labels: {daemon: "env:QUORUMWATCH_NODE"}
   targets:
     - system: etcd
       name: control-plane

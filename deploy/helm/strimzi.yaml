@@ -1,6 +1,9 @@
 # The Strimzi clusters of one namespace, monitored by a release in that namespace (docs/discovery.md).
 mesh: {enabled: false}
 config:
+  # Each Pod labels its own copy of an alert, so that it cannot resolve the copy of another.
+  alerting:
+    external_labels: {daemon: "env:QUORUMWATCH_NODE"}
   targets:
     - system: kafka
       name: strimzi

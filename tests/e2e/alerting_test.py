@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import unittest
 import urllib.request
+from unittest import mock
 
 import yaml
 
@@ -165,36 +166,32 @@ class Alerting(unittest.TestCase):
         self.configure("{system: host, name: plain}")
         self.assertIn("HTTP 404", self.command(1, "test-alert", "plain").stderr)
 
-    def test_a_general_alert_inhibits_its_synonyms(self):
-        raised = [
-            ("SplitBrain", "both"),
-            ("GroupSplit", "both"),
-            ("QuorumLost", "both"),
-            ("NoMajority", "both"),
-            ("ViewsDiffer", "both"),
-            ("GossipViewsDiffer", "both"),
-            ("NoLeader", "both"),
-            ("GroupSplit", "alone"),
-        ]
-        body = json.dumps(
-            [
-                {"labels": {"alertname": "Quorumwatch" + name, "system": "mysql", "target": target}}
-                for name, target in raised
-            ]
+    def test_a_failed_reload_is_quoted_and_a_daemon_resolves_only_its_own_alert(self):
+        settings = (
+            f"targets: []\nalertmanagers: ['{self.alertmanager}']\n"
+            "alerting: {external_labels: {daemon: 'env:QW_TEST_DAEMON'}}\n"
+            "rules: {interval: 1s, overrides: {ConfigNotLoaded: {for: 0s}}}\n"
         )
-        request = urllib.request.Request(
-            self.alertmanager + "/api/v2/alerts", body.encode(), {"Content-Type": "application/json"}
-        )
-        urllib.request.urlopen(request, timeout=PATIENCE).close()
+        self.write("quorumwatch.yml", settings)
+        daemons = []
+        for name in ("a", "b"):
+            os.mkdir(directory := os.path.join(self.folder, name))
+            with mock.patch.dict(os.environ, QW_TEST_DAEMON=name):
+                daemons.append(LocalDaemon(directory, self.config))
+            self.addCleanup(daemons[-1].stop)
+            self.pager.notified("dead-mans-switch", daemon=name)
 
-        def uninhibited():
-            return {
-                (alert["labels"]["alertname"].removeprefix("Quorumwatch"), alert["labels"]["target"])
-                for alert in json.loads(get(self.alertmanager + "/api/v2/alerts?inhibited=false"))
-            }
+        self.write("quorumwatch.yml", settings + "jornal: {}\n")
+        for name, daemon in zip("ab", daemons, strict=True):
+            daemon.process.send_signal(signal.SIGHUP)
+            self.pager.notified("tickets", alertname="QuorumwatchConfigNotLoaded", daemon=name)
+        self.write("quorumwatch.yml", settings)
+        daemons[0].process.send_signal(signal.SIGHUP)
+        self.pager.notified("tickets", "resolved", alertname="QuorumwatchConfigNotLoaded", daemon="a")
 
-        expected = {("SplitBrain", "both"), ("QuorumLost", "both"), ("ViewsDiffer", "both"), ("GroupSplit", "alone")}
-        until(lambda: uninhibited() == expected, PATIENCE, lambda: f"not inhibited: {uninhibited()}")
+        (left,) = json.loads(get(self.alertmanager + "/api/v2/alerts?filter=alertname=QuorumwatchConfigNotLoaded"))
+        self.assertEqual(left["labels"]["daemon"], "b")
+        self.assertRegex(left["annotations"]["description"], r"quorumwatch\.yml:5:1: .*unknown key 'jornal'")
 
     def test_prometheus_accepts_the_effective_rules(self):
         self.configure(

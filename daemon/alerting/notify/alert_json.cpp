@@ -17,6 +17,11 @@ json::object object(const Labels& labels) {
   return out;
 }
 
+/// By convention, a watchdog has the severity `none`. That covers one that a user has renamed or written.
+bool is_heartbeat(const Alert& alert) {
+  return alert.labels.get("alertname") == kWatchdog || alert.labels.get("severity") == "none";
+}
+
 json::object one(const Alert& alert, std::optional<WallTime> their_now, std::optional<WallTime> fires_until) {
   const auto cut = [&](WallTime time) { return their_now ? std::min(time, *their_now) : time; };
   json::object out;
@@ -36,10 +41,13 @@ json::object one(const Alert& alert, std::optional<WallTime> their_now, std::opt
 }  // namespace
 
 std::string alerts_body(std::span<const Alert* const> alerts, std::optional<WallTime> their_now,
-                        std::optional<WallTime> fires_until) {
+                        std::optional<WallTime> fires_until, std::optional<WallTime> heartbeat_until) {
   json::array out;
   out.reserve(alerts.size());
-  for (const auto* alert : alerts) out.push_back(one(*alert, their_now, fires_until));
+  for (const auto* alert : alerts) {
+    const auto until = heartbeat_until && is_heartbeat(*alert) ? heartbeat_until : fires_until;
+    out.push_back(one(*alert, their_now, until));
+  }
   return json::serialize(out);
 }
 

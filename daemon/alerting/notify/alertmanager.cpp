@@ -26,7 +26,8 @@ constexpr Nanoseconds kLongestBackoff = 2s;
 /// An HTTP date has whole seconds.
 constexpr Nanoseconds kDateResolution = 1s;
 
-/// A firing alert ends by itself when it was not repeated this many times, as with Prometheus.
+/// The watchdog expires after this many missed repeats, so that a dead man's switch reacts before pages
+/// expire.
 constexpr int kMissedRepeats = 4;
 
 /// What Alertmanager says to a batch of which it does not like one alert (400; 422 where a URL is malformed)
@@ -124,7 +125,8 @@ Task<Alertmanager::Outcome> Alertmanager::post(Batch batch) {
   std::vector<const Alert*> alerts;
   for (const auto& alert : batch) alerts.push_back(alert.get());
   net::HttpRequest request("POST", endpoint_.url.path + "/api/v2/alerts");
-  request.body = alerts_body(alerts, their_now(), fires_until());
+  request.body =
+      alerts_body(alerts, their_now(), fires_until(kAlertLifetime), fires_until(kMissedRepeats * resend_));
   request.headers = endpoint_.headers();
   request.headers.emplace_back("Content-Type", "application/json");
   const auto began = clock_.steady();
@@ -176,9 +178,9 @@ std::optional<WallTime> Alertmanager::their_now() const {
 }
 
 /// So that a `resolve_timeout` that is shorter than our repetition ends nothing.
-std::optional<WallTime> Alertmanager::fires_until() const {
+std::optional<WallTime> Alertmanager::fires_until(Nanoseconds lifetime) const {
   if (!date_) return std::nullopt;
-  return date_->said + (clock_.steady() - date_->received) + kMissedRepeats * resend_;
+  return date_->said + (clock_.steady() - date_->received) + lifetime;
 }
 
 /// One line a change of reason, not one a try.

@@ -43,7 +43,7 @@ class Alertmanager {
   void note_failure(const std::string& reason);
   void give_up(const AlertPtr& alert, const net::HttpReply& reply);
   std::optional<WallTime> their_now() const;
-  std::optional<WallTime> fires_until() const;
+  std::optional<WallTime> fires_until(Nanoseconds lifetime) const;
 
   const Clock& clock_;
   HttpEndpoint endpoint_;

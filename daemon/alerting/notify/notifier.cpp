@@ -6,6 +6,28 @@
 
 namespace qw::notify {
 
+Outbox::Options Options::outbox() const {
+  Outbox::Options made;
+  made.resend = resend;
+  made.never_held = kWatchdog;
+  made.about_being_cut_off = {"QuorumwatchMonitorIsolated", "QuorumwatchNotificationsFail"};
+  return made;
+}
+
+AlertPtr Options::as_sent(const AlertPtr& alert) const {
+  if (external_labels.empty() && relabel.empty()) return alert;
+  auto made = *alert;
+  if (!dress(made.labels)) return nullptr;
+  return std::make_shared<const Alert>(std::move(made));
+}
+
+bool Options::dress(Labels& labels) const {
+  for (const auto& [name, value] : external_labels) {
+    if (labels.get(name).empty()) labels.set(name, value);
+  }
+  return notify::relabel(relabel, labels) && !labels.empty();
+}
+
 /// What one configuration made. The tasks come last, as they use the rest.
 struct Notifier::Generation {
   Generation(net::Net& net, async::TaskGroup::OnBug on_bug) : tasks(net.executor(), std::move(on_bug)) {}
@@ -23,11 +45,7 @@ Notifier::~Notifier() = default;
 void Notifier::configure(Options options) {
   auto next = std::make_unique<Generation>(net_, on_bug_);
   for (const auto& endpoint : options.alertmanagers) {
-    Outbox::Options outbox;
-    outbox.resend = options.resend;
-    outbox.never_held = kWatchdog;
-    outbox.about_being_cut_off = {"QuorumwatchMonitorIsolated", "QuorumwatchNotificationsFail"};
-    next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, outbox));
+    next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, options.outbox()));
     next->silences.push_back(std::make_unique<SilenceWatch>(net_, clock_, endpoint));
     if (!now_) continue;
     for (std::size_t i = 0; i < now_->alertmanagers.size(); ++i) {
@@ -65,32 +83,17 @@ void Notifier::publish(const AlertsPtr& alerts) {
   send();
 }
 
-/// With the labels that are sent; null: it is not sent at all.
-AlertPtr Notifier::dressed(const AlertPtr& alert) const {
-  if (options_.external_labels.empty() && options_.relabel.empty()) return alert;
-  auto made = *alert;
-  if (!dress(made.labels)) return nullptr;
-  return std::make_shared<const Alert>(std::move(made));
-}
-
-bool Notifier::dress(Labels& labels) const {
-  for (const auto& [name, value] : options_.external_labels) {
-    if (labels.get(name).empty()) labels.set(name, value);
-  }
-  return relabel(options_.relabel, labels) && !labels.empty();
-}
-
 bool Notifier::is_dropped(const Labels& labels) const {
   if (options_.relabel.empty()) return false;
   auto sent = labels;
-  return !dress(sent);
+  return !options_.dress(sent);
 }
 
 bool Notifier::is_silenced(const Labels& labels) const {
   const auto any = [](const auto& one) { return !one->silenced().empty(); };
   if (!now_ || std::ranges::none_of(now_->silences, any)) return false;
   auto sent = labels;
-  return dress(sent) &&
+  return options_.dress(sent) &&
          std::ranges::any_of(now_->silences, [&](const auto& one) { return one->is_silenced(sent); });
 }
 
@@ -101,7 +104,7 @@ void Notifier::send() {
     if (alert) all->push_back(std::move(alert));
   };
   if (options_.watchdog) {
-    add(dressed(std::make_shared<const Alert>(
+    add(options_.as_sent(std::make_shared<const Alert>(
         Alert{.labels = {{"alertname", std::string(kWatchdog)},
                          {"instance", options_.instance},
                          {"severity", "none"}},
@@ -121,7 +124,7 @@ void Notifier::send() {
     dressed.reserve(alerts_->size());
     for (const auto& alert : *alerts_) {
       const auto known = dressed_.find(alert);
-      const auto made = known == dressed_.end() ? this->dressed(alert) : known->second;
+      const auto made = known == dressed_.end() ? options_.as_sent(alert) : known->second;
       dressed.emplace(alert, made);
       add(made);
     }

@@ -5,16 +5,13 @@
 #include <unordered_map>
 #include <vector>
 
+#include "daemon/alerting/notify/alert_json.hpp"
 #include "daemon/alerting/notify/alertmanager.hpp"
 #include "daemon/alerting/notify/prometheus_watch.hpp"
 #include "daemon/alerting/notify/relabel.hpp"
 #include "daemon/alerting/notify/silence_watch.hpp"
 
 namespace qw::notify {
-
-/// The alert that always fires while the daemon lives: whoever misses it knows that the way to them is
-/// broken.
-inline constexpr std::string_view kWatchdog = "QuorumwatchWatchdog";
 
 struct Options {
   Options() = default;
@@ -28,6 +25,12 @@ struct Options {
   /// `mode: shadow`: who is left to speak while it evaluates. Nothing: we always speak.
   std::optional<HttpEndpoint> shadow;
   Names alert_names;  ///< of our rules
+
+  Outbox::Options outbox() const;
+  /// The alert with the external labels and after relabelling; null if it is dropped.
+  AlertPtr as_sent(const AlertPtr& alert) const;
+  /// The same for its labels; false if it is dropped.
+  bool dress(Labels& labels) const;
 };
 
 /// Tells every Alertmanager what fires and what has ended, each on its own.
@@ -58,8 +61,6 @@ class Notifier {
  private:
   struct Generation;
   void send();
-  AlertPtr dressed(const AlertPtr& alert) const;
-  bool dress(Labels& labels) const;
 
   net::Net& net_;
   const Clock& clock_;

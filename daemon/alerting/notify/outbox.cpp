@@ -12,6 +12,11 @@ bool has_cause(const Alert& alert) {
   return alert.annotations.get("cause").find_first_not_of(" \n") != std::string_view::npos;
 }
 
+/// Whether Alertmanager keeps this alert apart from the copies that other daemons send.
+bool is_own_copy(const Alert& alert) {
+  return !alert.labels.get("daemon").empty();
+}
+
 }  // namespace
 
 void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTime wall) {
@@ -25,8 +30,14 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
     auto found = entries_.find(alert);
     if (alert->handed_over) {
       if (found == entries_.end()) continue;
-      entries_.erase(found);
-      unchanged_.clear();
+      if (!is_own_copy(*alert)) {
+        entries_.erase(found);
+        unchanged_.clear();
+      } else if (fires(found->second)) {
+        // The other daemon's copy must arrive first, or the page would end.
+        resolve(found->second, now, wall);
+        found->second.due = now + options_.resend;
+      }
       continue;
     }
     if (found == entries_.end()) {
@@ -46,15 +57,18 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
     found->second.listed = true;
   }
   for (auto& [key, entry] : entries_) {
-    if (entry.listed || !fires(entry)) continue;
-    auto ended = std::make_shared<Alert>(*entry.alert);
-    ended->ends_at = wall;
-    take_over(entry, ended, now);
+    if (!entry.listed && fires(entry)) resolve(entry, now, wall);
   }
   std::erase_if(entries_, [&](const auto& one) { return is_done(one.second, now); });
   unchanged_.clear();
   unchanged_.reserve(entries_.size());
   for (auto& [key, entry] : entries_) unchanged_.emplace(entry.alert, &entry);
+}
+
+void Outbox::resolve(Entry& entry, SteadyTime now, WallTime wall) {
+  auto ended = std::make_shared<Alert>(*entry.alert);
+  ended->ends_at = wall;
+  take_over(entry, ended, now);
 }
 
 /// An end that is new here may be old: it is from before a restart.
@@ -127,21 +141,21 @@ bool Outbox::is_held(const Entry& entry) const {
   return held_ && held_->contains(name) && name != options_.never_held;
 }
 
-bool Outbox::is_repeated(const Entry& entry, SteadyTime at) const {
-  return !is_held(entry) && at - entry.since < options_.repeat_ended;
+bool Outbox::is_repeated(const Entry& entry) const {
+  return is_own_copy(*entry.alert) && !is_held(entry) && entry.due != SteadyTime::max();
 }
 
 bool Outbox::wants_sending(const Entry& entry) const {
   if (entry.refused) return false;
   if (fires(entry)) return !is_held(entry);
-  if (entry.said == Said::ended) return is_repeated(entry, entry.due);
+  if (entry.said == Said::ended) return is_repeated(entry);
   return !is_held(entry) || entry.said != Said::nothing;
 }
 
 /// The rules keep an ended alert among theirs for a while; it must not come back as a new one.
 bool Outbox::is_done(const Entry& entry, SteadyTime now) const {
   if (entry.listed || fires(entry)) return false;
-  if (entry.said == Said::ended) return !is_repeated(entry, now);
+  if (entry.said == Said::ended) return !is_repeated(entry);
   return entry.refused || now - entry.since > options_.keep_ended;
 }
 
@@ -183,7 +197,13 @@ void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
     auto& entry = found->second;
     entry.said = state(*alert);
     const bool has_new_cause = has_cause(*entry.alert) && !has_cause(*alert);
-    if (fires(entry) == !alert->ends_at && !has_new_cause) entry.due = now + options_.resend;
+    if (fires(entry) != !alert->ends_at || has_new_cause) continue;
+    if (fires(entry)) {
+      entry.due = now + options_.resend;
+    } else {
+      const auto repetition = entry.since + options_.repeat_ended;
+      entry.due = now < repetition ? repetition : SteadyTime::max();
+    }
   }
 }
 

@@ -26,8 +26,10 @@ class Outbox {
     Options() = default;
     /// A firing alert is said again after this long.
     Nanoseconds resend = std::chrono::seconds(30);
-    /// An end is said again that often too, until it is so old: an Alertmanager may forget it in a restart.
-    Nanoseconds repeat_ended = std::chrono::minutes(15);
+    /// An acknowledged resolution is repeated once, at this age, because Alertmanager may lose it in a
+    /// restart. Each repetition notifies again if its group still fires. A resolution without the label
+    /// `daemon` is never repeated, because another daemon may still be firing the same alert.
+    Nanoseconds repeat_ended = std::chrono::minutes(10);
     /// How long an end that nobody acknowledges is kept.
     Nanoseconds keep_ended = std::chrono::hours(24);
     std::size_t max_alerts = 50'000;  ///< more are left out and counted; firing ones push out ended ones
@@ -43,7 +45,8 @@ class Outbox {
   explicit Outbox(Options options) : options_(options) {}
 
   /// All alerts there are now, with the labels that are sent. A firing one that is no longer among them has
-  /// ended (its rule is gone): it is told as ended at `wall`. One that was handed over is forgotten.
+  /// ended (its rule is gone): it is told as ended at `wall`. One that was handed over is forgotten, or
+  /// resolved after `resend` if it has the label `daemon`.
   void update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTime wall);
   /// Takes over what another one knows, which is empty after that.
   void adopt(Outbox&& other);
@@ -91,12 +94,13 @@ class Outbox {
   static Said state(const Alert& alert) { return alert.ends_at ? Said::ended : Said::firing; }
   static bool fires(const Entry& entry) { return !entry.alert->ends_at; }
   SteadyTime began(const Alert& alert, SteadyTime now, WallTime wall) const;
-  bool is_repeated(const Entry& entry, SteadyTime at) const;
+  bool is_repeated(const Entry& entry) const;
   bool is_waiting(const Entry& entry) const;
   bool is_held(const Entry& entry) const;
   bool wants_sending(const Entry& entry) const;
   bool is_done(const Entry& entry, SteadyTime now) const;
   void take_over(Entry& entry, const AlertPtr& alert, SteadyTime now);
+  void resolve(Entry& entry, SteadyTime now, WallTime wall);
   /// What may make room for what fires, the one that ended first at the end.
   using Ended = std::vector<std::pair<SteadyTime, AlertPtr>>;
   bool make_room(std::optional<Ended>& ended);

@@ -203,22 +203,25 @@ TEST_F(NotifierTest, AnotherConfigurationKeepsWhatWasTold) {
   until([&] { return first.took("endsAt") && second.took("endsAt"); });
 }
 
-TEST_F(NotifierTest, AFiringAlertIsSaidToLastForFourRepetitions) {
+TEST_F(NotifierTest, AnAlertLastsForNineMinutesAndTheWatchdogForFourRepetitions) {
   notifier.configure(options({first.endpoint()}));
   notifier.publish(alerts({"A"}));
   until([&] { return notifier.stats()[0].sent == 1; });
   EXPECT_FALSE(first.took("endsAt")) << "its clock is not known yet";
   const auto before = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) - 1s;
   clock.wrong_by = -1h;
-  notifier.publish(alerts({"A", "B"}));
-  until([&] { return notifier.stats()[0].sent == 2; });
+  notifier.publish(alerts({"A", "B", std::string(kWatchdog)}));
+  until([&] { return notifier.stats()[0].sent == 3; });
   const auto after = std::chrono::system_clock::now();
   const auto& body = first.taken.back();
   const auto at = body.find("endsAt\":\"");
   ASSERT_NE(at, std::string::npos) << body;
   const auto ends = body.substr(at + 9, 24);
-  EXPECT_GE(ends, format_time(before + 2min)) << "whatever our clock says";
-  EXPECT_LE(ends, format_time(after + 2min));
+  EXPECT_GE(ends, format_time(before + 9min)) << "whatever our clock says";
+  EXPECT_LE(ends, format_time(after + 9min));
+  const auto watchdog_ends = body.substr(body.rfind("endsAt\":\"") + 9, 24);
+  EXPECT_GE(watchdog_ends, format_time(before + 2min));
+  EXPECT_LE(watchdog_ends, format_time(after + 2min));
 }
 
 /// A Prometheus that raises A, but not B.

@@ -74,15 +74,33 @@ TEST_F(OutboxTest, AnEndIsToldUntilItIsTaken) {
   EXPECT_EQ(outbox.size(), 0U);
 }
 
-TEST_F(OutboxTest, AnEndIsRepeatedUntilItIsAQuarterOfAnHourOld) {
+AlertPtr own_copy(const AlertPtr& shared) {
+  auto made = std::make_shared<Alert>(*shared);
+  made->labels.set("daemon", "db-1");
+  return made;
+}
+
+TEST_F(OutboxTest, AnAcknowledgedResolutionIsNotRepeatedIfOtherDaemonsMayShareTheAlert) {
   update({alert("a")});
   deliver();
   update({alert("a", true)});
-  for (int i = 0; i < 30; ++i) {
+  EXPECT_EQ(deliver(), "a ended");
+  now += 30s;
+  update({alert("a", true)});
+  EXPECT_EQ(outbox.next_due(), std::nullopt);
+}
+
+TEST_F(OutboxTest, TheResolutionOfADaemonsOwnCopyIsRepeatedOnce) {
+  update({own_copy(alert("a"))});
+  deliver();
+  update({own_copy(alert("a", true))});
+  for (int i = 0; i < 2; ++i) {
     EXPECT_EQ(deliver(), "a ended") << i;
     EXPECT_EQ(due(), "");
     EXPECT_EQ(outbox.waiting(), 0U) << "it was taken";
-    now += 30s;
+    now += 599s;
+    EXPECT_EQ(due(), "");
+    now += 1s;
     update({});  // its rule may be gone by then
   }
   EXPECT_EQ(due(), "");
@@ -91,7 +109,7 @@ TEST_F(OutboxTest, AnEndIsRepeatedUntilItIsAQuarterOfAnHourOld) {
 }
 
 TEST_F(OutboxTest, AnOldEndIsNoNewOneAfterARestart) {
-  outbox.update({alert("a", true)}, now, kWall + 10s + 14min);
+  outbox.update({own_copy(alert("a", true))}, now, kWall + 10s + 9min + 30s);
   EXPECT_EQ(deliver(), "a ended");
   now += 30s;
   EXPECT_EQ(deliver(), "a ended");
@@ -235,7 +253,7 @@ TEST_F(OutboxTest, WhatIsHeldIsNotToldAnewButItsEndIs) {
   now += 30s;
   EXPECT_EQ(deliver(), "unknown there fires, watchdog fires") << "the others are the affair of somebody else";
   outbox.hold(nullptr);
-  EXPECT_EQ(due(), "a ended, b fires, c ended");
+  EXPECT_EQ(due(), "b fires, c ended");
 }
 
 TEST_F(OutboxTest, TheOldestGoesFirstInBatches) {
@@ -352,6 +370,19 @@ TEST_F(OutboxTest, WhatWasHandedOverIsNeitherRepeatedNorEnded) {
   update({alert("b")});
   EXPECT_EQ(due(), "") << "its end is not ours to tell";
   EXPECT_EQ(outbox.size(), 1U);
+}
+
+TEST_F(OutboxTest, ADaemonResolvesItsOwnCopyOnceItsSuccessorHasHadTimeToSendAnother) {
+  update({own_copy(alert("a"))});
+  deliver();
+  update({own_copy(handed_over("a"))});
+  now += 29s;
+  update({own_copy(handed_over("a"))});
+  EXPECT_EQ(due(), "");
+  now += 1s;
+  EXPECT_EQ(deliver(), "a ended");
+  update({own_copy(alert("a"))});
+  EXPECT_EQ(deliver(), "a fires");
 }
 
 TEST_F(OutboxTest, WhatComesBackIsToldAgain) {
