@@ -3,34 +3,32 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <ostream>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
+#include "daemon/alerting/notify/simulated_delivery.hpp"
 #include "daemon/app/commands/inputs.hpp"
+#include "daemon/app/commands/replay_json.hpp"
 #include "daemon/app/commands/suggest.hpp"
 #include "daemon/app/commands/text_table.hpp"
+#include "daemon/app/notify_plan.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/chronicle.hpp"
 #include "daemon/history/journal/incidents.hpp"
-#include "daemon/history/journal/watch.hpp"
 #include "daemon/history/recording/files.hpp"
 #include "daemon/history/replay/replay.hpp"
 #include "daemon/targets/target_plan.hpp"
-#include "daemon/web/api/json_stream.hpp"
 
 namespace qw {
 namespace {
 
 using replay::Fired;
 using replay::Span;
-
-constexpr std::size_t kMaxReplayedEvents = 100'000;
 
 std::string time_of(WallTime time) {
   return print_shortest(std::chrono::floor<std::chrono::seconds>(time));
@@ -65,21 +63,16 @@ void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<
   if (gone.size() > 0) out << '\n' << gone.print(false);
 }
 
-/// One line for each alert.
-void print_fired_json(const std::vector<Fired>& all, std::ostream& out) {
-  for (const auto& fired : all) {
-    out << exporting::json_object([&](exporting::JsonStream& line) {
-      line.key("alert").text(fired.alert);
-      line.key("subject").text(fired.subject);
-      line.key("system").text(fired.target.system);
-      line.key("target").text(fired.target.name);
-      line.key("from").text(time_of(fired.from));
-      line.key("to").value(fired.to ? boost::json::value(time_of(*fired.to)) : nullptr);
-      line.key("description").text(fired.description);
-      line.key("first_step").text(fired.first_step);
-    });
-    out << '\n';
-  }
+/// Prints one line for each request to Alertmanager.
+replay::OnAlerts request_printer(notify::Options options, const Flags& flags, std::ostream& out) {
+  const auto print = [&out](WallTime at, const std::string& body) {
+    out << fmt::format(R"({{"at":"{}","alerts":{}}})", format_time(at), body) << '\n';
+  };
+  auto delivery = std::make_shared<notify::SimulatedDelivery>(std::move(options), flags.undelivered, print);
+  return [delivery](const std::vector<AlertPtr>& alerts, WallTime at, bool restarted) {
+    if (restarted) delivery->restart();
+    delivery->publish(alerts, at);
+  };
 }
 
 void print_cause_events(const std::vector<journal::Event>& events, std::ostream& out) {
@@ -187,6 +180,10 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << "quorumwatch: --output=json cannot be combined with --suggest or --compare\n";
     return kBadUsage;
   }
+  if ((flags.sends && !flags.json) || (!flags.undelivered.empty() && !flags.sends)) {
+    err << "quorumwatch: --sends needs --output=json, and --undelivered needs --sends\n";
+    return kBadUsage;
+  }
   Inputs inputs;
   if (!read_inputs(flags, inputs)) return kBadUsage;
   std::vector<rules::RuleGroup> compared;
@@ -199,6 +196,19 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   std::vector<std::vector<rules::RuleGroup>> tried{std::move(inputs.rules)};
   if (!compared.empty()) tried.push_back(std::move(compared));
 
+  ReplayedAlerts replayed;
+  replay::OnAlerts on_alerts;
+  if (flags.sends) {
+    auto options = notify_options(inputs.config.alerting, host_name());
+    if (!options) {
+      err << fmt::format("quorumwatch: {}\n", options.error().message());
+      return kBadUsage;
+    }
+    on_alerts = request_printer(std::move(*options), flags, out);
+  } else if (flags.json) {
+    on_alerts = [&replayed](const auto& alerts, WallTime at, bool) { replayed.observe(alerts, at); };
+  }
+
   const SystemClock clock;
   const std::chrono::hours by_default(flags.suggest ? 7 * 24 : 1);
   const auto since = flags.target.empty() ? clock.wall() - flags.since.value_or(by_default) : WallTime();
@@ -207,21 +217,16 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
                                 : recording::read_file(flags.target, into);
   };
   const auto play = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {
-    return replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round);
+    return replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round, on_alerts);
   };
   if (flags.suggest)
     return print_suggestions(play, replay::tunings_without_discovery(inputs.config), out, err);
-  journal::Watch watch;
-  std::vector<journal::Event> events;
-  const auto played = play(replay::tunings_without_discovery(inputs.config), [&](const Round& round) {
-    if (events.size() < kMaxReplayedEvents)
-      std::ranges::move(watch.on_round(round), std::back_inserter(events));
-  });
+  const auto played = play(replay::tunings_without_discovery(inputs.config), {});
   if (!played) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
     return 1;
   }
-  const auto& [span, fired, unrecorded, outcome, cause_events] = *played;
+  const auto& [span, fired, unrecorded, outcome, cause_events, events] = *played;
   if (outcome.skipped > 0) {
     err << fmt::format("quorumwatch: {} line{} of the recording cannot be read: {}\n", outcome.skipped,
                        outcome.skipped == 1 ? "" : "s", outcome.problem);
@@ -237,7 +242,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     return 1;
   }
   if (flags.json) {
-    print_fired_json(fired.front(), out);
+    replayed.print(out);
     return out.flush() ? 0 : 1;
   }
   out << fmt::format("{} probe round{} of {} target{}, {} to {}\n\n", span.rounds,
@@ -260,9 +265,9 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     print_fired(now, then, span, out);
     print_sums(now, span, out);
     print_cause_events(cause_events, out);
-    if (events.size() >= kMaxReplayedEvents)
+    if (events.size() >= replay::kMaxEvents)
       err << "quorumwatch: there are too many events; later problems are not listed\n";
-    print_problems(std::move(events), out);
+    print_problems(events, out);
   }
   print_unrecorded(unrecorded, out);
   out.flush();

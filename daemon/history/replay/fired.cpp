@@ -27,9 +27,7 @@ void FiredBook::observe(const journal::Event& event) {
                     .target = event.target,
                     .subject = event.subject,
                     .from = event.at,
-                    .to = std::nullopt,
-                    .description = std::string(journal::evidence_named(event, "description")),
-                    .first_step = std::string(journal::evidence_named(event, "first_step"))});
+                    .to = std::nullopt});
     return;
   }
   for (auto& fired : all_ | std::views::reverse) {

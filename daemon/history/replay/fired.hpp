@@ -1,11 +1,20 @@
 #pragma once
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "daemon/core/model/alert.hpp"
 #include "daemon/history/journal/event.hpp"
 
 namespace qw::replay {
+
+/// A replay keeps about this many journal events.
+inline constexpr std::size_t kMaxEvents = 100'000;
+
+/// Receives all firing and recently resolved alerts whenever the daemon would have published them, on the
+/// thread of the rules. `restarted`: they are the first of a new process.
+using OnAlerts = std::function<void(const std::vector<AlertPtr>& alerts, WallTime at, bool restarted)>;
 
 /// One period in which an alert fired.
 struct Fired {
@@ -14,9 +23,6 @@ struct Fired {
   std::string subject;  ///< with the labels that distinguish it from others of its name and target
   WallTime from;
   std::optional<WallTime> to;  ///< nothing: it had not ended
-  /// The annotations when it started to fire, shortened as in the journal.
-  std::string description = {};
-  std::string first_step = {};
 
   Nanoseconds lasted(WallTime until) const { return to.value_or(until) - from; }
 };

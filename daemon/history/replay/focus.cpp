@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "daemon/alerting/promql/emptiness.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "probes/target.hpp"
 
@@ -81,7 +82,10 @@ Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups
   }
 
   for (auto group : groups) {
-    std::erase_if(group.rules, [&](const rules::RulePtr& rule) { return !needed.contains(rule.get()); });
+    // The verdict chooses its headline among the alerts that are loaded.
+    std::erase_if(group.rules, [&](const rules::RulePtr& rule) {
+      return !needed.contains(rule.get()) && (!reads_verdict() || rules::codes_of(*rule).empty());
+    });
     for (auto& rule : group.rules) {
       auto bare = std::make_shared<rules::Rule>(*rule);
       bare->annotations.clear();
@@ -109,6 +113,10 @@ bool Focus::reads_metric(std::string_view name) const {
          });
 }
 
+bool Focus::reads_verdict() const {
+  return reads_metric(metric::kProblem) || reads_metric(metric::kHealth);
+}
+
 bool Focus::reads_result_of(const rules::Rule& rule) const {
   if (!rule.alerting) return reads_metric(rule.name);
   return queries_.contains("ALERTS") || std::ranges::any_of(selectors_, [&](const auto& selector) {
@@ -134,7 +142,8 @@ std::vector<const MetricFamily*> Focus::omitted() const {
   // The journal needs all of these to detect a change of leader.
   const auto of_leaders = signals::Leadership::families();
   std::vector<const MetricFamily*> out;
-  if (std::ranges::none_of(of_leaders, [this](const MetricFamily* family) { return reads(*family); }))
+  if (!reads_verdict() &&
+      std::ranges::none_of(of_leaders, [this](const MetricFamily* family) { return reads(*family); }))
     out.assign(of_leaders.begin(), of_leaders.end());
   for (const auto* family : signals::signal_families()) {
     // A new status makes the daemon evaluate at once, and the lag shows which consumers were measured.

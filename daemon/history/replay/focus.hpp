@@ -30,6 +30,7 @@ class Focus {
  private:
   void add(const rules::Rule& rule);
   bool reads_metric(std::string_view name) const;
+  bool reads_verdict() const;
   bool reads_result_of(const rules::Rule& rule) const;
 
   std::vector<rules::RuleGroup> groups_;

@@ -55,28 +55,31 @@ class Budget {
 
 /// Without a `focus`, everything is played.
 Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read, WallTime since,
-                            std::vector<std::vector<rules::RuleGroup>> rules,
-                            const rules::GroupSettings& settings, const std::stop_token& stop,
-                            const Tunings& tunings, const OnRound& on_round) {
+                            std::vector<std::vector<rules::RuleGroup>> rules, rules::GroupSettings settings,
+                            const std::stop_token& stop, const Tunings& tunings, const OnRound& on_round,
+                            const OnAlerts& on_alerts) {
+  settings.explain = tunings.explain;
   std::list<RuleThread> tried;
   Outcome out;
   for (auto& groups : rules) {
     // play_alert() has checked this, with the rules that the focus omits.
     if (focus == nullptr) out.unrecorded.merge(find_unrecorded(groups));
-    tried.emplace_back(std::move(groups), settings, focus);
+    tried.emplace_back(std::move(groups), settings, focus, tried.empty() ? on_alerts : OnAlerts());
   }
 
   SignalPlayer signals(tunings, focus != nullptr ? focus->omitted() : std::vector<const MetricFamily*>());
   causes::Finder finder;
   finder.set_explain(tunings.explain);
   journal::CauseWatch cause_watch;
-  const auto find_causes = [&](const Round& round) {
-    const auto update = finder.on_round(round);
-    if (!update.series) return;
-    if (focus != nullptr && focus->is_too_narrow_for(*update.series)) throw FocusTooNarrow();
-    for (auto& set : tried) set.observe(update.series);
+  const auto play_causes_and_rules = [&](const RoundPtr& round) {
+    const auto update = finder.on_round(*round);
+    if (update.series && focus != nullptr && focus->is_too_narrow_for(*update.series)) throw FocusTooNarrow();
+    for (auto& set : tried) {
+      if (update.series) set.observe(update.series);
+      set.observe(round, update.changed ? std::optional(finder.causes()) : std::nullopt);
+    }
     if (!update.changed || focus != nullptr) return;
-    for (auto& event : cause_watch.on_causes(finder.causes(), round.at + (round.finished - round.started)))
+    for (auto& event : cause_watch.on_causes(finder.causes(), round->at + (round->finished - round->started)))
       out.causes.push_back(std::move(event));
   };
 
@@ -99,8 +102,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     ++span.rounds;
     span.targets.insert(round->target);
     if (on_round) on_round(*round);
-    find_causes(*round);
-    for (auto& set : tried) set.observe(round);
+    play_causes_and_rules(round);
   };
 
   recording::Reader reader({.find_family = find_family,
@@ -114,6 +116,7 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
   }
 
   for (auto& set : tried) out.fired.push_back(set.finish());
+  if (!tried.empty()) out.changes = tried.front().take_changes();
   out.read = reader.outcome();
   return out;
 }
@@ -122,9 +125,9 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
 
 Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<rules::RuleGroup>> rules,
                      const rules::GroupSettings& settings, const std::stop_token& stop,
-                     const Tunings& tunings, const OnRound& on_round) {
+                     const Tunings& tunings, const OnRound& on_round, const OnAlerts& on_alerts) {
   return play_within(nullptr, Budget(SIZE_MAX), read, since, std::move(rules), settings, stop, tunings,
-                     on_round);
+                     on_round, on_alerts);
 }
 
 Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view alert,
@@ -134,8 +137,8 @@ Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view al
   if (auto unrecorded = find_unrecorded(focus.groups()); unrecorded.contains(alert))
     return Outcome{.span = {}, .fired = {{}}, .unrecorded = std::move(unrecorded), .read = {}};
   const auto play_with = [&](const Focus& chosen) {
-    auto out =
-        play_within(&chosen, Budget(most_bytes), read, since, {chosen.groups()}, settings, stop, tunings, {});
+    auto out = play_within(&chosen, Budget(most_bytes), read, since, {chosen.groups()}, settings, stop,
+                           tunings, {}, {});
     if (out) std::erase_if(out->fired.front(), [alert](const Fired& fired) { return fired.alert != alert; });
     return out;
   };

@@ -28,7 +28,8 @@ struct Outcome {
   std::vector<std::vector<Fired>> fired;  ///< by each set of rules, in their order
   Unrecorded unrecorded = {};             ///< of all sets
   recording::Reader::Outcome read;
-  std::vector<journal::Event> causes = {};  ///< their beginnings and ends, in order of time
+  std::vector<journal::Event> causes = {};   ///< their beginnings and ends, in order of time
+  std::vector<journal::Event> changes = {};  ///< of the targets, with the first set of rules
 };
 
 /// Reads a recording (recording/files.hpp). Blocks.
@@ -39,10 +40,11 @@ using OnRound = std::function<void(const Round&)>;
 
 /// Passes a recording through the current signals, and the result through each set of rules. Blocks for about
 /// 0.1 ms per round, and uses several threads. Rounds before `since` are skipped. Errors: those of `read`;
-/// canceled if `stop` is requested.
+/// canceled if `stop` is requested. `on_alerts` follows the first set of rules.
 Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<rules::RuleGroup>> rules,
                      const rules::GroupSettings& settings, const std::stop_token& stop = {},
-                     const Tunings& tunings = {}, const OnRound& on_round = {});
+                     const Tunings& tunings = {}, const OnRound& on_round = {},
+                     const OnAlerts& on_alerts = {});
 
 /// Like play(), for one alert and within a memory budget: only what the alert depends on is evaluated and
 /// kept. `fired` has one list, of this alert. Further error: too_large, as soon as `most_bytes` may not do.

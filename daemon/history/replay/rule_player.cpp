@@ -1,9 +1,12 @@
 #include "daemon/history/replay/rule_player.hpp"
 
 #include <algorithm>
+#include <iterator>
 
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/rules/history.hpp"
 #include "daemon/alerting/rules/pace.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::replay {
@@ -22,8 +25,11 @@ Millis millis(SteadyTime time) {
 }  // namespace
 
 RulePlayer::RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings,
-                       const Focus* focus)
-    : groups_(std::move(groups)), settings_(std::move(settings)), focus_(focus) {
+                       const Focus* focus, OnAlerts on_alerts)
+    : groups_(std::move(groups)),
+      settings_(std::move(settings)),
+      focus_(focus),
+      on_alerts_(std::move(on_alerts)) {
   if (settings_.scrape_labels) index_.set_added(*settings_.scrape_labels);
   restart(0);
   store_.set_retention(std::max(Nanoseconds(1), rules::keep_history(store_, engine_)));
@@ -48,9 +54,17 @@ void RulePlayer::restart(Millis now) {
   }
   health_ = nullptr;
   since_ = now;
+  published_at_.reset();
   due_.clear();
   for (std::size_t i = 0; i < engine_.size(); ++i)
     due_.push_back({.at = now + std::min<Millis>(engine_.group(i).interval(), 1000), .last = 0});
+  engine_.verdict().on_causes(latest_causes_);
+  rules::publish_verdict(engine_, store_, SteadyTime(milliseconds(now)));
+}
+
+void RulePlayer::set_causes(causes::Causes causes) {
+  latest_causes_ = std::move(causes);
+  engine_.verdict().on_causes(latest_causes_);
 }
 
 void RulePlayer::observe(const RoundPtr& round) {
@@ -69,6 +83,8 @@ void RulePlayer::observe(const RoundPtr& round) {
   auto& target = targets_.try_emplace(round->target, round->target).first->second;
   store_.publish(part_in_focus(round));
   store_.publish(target.counters.count(*round));
+  if (engine_.verdict().on_round(*round)) hurry(rules::groups_of_verdict(engine_));
+  rules::publish_verdict(engine_, store_, round->finished);
   const auto update = target.seen.observe(*round, now);
   if (update.changed) health_ = nullptr;
   if (update.names) target.groups = engine_.groups_of(round->target, *update.names);
@@ -116,7 +132,9 @@ void RulePlayer::hurry(const std::vector<std::size_t>& groups) {
 /// Whether the daemon would have journalled something for this round.
 bool RulePlayer::has_changes(const Round& round) {
   const auto before = changes_.changes();
-  changes_.on_round(round);
+  auto events = changes_.on_round(round, engine_.verdict().problems_of(round.target));
+  if (focus_ == nullptr && journaled_.size() < kMaxEvents)
+    std::ranges::move(events, std::back_inserter(journaled_));
   return changes_.changes() != before;
 }
 
@@ -153,10 +171,19 @@ void RulePlayer::evaluate(std::size_t number, Millis at) {
       group.apply(rule, group.prepare(rule, *group.view(source), *health()));
   }
   write_series(group, group.finish());
+  if (on_alerts_) publish_alerts(at);
   if (engine_.transitions() == transitions_) return;
   transitions_ = engine_.transitions();
   for (auto& event : watch_.on_cycle(engine_, WallTime(milliseconds(at))))
     events_.push_back(std::move(event));
+}
+
+/// As in the daemon: after each transition, and otherwise at most once a second.
+void RulePlayer::publish_alerts(Millis at) {
+  if (published_at_ && at - *published_at_ < 1000 && engine_.transitions() == transitions_) return;
+  on_alerts_(engine_.view().alerts(at, Nanoseconds{}, published_), WallTime(milliseconds(at)),
+             !published_at_);
+  published_at_ = at;
 }
 
 /// Rules see what others wrote.

@@ -16,8 +16,8 @@ constexpr std::size_t kBytesOfFired = 600;
 }  // namespace
 
 RuleThread::RuleThread(std::vector<rules::RuleGroup> groups, const rules::GroupSettings& settings,
-                       const Focus* focus)
-    : player_(std::move(groups), settings, focus), thread_([this] { run(); }) {}
+                       const Focus* focus, OnAlerts on_alerts)
+    : player_(std::move(groups), settings, focus, std::move(on_alerts)), thread_([this] { run(); }) {}
 
 RuleThread::~RuleThread() {
   {
@@ -29,10 +29,10 @@ RuleThread::~RuleThread() {
   if (thread_.joinable()) thread_.join();
 }
 
-void RuleThread::observe(RoundPtr round) {
+void RuleThread::observe(RoundPtr round, std::optional<causes::Causes> causes) {
   const auto bytes = round ? fact_bytes(*round->facts) + std::span(round->samples).size_bytes() : 0;
   next_bytes_ += bytes;
-  next_.push_back(std::move(round));
+  next_.push_back({.round = std::move(round), .causes = std::move(causes)});
   if (next_.size() >= kAtOnce || next_bytes_ >= kBytesAtOnce) hand_over();
   // No round is read while one that is larger than a batch waits.
   if (bytes >= kBytesAtOnce) wait_until_played();
@@ -65,7 +65,7 @@ std::vector<Fired> RuleThread::finish() {
 }
 
 void RuleThread::run() {
-  std::vector<RoundPtr> playing;
+  std::vector<Step> playing;
   while (true) {
     {
       std::unique_lock lock(mutex_);
@@ -78,11 +78,12 @@ void RuleThread::run() {
     }
     changed_.notify_all();
     try {
-      for (auto& round : playing) {
+      for (auto& [round, causes] : playing) {
         if (!round) {
           player_.observe_restart();
           continue;
         }
+        if (causes) player_.set_causes(std::move(*causes));
         player_.observe(round);
         round.reset();
         for (const auto& event : player_.take_events()) book_.observe(event);

@@ -15,32 +15,40 @@ namespace qw::replay {
 class RuleThread {
  public:
   RuleThread(std::vector<rules::RuleGroup> groups, const rules::GroupSettings& settings,
-             const Focus* focus = nullptr);
+             const Focus* focus = nullptr, OnAlerts on_alerts = {});
   ~RuleThread();  ///< gives up what has not been played
   RuleThread(const RuleThread&) = delete;
   RuleThread& operator=(const RuleThread&) = delete;
 
-  /// In order of time. Waits while the rules are too far behind.
-  void observe(RoundPtr round);
+  /// In order of time. Waits while the rules are too far behind. `causes`: the new causes, if they have
+  /// changed.
+  void observe(RoundPtr round, std::optional<causes::Causes> causes = std::nullopt);
   void observe_restart() { observe(nullptr); }
   /// What fired, once all has been played.
   std::vector<Fired> finish();
+  /// Call it after finish().
+  std::vector<journal::Event> take_changes() { return player_.take_changes(); }
   /// An estimate of the memory that the rules have needed so far.
   std::size_t bytes() const { return bytes_; }
 
  private:
+  struct Step {
+    RoundPtr round;  ///< null: a restart
+    std::optional<causes::Causes> causes;
+  };
+
   void run();
   void hand_over();
   void wait_until_played();
 
   RulePlayer player_;
   FiredBook book_;
-  std::vector<RoundPtr> next_;  ///< not handed over yet
+  std::vector<Step> next_;  ///< not handed over yet
   std::size_t next_bytes_ = 0;
   std::atomic<std::size_t> bytes_ = 0;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::vector<RoundPtr> handed_;  ///< empty: the thread waits for more, or plays the last ones
+  std::vector<Step> handed_;  ///< empty: the thread waits for more, or plays the last ones
   bool playing_ = false;
   bool ends_ = false;
   std::exception_ptr failure_;  ///< not null: the thread has ended

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "daemon/alerting/causes/cause_series.hpp"
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
 #include "daemon/core/model/probe_counters.hpp"
 #include "probes/target.hpp"
@@ -23,6 +24,7 @@ Names recorded_metrics() {
   for (const auto* family : {&kProbeRounds, &kProbeRoundFailures, &kProbeMembersUnanswered}) add(family);
   for (const auto* family : probes::round_families()) add(family);
   for (const auto* family : causes::families()) add(family);
+  for (const auto* family : health::families()) add(family);
   return names;
 }
 
