@@ -1,110 +1,188 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
-"""The generator and the judge of the campaign of random faults."""
+"""The campaign's judge, and its model of Alertmanager."""
 
-import collections
+import pathlib
 import unittest
+from datetime import UTC, datetime
 
-from support.multi_host.campaign import judge, plan
+import yaml
+
+from replay.corpus_test import regressions
+from support.multi_host.campaign import grouping, judge
+from support.paths import ROOT
 
 MACHINES = {"node-1": "10.0.0.1", "node-2": "10.0.0.2", "node-3": "10.0.0.12"}
+OUTAGE = range(100, 480)
 
 
-def alert(description, severity="critical", cause="", fingerprint="a", **labels):
+def page(start, end, name="NoLeader", cause="", **labels):
+    """The notifications of one alert."""
+    labels = {"alertname": "Quorumwatch" + name, "severity": "critical", "target": "orders"} | labels
+    alert = {
+        "labels": {key: value for key, value in labels.items() if value},
+        "annotations": {"description": "10.0.0.1:5432 is down.", "cause": cause},
+    }
+    return [
+        {"at": at, "groupKey": str(labels), "alerts": [alert | {"status": status}]}
+        for at, status in ((start, "firing"), (end, "resolved"))
+        if at is not None
+    ]
+
+
+WARNING = page(400, 510, "HostUnreachable", severity="warning", target="", host="node-1")
+
+
+def cluster(failing=(), kind="write", machine="outside", **fields):
+    attempts = [(at, at + 0.1, at not in failing) for at in range(700)]
     return {
-        "status": "firing",
-        "fingerprint": fingerprint,
-        "labels": {"severity": severity, **labels},
-        "annotations": {"description": description, "cause": cause},
-    }
+        "machines": list(MACHINES),
+        "write_check": True,
+        "failover_seconds": 10,
+        "lost_writes": 0,
+        "lost_between": None,
+        "two_writers": [],
+        "clients": [{"kind": kind, "machine": machine, "attempts": attempts}],
+    } | fields
 
 
-def misses(*notifications, outage=range(0), still_firing=(), lost_writes=0, resource="host"):
-    """Of a run in which node-1 is broken from second 100 to 480. Each notification is (second, alert)."""
-    record = {
-        "plan": {"seed": 1, "write_check": True, "routine": None},
-        "began": 0,
-        "daemons_started": 0,
-        "recovered": 500,
-        "ended": 620,
-        "machines": MACHINES,
-        "faults": [
-            {
-                "resource": resource,
-                "mode": "dead",
-                "timing": "steady",
-                "machines": ["node-1"],
-                "began": 100,
-                "ended": 480,
-            }
-        ],
-        "clusters": {
-            "orders": {
-                "machines": list(MACHINES),
-                "attempts": [(at, at not in outage) for at in range(620)],
-                "lost_writes": lost_writes,
-            }
-        },
-        "still_firing": list(still_firing),
-        "notifications": [{"at": at, "alerts": [notification]} for at, notification in notifications],
-    }
-    return [miss.partition(":")[0] for miss in judge.judge(record).misses]
+def verdict(notifications, failing=(), fault=None, warning=WARNING, **fields):
+    """Of a run in which node-1 is broken from second 100 to 480. The cluster `other` is always healthy."""
+    dead_host = {"resource": "host", "mode": "dead", "target": "orders", "machines": ["node-1"], "traversed": True}
+    return judge.judge(
+        {
+            "began": 0,
+            "daemons_started": 0,
+            "recovered": 500,
+            "ended": 700,
+            "machines": MACHINES,
+            "routine": None,
+            "faults": [dead_host | {"began": 100, "ended": 480} | (fault or {})],
+            "clusters": {"orders": cluster(failing, **fields), "other": cluster()},
+            "notifications": notifications + warning,
+        }
+    )
 
 
-WARNING = (400, alert("Host node-1 is down. Affected targets: postgres orders.", "warning", host="node-1"))
+def misses(*arguments, **fields):
+    return [miss.kind for miss in verdict(*arguments, **fields).misses]
 
 
-class Judge(unittest.TestCase):
-    def test_a_warning_that_names_the_machine_is_enough_while_clients_are_served(self):
-        self.assertEqual(misses(WARNING), [])
-        self.assertEqual(misses(), ["no alert for the steady dead host"])
+def flapping(down, period):
+    return {at for at in OUTAGE if (at - OUTAGE.start) % period < down}
+
+
+class Outages(unittest.TestCase):
+    def test_a_page_that_stands_throughout_meets_every_goal(self):
+        result = verdict(page(122, 505), OUTAGE)
+        self.assertEqual(result.misses, [])
+        self.assertEqual((result.values["delay beyond failover"], result.values["resolution"]), ([12], [25]))
+        self.assertTrue(all(is_met for *_, is_met in judge.scores([result])))
+        self.assertFalse(all(is_met for *_, is_met in judge.scores([verdict(page(130, 505), OUTAGE)])))
+
+    def test_one_success_every_80_seconds_is_an_outage(self):
+        self.assertEqual(misses([], flapping(79, 80)), ["no page"])
+
+    def test_a_page_that_resolved_before_the_outage_does_not_count(self):
+        self.assertEqual(misses(page(20, 60), OUTAGE), ["no page", "false page"])
+
+    def test_a_page_after_the_outage_does_not_count(self):
+        self.assertEqual(misses(page(535, 560), OUTAGE), ["no page", "false page"])
+
+    def test_a_page_must_stand_until_the_outage_ends(self):
+        self.assertEqual(misses(page(120, 130), OUTAGE), ["page ended early"])
+        self.assertEqual(misses(page(120, 130) + page(140, 500), OUTAGE), ["page ended early", "several pages"])
+
+    def test_a_page_must_concern_the_cluster(self):
+        self.assertEqual(misses(page(120, 500, target="other"), OUTAGE), ["no page", "false page"])
+        self.assertEqual(misses(page(120, 500, "MonitorIsolated", target=""), OUTAGE), ["no page"])
+
+    def test_a_failure_must_page_30_seconds_after_the_failover_time_and_may_page_earlier(self):
+        self.assertEqual(misses([], range(100, 141)), ["no page"])
+        self.assertEqual(misses([], range(100, 140)), [])
+        self.assertEqual(misses(page(120, 160), range(100, 140)), [])
+
+    def test_intermittent_failure_must_page_above_a_quarter_of_the_time(self):
+        for down, period, expected in ((1, 3, ["no page"]), (20, 60, ["no page"]), (10, 60, []), (1, 5, [])):
+            with self.subTest(down=down, period=period):
+                self.assertEqual(misses([], flapping(down, period)), expected)
+
+    def test_a_page_ends_within_30_seconds_or_90_after_flapping(self):
+        self.assertEqual(misses(page(120, 511), OUTAGE), ["page ended late"])
+        self.assertEqual(misses(page(120, 570), flapping(20, 40)), [])
+        self.assertEqual(misses(page(120, 571), flapping(20, 40)), ["page ended late"])
+
+    def test_a_second_symptom_must_not_page_again(self):
+        self.assertEqual(misses(page(120, 500) + page(150, 500, "TargetDown"), OUTAGE), ["several pages"])
+
+    def test_a_client_on_a_member_permits_a_page_without_requiring_it(self):
+        self.assertEqual(misses([], OUTAGE, machine="node-2"), [])
+        self.assertEqual(misses(page(120, 500), OUTAGE, machine="node-2"), [])
+
+
+class OtherScores(unittest.TestCase):
+    def test_a_short_gap_excuses_no_later_page_and_no_other_cluster(self):
+        for start, target in ((400, "other"), (110, "other"), (400, "orders")):
+            self.assertEqual(misses(page(start, 450, target=target), range(100, 112)), ["false page"])
+
+    def test_a_diagnosis_with_a_healthy_machine_is_not_exact(self):
+        for cause in ("Hosts node-1, node-2 and node-3 are down.", "Host 10.0.0.12 is down."):
+            self.assertEqual(misses(page(120, 500, cause=cause), OUTAGE), ["blames a healthy machine"])
+        self.assertEqual(misses(page(120, 500, cause="Host node-1 is cut off from node-2 and node-3."), OUTAGE), [])
+
+    def test_every_message_counts_whatever_its_target(self):
+        firing, resolved = page(200, 500, "PacketLoss", severity="warning", target="mesh")
+        self.assertEqual(misses([firing] * 9 + [resolved]), ["too many messages"])
+
+    def test_a_lasting_fault_needs_an_alert_if_anything_passes_through_it(self):
+        self.assertEqual(misses([]), [])
+        self.assertEqual(misses([], warning=[]), ["no alert"])
+        self.assertEqual(misses([], warning=[], fault={"traversed": False}), [])
+
+    def test_a_blind_monitor_has_its_own_score(self):
+        result = verdict(page(160, 500, "MonitorIsolated", target=""))
+        self.assertEqual((result.misses, result.values["blind"]), ([], [True]))
+        self.assertEqual(misses(page(20, 50, "MonitorIsolated", target="")), ["false page"])
+
+    def test_lost_data_must_page_and_only_that_page_may_outlast_the_recovery(self):
+        loss = {"lost_writes": 50, "lost_between": [100, 150]}
+        self.assertEqual(misses([], **loss), ["no page for lost data"])
+        self.assertEqual(misses(page(130, None, "DivergedWrites"), **loss), [])
+        self.assertEqual(misses(page(130, None, "DivergedWrites")), ["false page", "still firing"])
+        self.assertEqual(misses([], warning=WARNING[:1]), ["still firing"])
+
+    def test_a_lasting_backlog_needs_an_alert(self):
+        self.assertEqual(misses([], OUTAGE, kind="consume"), ["no alert for a backlog"])
+        self.assertEqual(misses(page(230, 500, "ConsumerStopped"), OUTAGE, kind="consume"), [])
+        self.assertEqual(misses(page(230, 500, "TargetDown"), OUTAGE, kind="consume"), ["false page"])
+
+    def test_a_run_is_worse_with_another_miss_or_a_slower_page(self):
+        before = {"misses": ["no page: a"], "delay": 20}
+        self.assertEqual(regressions(before, {"misses": [], "delay": 25}), [])
         self.assertEqual(
-            misses((130, alert("10.0.0.1:5432 is down.", target="orders"))), ["paged although clients were served"]
+            regressions(before, {"misses": ["no page: a"] * 2, "delay": 26}),
+            ["no page: a", "delay: 26 s instead of 20 s"],
         )
 
-    def test_an_outage_or_a_loss_needs_a_page_for_its_cluster(self):
-        outage = range(100, 480)
-        self.assertEqual(misses((130, alert("10.0.0.1:5432 is down.", target="orders")), outage=outage), [])
-        self.assertEqual(misses(WARNING, outage=outage), ["no page for an outage of orders of 381 s"])
-        self.assertEqual(
-            misses((130, alert("node-1 is down.", target="other")), outage=outage),
-            ["no page for an outage of orders of 381 s"],
-        )
-        self.assertEqual(misses(WARNING, lost_writes=3), ["no page for 3 writes that orders lost in a split brain"])
 
-    def test_a_longer_address_is_another_machine(self):
-        wrong = alert("A member is down.", "warning", cause="Host 10.0.0.12 is down.", target="orders")
-        self.assertEqual(misses(WARNING, (410, wrong | {"fingerprint": "b"})), ["blames a healthy machine"])
+class ShippedGrouping(unittest.TestCase):
+    @staticmethod
+    def request(at, daemon, name="NoLeader", lasts=540):
+        start, end = (datetime.fromtimestamp(second, UTC).isoformat() for second in (at, at + lasts))
+        labels = {"alertname": "Quorumwatch" + name, "severity": "critical", "target": "orders", "daemon": daemon}
+        return {"at": start, "alerts": [{"labels": labels, "startsAt": start, "endsAt": end}]}
 
-    def test_only_notifications_with_a_new_alert_count(self):
-        self.assertEqual(misses(*[WARNING] * 3), [])
-        self.assertEqual(
-            misses(*((400, WARNING[1] | {"fingerprint": name}) for name in "abc")), ["3 notifications for orders"]
-        )
+    @staticmethod
+    def pages(*requests):
+        shipped = yaml.safe_load(pathlib.Path(ROOT, "deploy/alertmanager.yml").read_bytes())
+        return [(page.start, page.end) for page in judge.incidents_of(grouping.notifications(shipped, requests, 999))]
 
-    def test_only_a_report_of_lost_data_may_outlast_the_recovery(self):
-        page = (130, alert("2 kB were written only to node-1.", target="orders"))
-        self.assertEqual(misses(page, lost_writes=1, still_firing=[page[1]]), [])
-        self.assertEqual(misses(WARNING, still_firing=[WARNING[1]]), ["still firing"])
+    def test_two_daemons_share_a_page_until_both_have_resolved_it(self):
+        first = self.request(0, "a"), self.request(50, "a", lasts=0)
+        second = self.request(4, "b", "TargetDown"), self.request(100, "b", "TargetDown", lasts=0)
+        self.assertEqual(self.pages(*first, *second), [(2, 102)])
 
-
-class Generator(unittest.TestCase):
-    def test_a_seed_determines_its_plan(self):
-        self.assertEqual(plan.draw(7), plan.draw(7))
-        self.assertNotEqual(plan.draw(7).clusters, plan.draw(8).clusters)
-
-    def test_the_plans_cover_every_fault_system_and_routine(self):
-        plans = [plan.draw(seed) for seed in range(2000)]
-        faults = [fault for drawn in plans for fault in drawn.faults]
-        self.assertEqual(
-            {(fault.resource, fault.mode) for fault in faults},
-            {(resource, mode) for resource, modes in plan.MODES.items() for mode in modes},
-        )
-        self.assertEqual({fault.system for fault in faults}, set(plan.SYSTEMS))
-        self.assertEqual({drawn.routine for drawn in plans}, {None, *plan.ROUTINES})
-        self.assertTrue(all(fault.system in drawn.clusters for drawn in plans for fault in drawn.faults))
-        shares = collections.Counter(len(drawn.faults) for drawn in plans)
-        for count in (0, 2):
-            self.assertAlmostEqual(shares[count] / len(plans), 0.2, delta=0.03)
+    def test_a_split_brain_pages_again_and_the_pages_of_a_dead_daemon_expire(self):
+        self.assertEqual(self.pages(self.request(0, "a"), self.request(10, "a", "SplitBrain")), [(2, 542), (12, 552)])
 
 
 if __name__ == "__main__":

@@ -1,275 +1,368 @@
-"""Scores a run from its record. The judge knows an alert only by its severity, time, target and the machines in its text."""
+"""Compares the notifications of a run with what its clients experienced. README.md defines the scores."""
 
+import collections
 import dataclasses
-import itertools
+import math
 import re
 import statistics
+from typing import Any, NamedTuple
 
-# A longer gap between two successful requests of a client must page.
-OUTAGE_SECONDS = 90
-# Up to this gap, with at most this share of the time lost in gaps, clients count as served.
-SERVED_GAP_SECONDS, SERVED_LOST_SHARE = 10, 0.2
-# The time to the page is measured for gaps of at least this length.
-TIMED_GAP_SECONDS = 30
-# Alertmanager may send a notification this long after its alert began.
-DELIVERY_SECONDS = 60
-# If the test's own process woke up this late, the daemons and the servers were starved too.
-SPOILING_STALL_SECONDS = 1.5
-# The share of the CPU, over a minute, from which servers respond slowly without a fault.
-SPOILING_LOAD = 0.95
+from support.multi_host.campaign import outages
+
+Json = dict[str, Any]
+# A page for a short failure may arrive this long after it: a probe interval, an evaluation and the delivery.
+LATE_PAGE_SECONDS = 15
+# A client can notice a recovery this much later than the daemon, because its last attempt has to time out.
+CLIENT_DELAY_SECONDS = 5
+# Warnings wait five minutes, and alerts about consumers up to three.
+LASTING_FAULT_SECONDS, LASTING_BACKLOG_SECONDS = 360, 210
+# Asynchronous replication loses the last writes in any failover. Losing those of this many seconds must page.
+LOSS_SECONDS = 10
+# Alertmanager can delay a warning by this much.
+WARNING_DELAY_SECONDS = 60
+# A page and a warning, each with one update and its resolution.
+MOST_MESSAGES = 6
+
+_BLIND = {"MonitorIsolated", "ProbingBlocked", "NotificationsFail"}
+_LOST_DATA = {
+    *("SplitBrain", "SplitBrainAcrossDaemons", "GroupSplit", "MetadataSplit", "DivergedWrites", "MemberDiverged"),
+    *("ClusterReset", "ClusterIdentitySplit", "EpochRegression", "MessagesLost", "TopicTruncated", "CanaryLost"),
+}
+# Risks to data that clients cannot observe, and the faulty resources that make each of them real.
+_RISKS = {
+    "DiskFault": {"disk"},
+    "IsolatedLeader": {"link", "path", "port"},
+    "MetadataSplit": {"link", "path", "port", "host", "process"},
+    **{name: {"clock"} for name in ("ClockSkewed", "ClocksApart", "HostClockSkewed")},
+}
+# The parts of a cause that name its witnesses, or that leave open which side is at fault.
+_WITNESSES = r"quorumwatch on \S+|(cut off from|with its peers on|either its own) .*?(\. |$)"
 _WORDS = {
     "resolver": r"DNS|resolve",
     "account": r"(?i)login|log in|password|authenticat|token|WRONGPASS|access denied|ACL not found",
     "wiped": r"(?i)identity|lost|empty|reset|data is missing",
+    "consumer": r"(?i)consum|backlog",
+    "connections": r"(?i)connection|clients",
 }
-_ABOUT_LOST_DATA = r"(?i)written only|were lost|has lost its (data|log)|data is missing|identity|diverge|reset"
+
+
+class Miss(NamedTuple):
+    kind: str
+    subject: str
+    detail: str
+
+    def __str__(self) -> str:
+        return f"{self.kind}: {self.subject}: {self.detail}"
 
 
 @dataclasses.dataclass
 class Verdict:
-    seed: int
-    write_check: bool
-    must_page: list = dataclasses.field(default_factory=list)  # for each outage or loss, whether it paged
-    alerted: list = dataclasses.field(default_factory=list)  # for each lasting fault
-    named: list = dataclasses.field(default_factory=list)  # for each fault that notified
-    counts: list = dataclasses.field(default_factory=list)  # of notifications, for each cluster that had any
-    seconds_to_page: list = dataclasses.field(default_factory=list)
-    false_page: bool = False
-    wrong_diagnoses: int = 0
-    still_firing: int | None = None  # None if the clusters did not recover
-    misses: list = dataclasses.field(default_factory=list)
+    misses: list[Miss] = dataclasses.field(default_factory=list)
+    # For each score, one value for each outage, fault or page. A check has the values true and false.
+    values: dict[str, list[float]] = dataclasses.field(default_factory=lambda: collections.defaultdict(list))
 
 
-def is_spoiled(record):
-    return record["longest_stall"] > SPOILING_STALL_SECONDS or record.get("highest_load", 0) > SPOILING_LOAD
+def _text(alert: Json, *annotations: str) -> str:
+    hosts = [alert["labels"].get(key, "") for key in ("host", "peer")]
+    return " ".join([*hosts, *(alert["annotations"].get(key, "") for key in annotations)]).strip()
 
 
-def gaps_of(record, cluster):
-    """(start, end) between the successful requests."""
-    began, ended = record["began"], record["ended"]
-    return list(
-        itertools.pairwise([began, *(at for at, served in cluster["attempts"] if served and began < at < ended), ended])
-    )
+def _name(alert: Json) -> str:
+    return str(alert["labels"]["alertname"]).removeprefix("Quorumwatch")
 
 
-def _text(alert, *annotations):
-    return " ".join(
-        [
-            *(alert["labels"].get(key, "") for key in ("host", "peer")),
-            *(alert["annotations"].get(key, "") for key in annotations),
-        ]
-    ).strip()
+def _subject(alert: Json) -> str:
+    return str(alert["labels"].get("target") or alert["labels"].get("host") or "the daemon")
 
 
-def _brief(alert):
-    return " ".join(alert["annotations"].get("description", "").split())[:140]
+def _concerns(alert: Json, cluster: str) -> bool:
+    if "target" in alert["labels"]:
+        return _subject(alert) == cluster
+    return re.search(rf"(?<![\w-]){re.escape(cluster)}(?![\w-])", _text(alert, "description", "effects")) is not None
+
+
+@dataclasses.dataclass
+class Incident:
+    """What a receiver opens for the first notification of a group, and closes when none of its alerts fires."""
+
+    start: float
+    end: float = math.inf
+    alerts: list[Json] = dataclasses.field(default_factory=list)
+
+    @property
+    def names(self) -> set[str]:
+        return {_name(alert) for alert in self.alerts}
+
+    @property
+    def is_page(self) -> bool:
+        return any(alert["labels"].get("severity") == "critical" for alert in self.alerts)
+
+    def concerns(self, cluster: str) -> bool:
+        return not self.names <= _BLIND and any(_concerns(alert, cluster) for alert in self.alerts)
+
+
+def incidents_of(notifications: list[Json]) -> list[Incident]:
+    incidents: list[Incident] = []
+    standing: dict[str, Incident] = {}
+    for notification in sorted(notifications, key=lambda notification: notification["at"]):
+        key, at = notification["groupKey"], notification["at"]
+        if firing := [alert for alert in notification["alerts"] if alert["status"] == "firing"]:
+            if key not in standing:
+                standing[key] = Incident(at)
+                incidents.append(standing[key])
+            standing[key].alerts += firing
+        elif key in standing:
+            standing.pop(key).end = at
+    return incidents
 
 
 class _Judge:
-    def __init__(self, record):
-        self._record, self._faults = record, record["faults"]
-        self.verdict = Verdict(record["plan"]["seed"], record["plan"]["write_check"])
-        self._sent = [
-            (notification["at"], alert)
-            for notification in record["notifications"]
-            for alert in notification["alerts"]
-            if alert["status"] == "firing"
-        ]
-        self._pages = [(at, alert) for at, alert in self._sent if alert["labels"].get("severity") == "critical"]
-        self._lost_data = any(cluster["lost_writes"] for cluster in record["clusters"].values()) or any(
-            fault["mode"] == "wiped" for fault in self._faults
-        )
+    def __init__(self, record: Json) -> None:
+        self._record, self._faults, self._clusters = record, record["faults"], record["clusters"]
+        self._incidents = incidents_of(record["notifications"])
+        self._pages = [incident for incident in self._incidents if incident.is_page]
+        self.verdict = Verdict()
 
-    def _machines_in(self, text):
-        return {
-            name
-            for name, address in self._record["machines"].items()
-            if re.search(rf"\b({name}|{re.escape(address)})(?!\d)", text)
-        }
-
-    @staticmethod
-    def _concerns(alert, cluster):
-        target = alert["labels"].get("target")
-        return target == cluster if target else re.search(rf"\b{cluster}\b", _text(alert, "description")) is not None
-
-    def _first_page(self, name, start, end):
-        return min(
-            (at for at, alert in self._pages if self._concerns(alert, name) and start <= at <= end + DELIVERY_SECONDS),
-            default=None,
-        )
-
-    def outages(self):
-        for name, cluster in self._record["clusters"].items():
-            for start, end in gaps_of(self._record, cluster):
-                start = max(start, self._record["daemons_started"])
-                # A page that was sent before the outage and still stands is enough.
-                paged = self._first_page(name, self._record["began"], end) if end - start > TIMED_GAP_SECONDS else None
-                if paged and paged >= start:
-                    self.verdict.seconds_to_page.append(paged - start)
-                if end - start > OUTAGE_SECONDS:
-                    self._require(
-                        self.verdict.must_page, paged, f"no page for an outage of {name} of {end - start:.0f} s"
-                    )
-            if cluster["lost_writes"]:
-                paged = self._first_page(name, self._record["began"], self._record["ended"])
-                self._require(
-                    self.verdict.must_page,
-                    paged,
-                    f"no page for {cluster['lost_writes']} writes that {name} lost in a split brain",
-                )
-
-    def _require(self, results, holds, miss):
-        results.append(bool(holds))
+    def _check(self, score: str, holds: bool, miss: Miss) -> None:
+        self.verdict.values[score].append(holds)
         if not holds:
             self.verdict.misses.append(miss)
 
-    def _points_at(self, fault, text, whole):
+    def _period(self, start: float, end: float) -> str:
+        began = self._record["began"]
+        return f"from {start - began:.0f} s" + (f" to {end - began:.0f} s" if end < math.inf else "")
+
+    def _describe(self, *incidents: Incident) -> str:
+        return ", ".join(f"{'+'.join(sorted(one.names))} {self._period(one.start, one.end)}" for one in incidents)
+
+    def _failures(self, name: str, **wanted: str) -> list[outages.Period]:
+        clients = [client for client in self._clusters[name]["clients"] if wanted.items() <= client.items()]
+        first = max(self._record["began"], self._record["daemons_started"])
+        return outages.failures(clients, first, self._record["ended"])
+
+    def _data_harmed_at(self, name: str) -> float:
+        cluster = self._clusters[name]
+        times = [start for start, _ in cluster["two_writers"]]
+        times += [cluster["lost_between"][0]] if cluster["lost_writes"] else []
+        times += [
+            fault["began"]
+            for fault in self._faults
+            if fault["target"] == name and fault["mode"] in ("wiped", "mistaken")
+        ]
+        return float(min(times, default=math.inf))
+
+    def _reports_lost_data(self, page: Incident) -> bool:
+        return bool(page.names & _LOST_DATA) and any(
+            page.concerns(name) and self._data_harmed_at(name) < page.end for name in self._clusters
+        )
+
+    def score_outages(self, name: str) -> None:
+        cluster = self._clusters[name]
+        found = outages.find(self._failures(name, kind="write", machine="outside"), cluster["failover_seconds"])
+        for outage in found:
+            pages = [
+                page
+                for page in self._pages
+                if page.concerns(name) and page.start <= outage.end + LATE_PAGE_SECONDS and page.end > outage.start
+            ]
+            detail = f"outage {self._period(outage.start, outage.end)}; pages: {self._describe(*pages) or 'none'}"
+            if outage.must_page:
+                self._score_coverage(name, outage, [page for page in pages if page.start <= outage.end], detail)
+            # Lost data is separate damage, whose page has a period of its own.
+            if pages := [page for page in pages if not self._reports_lost_data(page)]:
+                self._check("one page", len(pages) == 1, Miss("several pages", name, detail))
+                watched_until = min([self._record["ended"], *(one.start for one in found if one.start > outage.end)])
+                self._score_resolution(name, outage, max(page.end for page in pages), watched_until, detail)
+
+    def _score_coverage(self, name: str, outage: outages.Outage, pages: list[Incident], detail: str) -> None:
+        cluster = self._clusters[name]
+        score = "paged with the check" if cluster["write_check"] else "paged without the check"
+        if not pages:
+            self._check(score, False, Miss("no page", name, detail))
+            return
+        start, end = outages.merged((page.start, page.end) for page in pages)[0]
+        self._check(score, end >= outage.end - CLIENT_DELAY_SECONDS, Miss("page ended early", name, detail))
+        if start >= outage.start:
+            self.verdict.values["delay"].append(start - outage.start)
+            self.verdict.values["delay beyond failover"].append(
+                max(0, start - outage.start - cluster["failover_seconds"])
+            )
+
+    def _score_resolution(
+        self, name: str, outage: outages.Outage, end: float, watched_until: float, detail: str
+    ) -> None:
+        # The cluster has not recovered while a client on a member's machine still fails.
+        recovery = next(last for _, last in self._failures(name, kind="write") if last >= outage.end)
+        seconds = max(0, min(end, watched_until) - recovery)
+        is_late = seconds > outage.recovery_seconds
+        if is_late or end <= watched_until:
+            self.verdict.values["resolution after flapping" if outage.is_flapping else "resolution"].append(seconds)
+            self._check("resolved", not is_late, Miss("page ended late", name, detail))
+
+    def score_lost_data(self, name: str) -> None:
+        cluster = self._clusters[name]
+        periods = [*cluster["two_writers"], *([cluster["lost_between"]] if cluster["lost_writes"] else [])]
+        if starts := [start for start, end in periods if end - start >= LOSS_SECONDS]:
+            paged = any(page.concerns(name) and page.end > min(starts) for page in self._pages)
+            detail = f"{cluster['lost_writes']} lost writes, {len(cluster['two_writers'])} periods with two writers"
+            self._check("lost data", paged, Miss("no page for lost data", name, detail))
+
+    def score_consumers(self, name: str) -> None:
+        for start, end in self._failures(name, kind="consume"):
+            if end - start > LASTING_BACKLOG_SECONDS:
+                alerted = any(one.concerns(name) and one.start <= end and one.end > start for one in self._incidents)
+                self._check("consumers", alerted, Miss("no alert for a backlog", name, self._period(start, end)))
+
+    def _is_harmed(self, name: str, page: Incident, faults: list[Json]) -> bool:
+        """Whether clients were failing, or data was at risk, when the page arrived."""
+        machines = set(self._clusters[name]["machines"])
+        is_about_consumers = any(alert.startswith(("Consumer", "Queue", "Retention")) for alert in page.names)
+        failed = self._failures(name) if is_about_consumers else self._failures(name, kind="write")
+        down = {
+            machine
+            for fault in faults
+            if fault["mode"] in ("dead", "frozen")
+            and (fault["resource"] in ("host", "link") or (fault["resource"] == "process" and fault["target"] == name))
+            for machine in fault["machines"]
+        }
+        return (
+            any(start <= page.start <= end + LATE_PAGE_SECONDS for start, end in outages.bursts(failed))
+            or self._reports_lost_data(page)
+            or len(machines) / 2 < len(down & machines) < len(machines)
+        )
+
+    def score_pages(self) -> None:
+        for page in self._pages:
+            faults = [one for one in self._faults if one["began"] <= page.start <= one["ended"] + LATE_PAGE_SECONDS]
+            resources = {fault["resource"] for fault in faults}
+            is_justified = any(resources & _RISKS.get(name, set()) for name in page.names) or any(
+                page.concerns(name) and self._is_harmed(name, page, faults) for name in self._clusters
+            )
+            # TargetDown is also the released alert for a login that all members reject.
+            blind_names = _BLIND | ({"TargetDown"} if resources & {"account", "resolver"} else set())
+            if faults and not is_justified and page.names <= blind_names:
+                self.verdict.values["blind"].append(True)
+            else:
+                self._check(
+                    "justified", is_justified, Miss("false page", _subject(page.alerts[0]), self._describe(page))
+                )
+
+    def _machines_in(self, text: str) -> set[str]:
+        machines = self._record["machines"].items()
+        return {name for name, address in machines if re.search(rf"\b({name}|{re.escape(address)})(?!\d)", text)}
+
+    def _points_at(self, fault: Json, text: str, whole: bool) -> bool:
         if words := _WORDS.get(fault["resource"]) or _WORDS.get(fault["mode"]):
             return re.search(words, text) is not None
+        # The name of the cluster is enough for a fault in all of its processes.
+        if fault["resource"] == "process" and set(fault["machines"]) == set(
+            self._clusters[fault["target"]]["machines"]
+        ):
+            return fault["target"] in text
         found = set(fault["machines"]) & self._machines_in(text)
         return found == set(fault["machines"]) if whole else bool(found)
 
-    def faults(self):
-        for fault in self._faults:
-            name = f"the {fault['timing']} {fault['mode']} {fault['resource']}"
-            during = [alert for at, alert in self._sent if fault["began"] <= at <= fault["ended"] + DELIVERY_SECONDS]
-            about = [
-                alert for alert in during if self._points_at(fault, _text(alert, "cause", "description"), whole=False)
-            ]
-            # Beside another fault, an alert counts only for the fault that it points at.
-            raised = during if len(self._faults) == 1 else about
-            if fault["timing"] != "brief":
-                self._require(self.verdict.alerted, raised, f"no alert for {name}")
-            if raised:
-                self._require(
-                    self.verdict.named,
-                    any(self._points_at(fault, _text(alert, "cause", "description"), whole=True) for alert in about),
-                    f"no notification names {name} ({', '.join(fault['machines'])})",
-                )
+    def score_fault(self, fault: Json) -> None:
+        name, machines = f"{fault['mode']} {fault['resource']}", ", ".join(fault["machines"])
+        texts = [
+            _text(alert, "cause", "description")
+            for notification in self._record["notifications"]
+            if fault["began"] <= notification["at"] <= fault["ended"] + WARNING_DELAY_SECONDS
+            for alert in notification["alerts"]
+            if alert["status"] == "firing"
+        ]
+        # Beside another fault, an alert counts only for the fault that it points at.
+        if len(self._faults) > 1:
+            texts = [text for text in texts if self._points_at(fault, text, whole=False)]
+        observed_seconds = fault["ended"] - max(fault["began"], self._record["daemons_started"])
+        if fault["traversed"] and observed_seconds >= LASTING_FAULT_SECONDS:
+            self._check("alerted", bool(texts), Miss("no alert", name, machines))
+        if texts:
+            self._check("named", self._points_at(fault, " ".join(texts), whole=True), Miss("not named", name, machines))
 
-    def diagnoses(self):
-        wrong = set()
-        for _, alert in self._sent:
-            labelled, cause = _text(alert), alert["annotations"].get("cause", "")
-            for claim, context in ((labelled, _text(alert, "description")), (cause, cause)):
-                if self._machines_in(claim) and not any(
-                    self._points_at(fault, claim if fault["machines"] else context, whole=False)
-                    for fault in self._faults
-                ):
-                    wrong.add(" ".join(context.split())[:140])
-        if self._record["plan"]["routine"]:
-            return  # A server that is restarted on purpose is rightly reported as not running.
-        self.verdict.wrong_diagnoses = len(wrong)
-        self.verdict.misses += [f"blames a healthy machine: {text}" for text in sorted(wrong)]
+    def score_diagnoses(self) -> None:
+        events = [*self._faults, *filter(None, [self._record["routine"]])]
+        faulty = {machine for event in events for machine in event["machines"]}
+        wrong, has_diagnosis = "", False
+        for alert in (alert for incident in self._incidents for alert in incident.alerts):
+            # Only in an alert about a cause does the label `host` blame that host.
+            is_cause = "target" not in alert["labels"] and _name(alert) not in _BLIND and "cause" in alert["labels"]
+            claim = _text(alert, "cause") if is_cause else alert["annotations"].get("cause", "")
+            blamed = self._machines_in(re.sub(_WITNESSES, "", claim))
+            has_diagnosis |= bool(blamed)
+            wrong = claim if blamed - faulty else wrong
+        if has_diagnosis:
+            self._check("exact", not wrong, Miss("blames a healthy machine", "diagnosis", wrong))
 
-    def _was_served(self, cluster):
-        gaps = [end - start for start, end in gaps_of(self._record, cluster)]
-        lost = sum(gap for gap in gaps if gap > SERVED_GAP_SECONDS / 2)
-        return max(gaps) <= SERVED_GAP_SECONDS and lost <= SERVED_LOST_SHARE * sum(gaps)
+    def score_messages(self) -> None:
+        counts = collections.Counter(_subject(message["alerts"][0]) for message in self._record["notifications"])
+        for subject, count in counts.items():
+            per_fault = count / max(1, len(self._faults))
+            self.verdict.values["messages"].append(per_fault)
+            self._check("few messages", per_fault <= MOST_MESSAGES, Miss("too many messages", subject, str(count)))
 
-    def _is_at_risk(self):
-        """Data was lost, a clock was wrong, the daemon was blind, or a cluster had faults on two of its three machines."""
-        lasting = [fault for fault in self._faults if fault["timing"] != "brief"]
-        hit = [set(fault["machines"][:1]) for fault in lasting]
-        return (
-            self._lost_data
-            or any(fault["resource"] in ("clock", "resolver", "account") for fault in lasting)
-            or any(
-                len(set().union(*hit) & set(cluster["machines"])) > 1 for cluster in self._record["clusters"].values()
-            )
-        )
-
-    def false_pages(self):
-        if self._pages and not self._is_at_risk() and all(map(self._was_served, self._record["clusters"].values())):
-            self.verdict.false_page = True
-            self.verdict.misses.append(f"paged although clients were served: {_brief(self._pages[0][1])}")
-
-    def counts(self):
-        for name in self._record["clusters"]:
-            seen, count = set(), 0
-            for notification in self._record["notifications"]:
-                new = {
-                    alert["fingerprint"]
-                    for alert in notification["alerts"]
-                    if alert["status"] == "firing" and self._concerns(alert, name)
-                } - seen
-                seen |= new
-                seen -= {alert["fingerprint"] for alert in notification["alerts"] if alert["status"] == "resolved"}
-                count += bool(new)
-            if count:
-                self.verdict.counts.append(count / max(1, len(self._faults)))
-            if count > 2 * max(1, len(self._faults)):
-                self.verdict.misses.append(f"{count} notifications for {name}")
-
-    def leftovers(self):
-        if self._record["recovered"] is None:
-            return
-        left = {
-            _brief(alert)
-            for alert in self._record["still_firing"]
-            if alert["labels"].get("severity") in ("critical", "warning")
-            and not (self._lost_data and re.search(_ABOUT_LOST_DATA, _text(alert, "description")))
-        }
-        self.verdict.still_firing = len(left)
-        self.verdict.misses += [f"still firing: {text}" for text in sorted(left)]
+    def score_leftovers(self) -> None:
+        """Covers the pages that belong to no outage, and the warnings."""
+        for incident in self._incidents if self._record["recovered"] else ():
+            allowed = outages.RECOVERY_AFTER_FLAPPING_SECONDS + (0 if incident.is_page else WARNING_DELAY_SECONDS)
+            is_late = min(incident.end, self._record["ended"]) > self._record["recovered"] + allowed
+            if is_late and not self._reports_lost_data(incident):
+                self.verdict.misses.append(Miss("still firing", _subject(incident.alerts[0]), self._describe(incident)))
 
 
-def judge(record):
+def judge(record: Json) -> Verdict:
     evaluation = _Judge(record)
-    for score in (
-        evaluation.outages,
-        evaluation.faults,
-        evaluation.false_pages,
-        evaluation.diagnoses,
-        evaluation.counts,
-        evaluation.leftovers,
-    ):
-        score()
+    for name in record["clusters"]:
+        evaluation.score_outages(name)
+        evaluation.score_lost_data(name)
+        evaluation.score_consumers(name)
+    for fault in record["faults"]:
+        evaluation.score_fault(fault)
+    evaluation.score_pages()
+    evaluation.score_diagnoses()
+    evaluation.score_messages()
+    evaluation.score_leftovers()
     return evaluation.verdict
 
 
-def scores(verdicts):
-    """The rows (score, result, whether it meets its goal)."""
+def scores(verdicts: list[Verdict]) -> list[tuple[str, str, bool]]:
+    """Returns the rows (score, result, whether it meets its goal)."""
 
-    def share(results, goal):
+    def values(score: str) -> list[float]:
+        return sorted(value for verdict in verdicts for value in verdict.values[score])
+
+    def share(score: str, goal: float = 1) -> tuple[str, bool]:
+        results = values(score)
         return f"{sum(results)} of {len(results)}", sum(results) >= goal * len(results)
 
-    def joined(field, condition=lambda _: True):
-        return [value for verdict in verdicts if condition(verdict) for value in getattr(verdict, field)]
+    def spread(score: str, *goals: float) -> tuple[str, bool]:
+        """The goals are for the median, the 90th percentile and the maximum."""
+        if not (results := values(score)):
+            return "none", True
+        figures = statistics.median(results), results[math.ceil(0.9 * len(results)) - 1], results[-1]
+        text = "median {:.0f}, 90% within {:.0f}, at most {:.0f}".format(*figures)
+        return f"{text} ({len(results)})", all(figure <= goal for figure, goal in zip(figures, goals, strict=False))
 
-    counts, delays = joined("counts") or [0], joined("seconds_to_page")
-    recovered = [verdict.still_firing for verdict in verdicts if verdict.still_firing is not None]
-    false_pages, wrong = (
-        sum(verdict.false_page for verdict in verdicts),
-        sum(verdict.wrong_diagnoses for verdict in verdicts),
-    )
+    pages = values("justified")
     return [
+        ("Outages with a page that stood until recovery, with the write check", *share("paged with the check")),
+        ("The same without the write check", *share("paged without the check", 0)),
+        ("Seconds to the receiver, beyond the failover time", *spread("delay beyond failover", 15, 30)),
+        ("The same from the start of the outage", *spread("delay")),
         (
-            "Outages and lost writes that paged, with the write check",
-            *share(joined("must_page", lambda result: result.write_check), 1),
+            "Pages although clients were served and no data was at risk",
+            f"{pages.count(False)} of {len(pages)}",
+            all(pages),
         ),
-        ("The same without the write check", *share(joined("must_page", lambda result: not result.write_check), 0)),
-        ("Lasting faults that raised an alert", *share(joined("alerted"), 1)),
-        (
-            "Runs that paged although clients were served and nothing was at risk",
-            f"{false_pages} of {len(verdicts)}",
-            false_pages == 0,
-        ),
-        ("Faults whose notifications name the faulty resource", *share(joined("named"), 0.9)),
-        ("Diagnoses that blame a healthy machine", str(wrong), wrong == 0),
-        (
-            "Notifications for each fault and cluster",
-            f"median {statistics.median(counts):g}, at most {max(counts):g}",
-            statistics.median(counts) <= 1 and max(counts) <= 2,
-        ),
-        (
-            "Seconds from the start of an outage to the page",
-            f"median {statistics.median(delays):.0f} of {len(delays)}" if delays else "no outage",
-            not delays or statistics.median(delays) < 30,
-        ),
-        (
-            "Alerts that still fire 2 minutes after recovery",
-            f"{sum(recovered)} in {len(recovered)} runs",
-            sum(recovered) == 0,
-        ),
+        ("Pages about a blind monitor", str(len(values("blind"))), True),
+        ("Paged outages with exactly one page", *share("one page")),
+        ("Pages that ended within 30 s of recovery, or 90 s after flapping", *share("resolved")),
+        ("Seconds from recovery to the end of the page", *spread("resolution")),
+        ("The same after flapping", *spread("resolution after flapping")),
+        ("Losses of data and split brains that paged", *share("lost data")),
+        ("Lasting backlogs that raised an alert", *share("consumers")),
+        ("Lasting faults that raised an alert", *share("alerted")),
+        ("Faults whose notifications name the faulty resource", *share("named", 0.9)),
+        ("Runs whose diagnoses blame only faulty machines", *share("exact")),
+        ("Messages for each fault and target or host", *spread("messages", math.inf, math.inf, MOST_MESSAGES)),
     ]
