@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "daemon/app/commands/discover/proc_tables.hpp"
+#include "daemon/app/commands/discover/server_settings.hpp"
 #include "daemon/app/commands/discover/settings.hpp"
 
 namespace {
@@ -52,6 +53,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       break;
     case 'e':
       if (const auto read = read_etcd_file(text)) hold(!read->contains("password"));
+      break;
+    case 's':
+      for (const auto& host : ServerSettings(text).hosts("routes")) hold(host.empty() || is_host(host));
+      for (const auto port : ServerSettings(text).ports("port")) hold(port != 0);
       break;
     case 'u':
       if (const auto url = read_url(text); url && url->place.port && !url->place.host.empty())

@@ -127,6 +127,11 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
   add_others(servers, members, out);
   out.usable = !members.list.empty();
   out.entries.push_back(std::move(members));
+  const auto& settings = servers.front()->settings;
+  const auto timeout = parse_uint64(value_of(settings, "tickTime")).value_or(0) *
+                       parse_uint64(value_of(settings, "syncLimit")).value_or(0);
+  if (!servers.front()->peers.empty() && timeout > 0 && timeout <= 3'600'000)
+    out.entries.push_back({.key = "election_timeout", .text = fmt::format("{}ms", timeout)});
   if (with_tls) out.entries.push_back(tls_of(*with_tls, files));
   return out;
 }

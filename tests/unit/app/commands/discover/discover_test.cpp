@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
+#include <algorithm>
+
 #include "config/document.hpp"
 #include "tests/unit/app/commands/discover/tree.hpp"
 
@@ -29,7 +31,9 @@ std::map<std::string, std::vector<std::string>> targets(const std::string& print
     for (const auto& problem : problems.take()) ADD_FAILURE() << problem.print() << "\n" << printed;
     return out;
   }
-  for (const auto* target : document.root()->entries.at(1).value->items) {
+  const auto list = std::ranges::find_if(document.root()->entries,
+                                         [](const auto& entry) { return entry.key == "targets"; });
+  for (const auto* target : list->value->items) {
     const auto id = target->entries.at(0).value->text + "/" + target->entries.at(1).value->text;
     out[id] = {};
     for (const auto& entry : target->entries) {
@@ -651,6 +655,64 @@ TEST(Discover, AnApiServerIsLeftToItsUser) {
       {.pid = 5, .comm = "kube-apiserver", .args = {"kube-apiserver"}, .sockets = {every_address(6443)}});
   EXPECT_THAT(tree.printed(), HasSubstr("probes kubernetes"));
   EXPECT_FALSE(targets(tree.printed()).contains("kubernetes/kube-apiserver members"));
+}
+
+TEST(Discover, ServersOnOtherPortsAreFoundButAgentsAreNot) {
+  const Tree tree;
+  tree.file("/etc/patroni.yml", "postgresql:\n  listen: 0.0.0.0:5432\nrestapi:\n  listen: 0.0.0.0:4443\n");
+  tree.add({.pid = 5,
+            .comm = "patroni",
+            .args = {"python3", "/usr/bin/patroni", "/etc/patroni.yml"},
+            .sockets = {every_address(2222), every_address(4443)}});
+  tree.add({.pid = 6, .comm = "mongod", .args = {"mongod"}, .sockets = {every_address(30000)}});
+  tree.add({.pid = 7,
+            .comm = "nats-server",
+            .args = {"nats-server", "-m", "9222"},
+            .sockets = {every_address(5222), every_address(9222)}});
+  tree.add({.pid = 8, .comm = "vault", .args = {"vault", "agent"}, .sockets = {every_address(8100)}});
+  tree.add({.pid = 9, .comm = "consul", .args = {"consul", "agent"}, .sockets = {every_address(8500)}});
+  const auto printed = tree.printed();
+  auto found = targets(printed);
+  EXPECT_EQ(found["patroni/patroni members"], Values{"10.0.0.1:4443"}) << printed;
+  EXPECT_EQ(found["mongodb/mongod members"], Values{"10.0.0.1:30000"});
+  EXPECT_EQ(found["nats/nats-server members"], Values{"10.0.0.1:9222"});
+  EXPECT_FALSE(found.contains("vault/vault") || found.contains("consul/consul"));
+}
+
+TEST(Discover, MemberListsAreReadWithoutTheirSecrets) {
+  const Tree tree;
+  tree.file(
+      "/etc/nats.conf",
+      "cluster {\n routes = [\n  nats://u:hunter2@db-1:6222\n  nats://u:hunter2@[fd00::2]:6222\n ]\n}\n");
+  tree.file("/etc/consul.json",
+            R"({"retry_join": ["10.0.0.2", "provider=aws secret=hunter2"], "encrypt": "hunter2"})");
+  tree.add({.pid = 6,
+            .comm = "nats-server",
+            .args = {"nats-server", "-c", "/etc/nats.conf"},
+            .sockets = {every_address(4222), every_address(8222)}});
+  tree.add({.pid = 7,
+            .comm = "consul",
+            .args = {"consul", "-config-file=/etc/consul.json", "-retry-join", "c3", "-ui"},
+            .sockets = {every_address(8300), every_address(8500)}});
+  const auto printed = tree.printed();
+  auto found = targets(printed);
+  EXPECT_EQ(found["nats/nats-server members"], (Values{"10.0.0.1:8222", "[fd00::2]:8222"})) << printed;
+  EXPECT_EQ(found["consul/consul members"], (Values{"10.0.0.1:8500", "10.0.0.2:8500", "c3:8500"}));
+  EXPECT_THAT(printed, Not(HasSubstr("hunter2")));
+}
+
+TEST(Discover, GaleraListsItsMembers) {
+  for (const auto* const address : {"00000000", "0100007F"}) {
+    const Tree tree;
+    tree.file("/etc/mysql/mariadb.conf.d/60-galera.cnf",
+              "wsrep_cluster_address = \"gcomm://10.0.0.1,10.0.0.2:4567,db-3?pc.wait_prim=no\"\n");
+    tree.add({.pid = 5,
+              .comm = "mariadbd",
+              .args = {"mariadbd"},
+              .sockets = {{.address = address, .port = 3306}}});
+    EXPECT_THAT(tree.printed(), AllOf(HasSubstr("10.0.0.1:3306"), HasSubstr("10.0.0.2:3306"),
+                                      HasSubstr("db-3:3306"), Not(HasSubstr("127.0.0.1:3306"))));
+  }
 }
 
 }  // namespace
