@@ -13,6 +13,8 @@ using Mode = Resource::Mode;
 /// From here on, probes and heartbeats time out. On a better path, a timeout has some other cause.
 constexpr double kSevereLoss = 0.2;
 constexpr double kSevereRttSeconds = 0.4;
+/// A server that works for this long beside a full or hung file system probably does not use it.
+constexpr Nanoseconds kFileSystemHarmsWithin = std::chrono::minutes(5);
 
 bool is_remote(const Observation& observation) {
   return !observation.host.empty() && observation.observer != observation.host;
@@ -84,7 +86,11 @@ Dependencies::Dependencies(std::span<const Observation* const> observations, con
       auto& last = last_alive_.try_emplace(resource.first, observation->at).first->second;
       last = std::max(last, observation->at);
     }
-    if (is_disk_evidence(*observation)) evident_.insert({.type = Type::disk, .first = observation->host});
+    if (is_disk_evidence(*observation)) {
+      auto& until = disk_explains_until_[observation->host];
+      const bool is_by_server = !observation->member.empty();
+      until = std::max(until, is_by_server ? SteadyTime::max() : observation->since + kFileSystemHarmsWithin);
+    }
     const bool drops_large = observation->step == Step::large_echo && observation->failed();
     if (!drops_large && !is_degraded(*observation)) continue;
     found.clear();
@@ -164,6 +170,13 @@ void Dependencies::add_if_evident(std::vector<Resource> resources, std::vector<R
   out.insert(out.end(), resources.begin(), resources.end());
 }
 
+void Dependencies::add_disk(std::string_view host, const Observation& failure,
+                            std::vector<Resource>& out) const {
+  const auto until = disk_explains_until_.find(host);
+  if (until != disk_explains_until_.end() && failure.since <= until->second)
+    out.push_back({.type = Type::disk, .first = host});
+}
+
 std::vector<Resource> Dependencies::degraded_network(const Observation& failure) const {
   std::vector<Resource> out;
   add_network(failure, Mode::some, out);
@@ -185,7 +198,7 @@ std::vector<Resource> Dependencies::suspects_of_probe(const Observation& failure
   // The disk can stop a server or make it hang, but the kernel still accepts connections and replies to
   // packets.
   if (failure.step != Step::echo && (is_refused || failure.step != Step::connect))
-    add_if_evident({{.type = Type::disk, .first = failure.host}}, out);
+    add_disk(failure.host, failure, out);
   if (is_refused) {
     // The refusal itself proves that the host is running, unless the host is shutting down or booting.
     out.push_back({.type = Type::host, .first = failure.host});
@@ -208,8 +221,8 @@ std::vector<Resource> Dependencies::suspects_of_report(const Observation& failur
     const bool may_stall = resource.mode == Mode::some && failure.outcome == Outcome::stalled;
     if (may_stall || measured_.contains(resource)) out.push_back(resource);
   }
-  add_if_evident(
-      {{.type = Type::disk, .first = failure.observer}, {.type = Type::disk, .first = failure.host}}, out);
+  add_disk(failure.observer, failure, out);
+  add_disk(failure.host, failure, out);
   if (failure.outcome == Outcome::stalled) {
     out.push_back(presumed_disk(failure.observer));
     // Heartbeats do not show that a replica applies what it receives.
@@ -236,7 +249,7 @@ std::vector<Resource> Dependencies::suspects_of(const Observation& failure) cons
       return {{.type = Type::clock, .first = failure.host}};
     case Step::write:
       // A full file system that no member uses is no fault of a cluster.
-      if (!failure.member.empty()) add_if_evident({{.type = Type::disk, .first = failure.host}}, out);
+      if (!failure.member.empty()) add_disk(failure.host, failure, out);
       break;
     case Step::large_echo:
       add_network(failure, Mode::large, out);

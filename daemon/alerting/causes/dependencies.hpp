@@ -37,6 +37,8 @@ class Dependencies {
   void add_cut_suspects(const Observation& failure, std::vector<Resource>& out) const;
   /// Adds the resources that have direct evidence of a fault.
   void add_if_evident(std::vector<Resource> resources, std::vector<Resource>& out) const;
+  /// Adds the disk of `host` if it is reported as faulty, and servers did not go on working with that fault.
+  void add_disk(std::string_view host, const Observation& failure, std::vector<Resource>& out) const;
   std::vector<Resource> degraded_network(const Observation& failure) const;
   std::vector<Resource> suspects_of_probe(const Observation& failure) const;
   std::vector<Resource> suspects_of_report(const Observation& failure) const;
@@ -49,8 +51,10 @@ class Dependencies {
   void find_shared_stalls(std::span<const Observation* const> observations);
 
   const Site* site_;
-  std::set<Resource> evident_;   ///< disks, and degraded links and paths that harm connections
+  std::set<Resource> evident_;   ///< degraded links and paths that harm connections
   std::set<Resource> measured_;  ///< all degraded links and paths
+  /// By host: its disk can explain the failures that began until this time.
+  std::map<std::string_view, SteadyTime> disk_explains_until_;
   std::map<std::string_view, SteadyTime> last_alive_;
   std::map<std::string_view, SteadyTime> last_replicated_;  ///< by member
   std::set<Resource> stalling_;                             ///< disks and paths, without direct evidence

@@ -48,6 +48,34 @@ void keep_known_link(Diagnosis& diagnosis, const Causes& before) {
   if (known != diagnosis.suspects.end()) diagnosis.suspects = {*known};
 }
 
+/// A hung disk stops only the servers that write to it. If no process of the host responds, and none has
+/// reported its disk, nothing points to the disk.
+bool is_hung_host(const Finding& finding, std::span<const Observation* const> observations,
+                  const Site& site) {
+  const auto& host = finding.cause.host;
+  const Resource reported_disk{.type = Resource::Type::disk, .first = host};
+  if (finding.cause.kind != Kind::disk_fault || host == site.own ||
+      std::ranges::count(finding.suspects, reported_disk) > 0)
+    return false;
+  const auto since = std::ranges::max(finding.failures, {}, &Observation::since)->since;
+  return std::ranges::none_of(observations, [&](const Observation* seen) {
+    // The kernel replies to the mesh's pings.
+    const bool responds =
+        seen->host == host && seen->step == Step::request && !seen->failed() && seen->system != "nodes";
+    const bool reports = seen->origin == host || (seen->observer == host && seen->failed());
+    return (responds || reports) && (site.single_round || seen->at >= since);
+  });
+}
+
+void blame_hung_host(Finding& finding) {
+  auto& cause = finding.cause;
+  cause.kind = Kind::host_unreachable;
+  cause.summary =
+      fmt::format("Host {} seems to hang: its servers accept connections, but none responds.", cause.host);
+  const auto disk = std::ranges::find(finding.suspects, Resource::Type::disk, &Resource::type);
+  finding.suspects.push_back({.type = Resource::Type::host, .first = disk->first});
+}
+
 bool is_path_fault(const Finding& finding) {
   return finding.cause.kind == Kind::link_fault && !finding.cause.peer.empty() &&
          std::ranges::count(finding.suspects, Resource::Type::disk, &Resource::type) == 0;
@@ -152,6 +180,7 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
     if (!cause) continue;
     auto& finding = findings.emplace_back(std::move(*cause), std::move(diagnosis.failures));
     for (const auto& suspect : diagnosis.suspects) finding.suspects.push_back(suspect.resource);
+    if (is_hung_host(finding, observations, site)) blame_hung_host(finding);
     // With too few hosts to show that the daemon is isolated, only its failed lookups are certain.
     if (finding.cause.kind == Kind::resolver_failing)
       finding.suspects.push_back({.type = Resource::Type::resolver});

@@ -169,6 +169,12 @@ bool is_blind(const Cause& cause, const TargetState& target, const Affected& aff
   return cause.kind == Kind::monitor_isolated || 2 * failing > target.members.size();
 }
 
+/// Servers also stop or hang for other reasons, and the daemon does not know which file systems they use.
+bool is_confirmed_disk_fault(const Finding& finding) {
+  return finding.cause.kind == Kind::disk_fault &&
+         std::ranges::count(finding.failures, Step::write, &Observation::step) > 0;
+}
+
 bool leads_on_host(const TargetState& target, const Affected& affected) {
   return std::ranges::any_of(target.members, [&affected](const MemberState& member) {
     return member.standing.leads && std::ranges::binary_search(affected.members, member.name);
@@ -198,7 +204,7 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
       affected.blind =
           (reaches[i].blinds() || reaches[i].hides(*target)) && is_blind(cause, *target, affected);
       cause.critical = cause.critical || affected.blind ||
-                       (cause.kind == Kind::disk_fault && leads_on_host(*target, affected));
+                       (is_confirmed_disk_fault(findings[i]) && leads_on_host(*target, affected));
       explained.insert(affected.members.begin(), affected.members.end());
       explained.insert(affected.dependents.begin(), affected.dependents.end());
       hits.push_back(&affected);

@@ -156,28 +156,47 @@ Outcome disk_outcome(std::string_view kind) {
   return kind == "stalled" ? Outcome::disk_stalled : Outcome::disk_failed;
 }
 
-/// The signals' and the host's results are readings, which have the server's reason.
+std::string_view label_of(const Reading& reading, std::string_view name) {
+  const auto found = std::ranges::find(reading.labels, name, &Labels::Pair::first);
+  return found == reading.labels.end() ? std::string_view() : std::string_view(found->second);
+}
+
+/// The signals' results are readings, which have the server's reason.
 void read_disks(TargetState& target, const Round& round) {
   for (const auto& reading : round.facts->readings) {
-    const auto label = [&reading](std::string_view name) {
-      const auto found = std::ranges::find(reading.labels, name, &Labels::Pair::first);
-      return found == reading.labels.end() ? std::string_view() : std::string_view(found->second);
-    };
-    const auto family = reading.family->name;
-    if (family == metric::kMemberDiskFault) {
-      auto* const member = target.find(label("member"));
-      if (member == nullptr) continue;
-      member->disk.note(disk_outcome(label("kind")), round);
-      member->disk.detail = reading.detail;
-    }
-    const bool is_full = reading.value == 0 && (family == metric::kHostFilesystemAvailableBytes ||
-                                                family == metric::kHostFilesystemAvailableInodes);
-    const bool is_stalled = reading.value == 1 && family == metric::kHostFilesystemStalled;
-    if ((!is_full && !is_stalled) || target.file_system.at == round.started) continue;
-    target.file_system.note(is_full ? Outcome::disk_full : Outcome::disk_stalled, round);
-    target.file_system.detail = label("name");
+    if (reading.family->name != metric::kMemberDiskFault) continue;
+    auto* const member = target.find(label_of(reading, "member"));
+    if (member == nullptr) continue;
+    member->disk.note(disk_outcome(label_of(reading, "kind")), round);
+    member->disk.detail = reading.detail;
   }
-  if (target.file_system.at != round.started) target.file_system = {};
+}
+
+void read_file_systems(TargetState& target, const Round& round) {
+  std::map<std::string_view, Outcome> outcomes;
+  for (const auto& reading : round.facts->readings) {
+    const auto family = reading.family->name;
+    if (!family.starts_with("quorumwatch_host_filesystem_")) continue;
+    const auto mount = label_of(reading, "name");
+    const bool is_space =
+        family == metric::kHostFilesystemAvailableBytes || family == metric::kHostFilesystemAvailableInodes;
+    // A mount that has just begun to hang has no reading of its space.
+    if (is_space || target.file_systems.contains(mount)) outcomes.try_emplace(mount, Outcome::succeeded);
+    if (is_space && reading.value == 0) outcomes[mount] = Outcome::disk_full;
+    if (family == metric::kHostFilesystemStalled && reading.value == 1)
+      outcomes[mount] = Outcome::disk_stalled;
+  }
+  std::erase_if(target.file_systems, [&](const auto& entry) { return !outcomes.contains(entry.first); });
+
+  target.file_system = {};
+  for (const auto& [mount, outcome] : outcomes) {
+    const bool is_faulty = outcome != Outcome::succeeded;
+    if (is_faulty && !target.file_systems.contains(mount)) continue;
+    auto& report = target.file_systems[std::string(mount)];
+    report.note(outcome, round);
+    report.detail = mount;
+    if (is_faulty && report.streak.since >= target.file_system.streak.since) target.file_system = report;
+  }
 }
 
 /// Each streak is extended below, once for each member.
@@ -239,6 +258,9 @@ void extend_other_streaks(MemberState& member, const RoundFlags& flags, bool own
   const bool loses_few =
       static_cast<double>(path.received) >= static_cast<double>(path.sent) * (1 - kHarmfulLoss / 2);
   member.clean_path.note(path.sent > 0 && loses_few && !path.slow && !path.lossy, round);
+  // A server that exits because its disk is full cannot report that any more.
+  const bool has_exited = member.down && !member.unreachable;
+  if (has_exited && member.disk.outcome == Outcome::disk_full) member.disk.at = round.started;
   for (auto* const report : {&member.large_packets, &member.disk}) {
     if (report->streak && round.started - report->at > kReportKept) *report = {};
   }
@@ -343,6 +365,7 @@ bool TargetState::update(const Round& round) {
   read_clocks(*this, round);
   read_paths(*this, round);
   read_disks(*this, round);
+  read_file_systems(*this, round);
   const auto flags = read_reports(*this, round);
 
   // Members of a cluster are probed over TCP, whereas NTP and DNS servers have no connection to accept.

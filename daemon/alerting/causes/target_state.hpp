@@ -32,7 +32,9 @@ struct TargetState {
   bool is_split = false;       ///< it has a split brain, or writes that one has left behind
   bool lacks_members = false;  ///< for a quorum or a commit; read only while a member has a problem
   std::map<std::pair<std::string, std::string>, Reign> reigns;  ///< by member and scope
-  Reported file_system;  ///< the worst one of the daemon's own host; only a `host` target has it
+  /// By mount point; only a `host` target has them. One that has never been seen healthy is left out.
+  std::map<std::string, Reported, std::less<>> file_systems;
+  Reported file_system;  ///< the one that failed last
 
   /// Returns whether a streak ended, began or was confirmed by this round.
   bool update(const Round& round);

@@ -20,11 +20,15 @@ constexpr double kPagingLoss = 0.2;
 /// A replica whose connection is cut stalls only until its timeout, which is 60 s in PostgreSQL and Redis.
 constexpr Nanoseconds kCutIsNoticed = std::chrono::seconds(90);
 
-/// Two significant digits, so that measurement noise does not change the summary.
+/// Rounds to `digits` significant digits, so that measurement noise does not change the summary.
+std::string approximately(double seconds, int digits) {
+  const double size = std::max(std::abs(seconds), 1e-6);
+  const double step = size >= 600 ? 60 : std::pow(10.0, std::floor(std::log10(size)) + 1 - digits);
+  return "about " + spoken_duration(std::round(size / step) * step);
+}
+
 std::string offset_in_words(double seconds) {
-  const double step = std::pow(10.0, std::floor(std::log10(std::max(std::abs(seconds), 1e-6))) - 1);
-  return fmt::format("{} {}", spoken_duration(std::round(seconds / step) * step),
-                     seconds > 0 ? "ahead" : "behind");
+  return approximately(seconds, 2) + (seconds > 0 ? " ahead" : " behind");
 }
 
 bool is_by_daemon(const Observation& observation) {
@@ -305,6 +309,8 @@ class Wording {
             ? fmt::format("The network path between {} {}.", ends_of(*path), state)
             : fmt::format("The network link of {} {}.",
                           link->first.empty() ? "quorumwatch" : fmt::format("host {}", link->first), state);
+    if (const auto* slow = first([](const Observation& failure) { return failure.outcome == Outcome::slow; }))
+      cause.summary += fmt::format(" The round-trip time is {}.", approximately(slow->value, 1));
     cause.critical = any([](const Observation& failure) {
       return failure.outcome == Outcome::lossy && failure.value > kPagingLoss;
     });

@@ -32,7 +32,9 @@ std::string Claims::subject() const {
   if (cause_->kind == Kind::resolver_failing) return name(Defect::resolver);
   if (cause_->kind == Kind::login_rejected) return name(Defect::account);
   if (cause_->kind == Kind::clock_skewed) return name(Defect::clock);
-  if (cause_->kind == Kind::disk_fault) return name(Defect::disk_full);
+  // In the model, only a disk makes all servers of a host hang.
+  if (cause_->kind == Kind::disk_fault || cause_->summary.contains("seems to hang"))
+    return name(Defect::disk_full);
   if (!cause_->member.empty()) return "process " + cause_->member;
   if (cause_->summary.contains("gets no response from"))
     return *std::ranges::find_if(listed, [](const auto& suspect) { return suspect.starts_with("port "); });

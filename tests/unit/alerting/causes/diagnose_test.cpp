@@ -105,5 +105,23 @@ TEST_F(Naming, APathThatMayBeADiskIsNotJoinedWithABlockedPort) {
   EXPECT_THAT(summaries(), Contains(HasSubstr("Host b gets no response from c:3")));
 }
 
+TEST_F(Naming, AFrozenMachineIsNoDiskFault) {
+  for (const auto* member : {"b:1", "b:2"}) probe("a", member, Step::request, Outcome::timed_out);
+  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("Host b seems to hang")));
+  EXPECT_EQ(findings().at(0).cause.kind, Kind::host_unreachable);
+  probe("a", "b:3", Step::request, Outcome::succeeded);
+  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("Its disk may hang")));
+}
+
+TEST_F(Naming, ASlowPathHasItsRoundTripTime) {
+  probe("a", "b:1", Step::echo, Outcome::slow).value = 0.612;
+  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("The round-trip time is about 600 ms.")));
+}
+
+TEST_F(Naming, AClockOffsetHasNoFalsePrecision) {
+  probe("a", "b:1", Step::clock, Outcome::skewed).value = 53 * 60 + 14;
+  EXPECT_THAT(summaries(), ElementsAre("The clock of host b is about 53 min ahead."));
+}
+
 }  // namespace
 }  // namespace qw::causes

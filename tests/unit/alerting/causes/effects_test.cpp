@@ -77,7 +77,7 @@ void check_against_model(const SimulatedCase& simulated, Index daemon, const Cau
   const bool joins_paths = cause.summary.contains("several network paths");
   for (const auto& fault : {simulated.faults.first, simulated.faults.second}) {
     // A disk can stop any server on its host, although it stops only some in the model.
-    if (resource_of(site, fault) != subject || cause.kind == Kind::disk_fault) continue;
+    if (resource_of(site, fault) != subject || subject.starts_with("disk ")) continue;
     for (const auto& name : affected.obstructed) {
       const auto member = std::ranges::find(site.members, name, &Member::name);
       if (member == site.members.end()) continue;

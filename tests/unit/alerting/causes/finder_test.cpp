@@ -503,7 +503,7 @@ TEST_F(Estate, ASkewedClockNeedsAMajorityAndExplainsARejectedCertificate) {
   outlier = true;
   run(2);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host b is 5 min.* behind."));
+              testing::MatchesRegex("The clock of host b is about 5 min.* behind."));
   EXPECT_THAT(explained(), ElementsAre("b:1", "b:2", "one", "two"));
 }
 
@@ -517,7 +517,8 @@ TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
   EXPECT_THAT(found(), IsEmpty());
   own_host_ = "a";
   run(1);
-  EXPECT_THAT(finder_.causes().at(0).summary, testing::MatchesRegex("The clock of host a is 5 min.* ahead."));
+  EXPECT_THAT(finder_.causes().at(0).summary,
+              testing::MatchesRegex("The clock of host a is about 5 min.* ahead."));
   EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
 }
 
@@ -632,6 +633,66 @@ TEST_F(Estate, OnceNeedsOnlyOneRound) {
   fail_host("c");
   const std::vector<Round> rounds{round_of("one"), round_of("two")};
   EXPECT_EQ(find_in(rounds).at(0).summary, "Host c is unreachable.");
+}
+
+/// The daemon's host runs the leader of "one", and a replica of "two".
+class EstateWithDisk : public Estate {
+ protected:
+  EstateWithDisk() {
+    own_host_ = "a";
+    clusters_["two"] = {"b:2", "a:2", "c:2"};
+    more_ = [this](const std::string& member, Round& round, Samples&) {
+      static constexpr auto kFree = gauge(metric::kHostFilesystemAvailableBytes),
+                            kFault = gauge(metric::kMemberDiskFault);
+      if (member == "a:1") round.facts->readings.push_back({&kFree, {{"name", "/data"}}, free_bytes_});
+      if (member == reports_full_)
+        round.facts->readings.push_back({&kFault, {{"kind", "full"}, {"member", member}}, 1});
+    };
+  }
+  void stop_replica() {
+    failures_["a:2"] = ErrorKind::refused;
+    run(20);
+  }
+  void fill_for(int rounds) {
+    run(2);
+    free_bytes_ = 0;
+    run(rounds);
+  }
+
+  double free_bytes_ = 100;
+  std::string reports_full_;
+};
+
+TEST_F(EstateWithDisk, AFileSystemThatWasAlwaysFullExplainsNothing) {
+  free_bytes_ = 0;
+  run(3);
+  stop_replica();
+  EXPECT_THAT(found(), ElementsAre("process_unresponsive a:2"));
+}
+
+TEST_F(EstateWithDisk, AFileSystemThatFilledLongAgoExplainsNothing) {
+  fill_for(100);
+  stop_replica();
+  EXPECT_THAT(found(), ElementsAre("process_unresponsive a:2"));
+}
+
+TEST_F(EstateWithDisk, AFileSystemThatHasJustFilledOnlyWarns) {
+  fill_for(3);
+  stop_replica();
+  ASSERT_THAT(found(), ElementsAre("disk_fault a"));
+  EXPECT_FALSE(finder_.causes().front().critical);
+}
+
+TEST_F(EstateWithDisk, AServersOwnReportPagesUntilThatServerRecovers) {
+  reports_full_ = "a:2";
+  run(3);
+  stop_replica();
+  ASSERT_THAT(found(), ElementsAre("disk_fault a"));
+  EXPECT_TRUE(finder_.causes().front().critical);
+  reports_full_.clear();
+  failures_.clear();
+  run(20);
+  EXPECT_THAT(found(), IsEmpty());
 }
 
 }  // namespace
