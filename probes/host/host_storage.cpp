@@ -53,6 +53,26 @@ std::string read_proc_table(const std::string& path) {
   return text;
 }
 
+/// The device number of a btrfs mount belongs to no block device, so only its source identifies the disk.
+void resolve_devices(std::vector<wire::Mount>& mounts,
+                     const std::map<std::string, wire::DiskActivity>& disks) {
+  const auto is_unresolved = [&disks](const wire::Mount& mount) {
+    return mount.source.starts_with("/dev/") && !disks.contains(mount.device);
+  };
+  if (std::ranges::none_of(mounts, is_unresolved)) return;
+
+  std::map<std::string, std::string> by_source;
+  for (const auto& [device, disk] : disks) {
+    by_source["/dev/" + disk.name] = device;
+    if (!disk.name.starts_with("dm-")) continue;
+    const auto name = read_proc_table("/sys/block/" + disk.name + "/dm/name");
+    by_source["/dev/mapper/" + name.substr(0, name.find('\n'))] = device;
+  }
+  for (auto& mount : mounts) {
+    if (is_unresolved(mount)) mount.device = by_source[mount.source];
+  }
+}
+
 }  // namespace
 
 std::span<const MetricFamily* const> HostStorage::families() {
@@ -88,6 +108,7 @@ Task<void> HostStorage::refresh(SteadyTime deadline) {
   co_await async::run_borrowed(pool_, [&] {
     mounts = wire::parse_mounts(read_proc_table(proc_ + "/self/mountinfo"));
     disks = wire::parse_disk_activity(read_proc_table(proc_ + "/diskstats"));
+    resolve_devices(mounts, disks);
     oom_kills_ = wire::parse_oom_kills(read_proc_table(proc_ + "/vmstat"));
   });
 

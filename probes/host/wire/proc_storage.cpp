@@ -56,7 +56,7 @@ std::vector<Mount> parse_mounts(std::string_view text) {
         std::ranges::count(options, "ro") > 0 || std::ranges::count(options, "emergency_ro") > 0;
     auto& known = by_device[mount[2]];
     if (known.path.empty() || path.size() < known.path.size())
-      known = {std::move(path), std::string(mount[2]), read_only};
+      known = {std::move(path), std::string(mount[2]), read_only, std::string(system[1])};
   }
 
   std::vector<Mount> out;
@@ -68,15 +68,20 @@ std::vector<Mount> parse_mounts(std::string_view text) {
 }
 
 std::map<std::string, DiskActivity> parse_disk_activity(std::string_view text) {
-  constexpr std::size_t kReads = 3, kWrites = 7, kInFlight = 11;
+  constexpr std::size_t kReads = 3, kWrites = 7, kInFlight = 11, kDiscards = 14, kFlushes = 18;
   std::map<std::string, DiskActivity> out;
   for (const auto line : split(text, '\n')) {
     const auto columns = proc_columns(line);
     if (columns.size() <= kInFlight) continue;
     const auto reads = parse_uint64(columns[kReads]), writes = parse_uint64(columns[kWrites]);
     const auto in_flight = parse_uint64(columns[kInFlight]);
-    if (reads && writes && in_flight)
-      out[fmt::format("{}:{}", columns[0], columns[1])] = {*reads + *writes, *in_flight};
+    if (!reads || !writes || !in_flight) continue;
+    DiskActivity disk{
+        .completed = *reads + *writes, .in_flight = *in_flight, .name = std::string(columns[2])};
+    for (const auto column : {kDiscards, kFlushes}) {
+      if (column < columns.size()) disk.completed += parse_uint64(columns[column]).value_or(0);
+    }
+    out[fmt::format("{}:{}", columns[0], columns[1])] = std::move(disk);
   }
   return out;
 }

@@ -14,13 +14,15 @@ struct Mount {
   std::string device;  ///< "MAJOR:MINOR"
   /// Of the file system itself. A sandbox makes its own mounts read-only, which does not count.
   bool read_only = false;
+  std::string source = {};  ///< "/dev/sda1"
 };
 /// From /proc/self/mountinfo: each file system that stores data, once, at its shortest path.
 std::vector<Mount> parse_mounts(std::string_view text);
 
 struct DiskActivity {
-  std::uint64_t completed = 0;  ///< reads and writes
+  std::uint64_t completed = 0;  ///< reads, writes, discards and flushes
   std::uint64_t in_flight = 0;
+  std::string name = {};  ///< "sda1"
 };
 /// From /proc/diskstats, by "MAJOR:MINOR".
 std::map<std::string, DiskActivity> parse_disk_activity(std::string_view text);

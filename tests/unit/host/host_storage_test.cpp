@@ -100,5 +100,20 @@ TEST_F(HostFileSystems, AHungMountBlocksNeitherTheRoundNorOtherMounts) {
   release.set_value();
 }
 
+TEST_F(HostFileSystems, ABtrfsDeviceIsStalledUnlessItCompletesDiscardsOrFlushes) {
+  std::ofstream(proc_.path("self/mountinfo")) << "1 0 0:56 / / rw - btrfs /dev/sda1 rw\n";
+  HostStorage storage({.net = net_, .clock = clock_}, proc_.path(""), &full);
+  const auto stalled_with = [&](int discards, int flushes) {
+    std::ofstream(proc_.path("diskstats"))
+        << "8 1 sda1 1 0 0 0 7 0 0 0 4 0 0 " << discards << " 0 0 0 " << flushes << " 0\n";
+    poll(storage);
+    return value("filesystem_stalled", "/");
+  };
+  stalled_with(1, 1);
+  EXPECT_EQ(stalled_with(2, 1), 0);
+  EXPECT_EQ(stalled_with(2, 2), 0);
+  EXPECT_EQ(stalled_with(2, 2), 1);
+}
+
 }  // namespace
 }  // namespace qw::probes
