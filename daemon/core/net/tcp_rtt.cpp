@@ -25,10 +25,12 @@ Result<TcpRtt> read_info(tcp::socket& socket) {
   }
   if (info.tcpi_rtt == 0)
     return fail(ErrorKind::internal, "the kernel reported no round-trip time for the handshake");
+  const std::size_t header = (info.tcpi_options & TCPI_OPT_TIMESTAMPS) != 0 ? 32 : 20;
   return TcpRtt{.rtt = std::chrono::microseconds(info.tcpi_rtt),
                 .retransmits = info.tcpi_total_retrans,
                 .sent = {},
-                .received = {}};
+                .received = {},
+                .segment_bytes = header + info.tcpi_snd_mss};
 }
 
 }  // namespace

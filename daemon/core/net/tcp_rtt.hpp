@@ -12,6 +12,8 @@ struct TcpRtt {
   std::uint32_t retransmits = 0;  ///< SYNs that were lost: the round trip is then of the last one
   SteadyTime sent;                ///< when connecting began
   SteadyTime received;            ///< when we heard that it had succeeded
+  /// The largest TCP segment that the peer and the path allow, including its header.
+  std::size_t segment_bytes = 0;
 };
 
 /// Connects and closes again at once; with `reset` by a RST, which leaves no TIME_WAIT here but looks like an

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/core/base/random.hpp"
+#include "daemon/core/net/tcp_rtt.hpp"
 #include "probes/network/nodes/wire/stamp.hpp"
 
 namespace qw::probes {
@@ -15,6 +16,7 @@ constexpr std::size_t kLargestTestedMtu = 1500;
 /// Fits the smallest MTU of IPv4 hosts (576), and shows that the reflector accepts padding.
 constexpr std::size_t kControlPayload = 512;
 constexpr unsigned kPacketsOfRetest = 3;
+constexpr Nanoseconds kMssKept = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -48,7 +50,17 @@ Task<std::optional<LargePackets::Replies>> LargePackets::exchange(std::size_t si
   co_return replies;
 }
 
-Task<std::optional<Observation>> LargePackets::check(SteadyTime deadline) {
+Task<void> LargePackets::read_tcp_mtu(std::uint16_t port, SteadyTime deadline) {
+  const auto now = std::chrono::steady_clock::now();
+  if (port == 0 || now < next_handshake_) co_return;
+  const asio::ip::tcp::endpoint peer(to_.address(), port);
+  const auto handshake =
+      co_await net::measure_tcp_rtt(executor_, peer, /*reset=*/false, now + (deadline - now) / 3);
+  next_handshake_ = now + (handshake ? kMssKept : kMssKept / 4);
+  if (handshake) tcp_mtu_ = handshake->segment_bytes + (to_.address().is_v6() ? 40 : 20);
+}
+
+Task<std::optional<Observation>> LargePackets::check(SteadyTime deadline, std::uint16_t tcp_port) {
   if (!socket_) {
     auto opened = net::DatagramSocket::open(executor_, {.local = net::Endpoint(to_.protocol(), 0),
                                                         .transmit_stamps = false,
@@ -59,7 +71,9 @@ Task<std::optional<Observation>> LargePackets::check(SteadyTime deadline) {
     if (!opened) co_return std::nullopt;
     socket_ = std::move(*opened);
   }
-  const auto mtu = std::min(socket_->path_mtu().value_or(0), kLargestTestedMtu);
+  if (has_lost_) co_await read_tcp_mtu(tcp_port, deadline);
+  const auto route_mtu = std::min(socket_->path_mtu().value_or(0), kLargestTestedMtu);
+  const auto mtu = std::min(route_mtu, tcp_mtu_.value_or(route_mtu));
   const std::size_t headers = to_.address().is_v6() ? 48 : 28;
   if (mtu <= kControlPayload + headers) co_return std::nullopt;
 
@@ -68,6 +82,7 @@ Task<std::optional<Observation>> LargePackets::check(SteadyTime deadline) {
   if (replies && replies->large == 0)
     replies = co_await exchange(mtu - headers, kPacketsOfRetest, kPacketsOfRetest, deadline);
   if (!replies || (replies->large == 0 && replies->control < kPacketsOfRetest)) co_return std::nullopt;
+  if (mtu == route_mtu) has_lost_ = replies->large == 0;
   co_return Observation{.member = member_,
                         .step = Step::large_echo,
                         .outcome = replies->large > 0 ? Outcome::succeeded : Outcome::timed_out,

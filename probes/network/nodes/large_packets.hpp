@@ -15,7 +15,8 @@ class LargePackets {
   LargePackets(asio::any_io_executor executor, std::string member, net::Endpoint to);
 
   /// Nothing if the result is unclear, for example because smaller padded packets are lost too.
-  Task<std::optional<Observation>> check(SteadyTime deadline);
+  /// `tcp_port` is an open port of the peer, or 0. If the path clamps the MSS, that size is tested instead.
+  Task<std::optional<Observation>> check(SteadyTime deadline, std::uint16_t tcp_port = 0);
 
  private:
   struct Replies {
@@ -25,11 +26,15 @@ class LargePackets {
   /// reply.
   Task<std::optional<Replies>> exchange(std::size_t size, unsigned large, unsigned control,
                                         SteadyTime deadline);
+  Task<void> read_tcp_mtu(std::uint16_t port, SteadyTime deadline);
 
   asio::any_io_executor executor_;
   std::string member_;
   net::Endpoint to_;
   std::unique_ptr<net::DatagramSocket> socket_;
+  bool has_lost_ = false;               ///< packets of the route's MTU, when they were last sent
+  std::optional<std::size_t> tcp_mtu_;  ///< the largest packet that TCP sends to the peer
+  SteadyTime next_handshake_;
 };
 
 }  // namespace qw::probes

@@ -71,7 +71,7 @@ constexpr int kResolvePercent = 25;
 
 struct NodesState {
   NodesState(const ProbeContext& context, const NodesOptions& options)
-      : told(options.methods.size()), checks(context, options.peer_observations) {
+      : told(options.methods.size()), checks(context, options.peer_observations, options.tcp_port) {
     if (options.peer_observations && context.peer_api && context.offer && !node_name().empty())
       exchange.emplace(context, node_name());
   }

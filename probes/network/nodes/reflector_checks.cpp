@@ -13,16 +13,21 @@ namespace {
 /// Enough for a TLS handshake between continents, and leaves the round time for extra packets.
 constexpr Nanoseconds kReflectorChecksWithin = std::chrono::milliseconds(1500);
 
-Task<bool> add_large_packet_check(LargePackets* packets, Facts* into, SteadyTime deadline) {
-  auto observation = co_await packets->check(deadline);
+Task<bool> add_large_packet_check(LargePackets* packets, std::uint16_t tcp_port, Facts* into,
+                                  SteadyTime deadline) {
+  auto observation = co_await packets->check(deadline, tcp_port);
   if (observation) into->observations.push_back(std::move(*observation));
   co_return false;
 }
 
 }  // namespace
 
-ReflectorChecks::ReflectorChecks(const ProbeContext& context, bool fetches_observations)
-    : net_(&context.net), clock_(&context.clock), api_(fetches_observations ? context.peer_api : nullptr) {}
+ReflectorChecks::ReflectorChecks(const ProbeContext& context, bool fetches_observations,
+                                 std::optional<std::uint16_t> tcp_port)
+    : net_(&context.net),
+      clock_(&context.clock),
+      api_(fetches_observations ? context.peer_api : nullptr),
+      tcp_port_(tcp_port) {}
 
 Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* into, SteadyTime deadline) {
   const auto start = clock_->steady();
@@ -38,9 +43,10 @@ Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* i
     if (auto known = before.extract(key)) peers_.insert(std::move(known));
     auto& checked =
         peers_.try_emplace(key, LargePackets(net_->executor(), reflector.member, reflector.to)).first->second;
-    tasks.push_back(add_large_packet_check(&checked.large, into, deadline));
-
     const auto daemon = directory.daemon_at(reflector.to.address(), reflector.member);
+    const auto tcp_port = tcp_port_.value_or(daemon ? daemon->port : 0);
+    tasks.push_back(add_large_packet_check(&checked.large, tcp_port, into, deadline));
+
     if (!daemon || !fetched.insert(reflector.member).second) continue;
     if (!checked.daemon || !checked.daemon->client().is_for(api, *daemon))
       checked.daemon = std::make_unique<PeerDaemon>(*net_, *clock_, reflector.member, *daemon, api);

@@ -17,7 +17,9 @@ namespace qw::probes {
 /// packets, and fetches the observations of the peer's daemon.
 class ReflectorChecks {
  public:
-  ReflectorChecks(const ProbeContext& context, bool fetches_observations);
+  /// `tcp_port` shows the MSS of a path. By default, it is the port of the peer's daemon.
+  ReflectorChecks(const ProbeContext& context, bool fetches_observations,
+                  std::optional<std::uint16_t> tcp_port = std::nullopt);
 
   /// Returns the number of peers whose observations were added.
   Task<std::size_t> run(std::vector<NodeWay> reflectors, Facts* into, SteadyTime deadline);
@@ -31,6 +33,7 @@ class ReflectorChecks {
   net::Net* net_;
   const Clock* clock_;
   std::function<PeerApiPtr()> api_;  ///< empty: observations are not fetched
+  std::optional<std::uint16_t> tcp_port_;
   std::map<std::pair<std::string, net::Endpoint>, Checked> peers_;
 };
 

@@ -1,7 +1,9 @@
 #include "probes/network/nodes/large_packets.hpp"
 
 #include <gtest/gtest.h>
+#include <netinet/tcp.h>
 
+#include <boost/asio/ip/tcp.hpp>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -111,6 +113,20 @@ TEST_F(LargePacketsTest, AClosedPortGivesNoResult) {
       net::DatagramSocket::open(loop_.executor(), {.local = on("127.0.0.1")}).value()->local();
   LargePackets packets(loop_.executor(), "peer", closed);
   EXPECT_FALSE(check(packets));
+}
+
+TEST_F(LargePacketsTest, ASmallerMtuIsNoBlackHoleIfTcpSegmentsFit) {
+  for (const int mss : {1406, 1407}) {
+    asio::ip::tcp::acceptor peer(loop_.executor(), {asio::ip::make_address("127.0.0.1"), 0});
+    ASSERT_EQ(::setsockopt(peer.native_handle(), IPPROTO_TCP, TCP_MAXSEG, &mss, sizeof mss), 0);
+    path_ = std::make_shared<DroppingPath>();
+    auto packets = behind([](std::size_t size) { return size > 1446 - 28; });
+    ASSERT_EQ(first_result(packets).outcome, Outcome::timed_out);
+    loop_.run(packets.check(test::in(test::milliseconds(1500)), peer.local_endpoint().port()));
+    const auto result = first_result(packets);
+    EXPECT_EQ(result.value, mss + 40);
+    EXPECT_EQ(result.failed(), mss > 1406);
+  }
 }
 
 }  // namespace
