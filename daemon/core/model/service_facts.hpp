@@ -69,6 +69,12 @@ struct DataHistory {
   std::string identity = {};  ///< the same for the cluster's whole life; empty if there is none
   /// The length of the log, in any unit. It must survive a restart and a failover, apart from a lost tail.
   std::optional<std::uint64_t> position = std::nullopt;
+  /// A restore or an upgrade may change `identity`, and `position` then shows whether the data was kept.
+  bool portable = false;
+  /// Clients can reset `position` on purpose, so only a reset after a restart or a failover is lost data.
+  bool resettable = false;
+  /// Set if an earlier release stored this system's position in another unit, so that they are not compared.
+  std::string unit = {};
 };
 
 /// A DataHistory that the members reported until another one took its place. It comes from bookmarks, so it

@@ -19,6 +19,7 @@ constexpr Nanoseconds kHistoryKept = std::chrono::hours(24);
 /// Limits how often the file is written while nothing changes.
 constexpr Nanoseconds kHistoryRefresh = std::chrono::hours(1);
 constexpr std::size_t kMaxHistories = 1024;
+constexpr Nanoseconds kUptimeError = std::chrono::seconds(3);
 
 /// A bookmark's key is one of these and the scope.
 constexpr std::string_view kCurrentPrefix = "current:";
@@ -56,7 +57,7 @@ class HistoryProbe final : public Probe {
       return !stored ||
              std::chrono::abs(now - stored->at) > (is_current ? kHistoryKept : signals::Resets::kReportedFor);
     });
-    for (const auto& [scope, histories] : by_scope) update(scope, histories, now);
+    for (const auto& [scope, histories] : by_scope) update(scope, histories, facts, now);
     for (const auto& [key, value] : bookmarks_.values()) {
       const auto stored = key.starts_with(kReplacedPrefix) ? StoredHistory::parse(value) : std::nullopt;
       if (!stored) continue;
@@ -69,16 +70,31 @@ class HistoryProbe final : public Probe {
     bookmarks_.save(facts);
   }
 
-  void update(const std::string& scope, const Histories& histories, WallTime now) {
+  /// Remembers the process that reports the current history. Returns whether it has reported one before.
+  bool note_reporter(const DataHistory& history, const Facts& facts) {
+    const auto process = std::ranges::find(facts.processes, history.member, &MemberProcess::member);
+    if (process == facts.processes.end()) return false;
+    if (reporters_.size() > kMaxHistories) reporters_.clear();
+    const auto before = std::exchange(reporters_[history.member], *process);
+    if (!process->run.empty()) return process->run == before.run;
+    if (!process->uptime || !before.uptime) return false;
+    const auto elapsed = process->asked.received - before.asked.received;
+    return *process->uptime > elapsed + kUptimeError &&
+           std::chrono::abs(*process->uptime - *before.uptime - elapsed) <= kUptimeError;
+  }
+
+  void update(const std::string& scope, const Histories& histories, const Facts& facts, WallTime now) {
     auto& values = bookmarks_.values();
     const auto stored = [&values](const std::string& key) {
       const auto found = values.find(key);
       return found == values.end() ? std::nullopt : StoredHistory::parse(found->second);
     };
-    const auto current_key = fmt::format("{}{}", kCurrentPrefix, scope);
+    const auto& unit = histories.front()->unit;
+    const auto current_key = fmt::format("{}{}{}{}", kCurrentPrefix, scope, unit.empty() ? "" : ":", unit);
     const auto current = stored(current_key);
     for (const auto* history : histories) {
       if (!current || !signals::continues(*history, current->identity, current->position)) continue;
+      note_reporter(*history, facts);
       const auto before = current->position.value_or(0);
       const bool has_grown =
           history->position && *history->position > before && *history->position - before > before / 4;
@@ -95,6 +111,7 @@ class HistoryProbe final : public Probe {
     const auto differs = [&next](const DataHistory* other) { return other->identity != next.identity; };
     if (std::ranges::any_of(histories, differs) || (!current && values.size() >= kMaxHistories)) return;
     values[current_key] = StoredHistory{next.identity, next.position, now}.print();
+    const bool is_same_process = note_reporter(next, facts);
     if (!current) return;
 
     const auto replaced_key = fmt::format("{}{}", kReplacedPrefix, scope);
@@ -104,6 +121,8 @@ class HistoryProbe final : public Probe {
       values.erase(replaced_key);  // The original cluster is back.
       return;
     }
+    if (next.resettable && is_same_process) return;
+    if (signals::is_restored(next, current->position)) return;
     values[replaced_key] =
         StoredHistory{current->identity, same_identity ? current->position : std::nullopt, now}.print();
   }
@@ -111,6 +130,7 @@ class HistoryProbe final : public Probe {
   std::unique_ptr<Probe> probe_;
   const Clock& clock_;
   Bookmarks bookmarks_;
+  std::map<std::string, MemberProcess> reporters_;  ///< by member
 };
 
 }  // namespace

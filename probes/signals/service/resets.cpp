@@ -15,6 +15,10 @@ bool continues(const DataHistory& history, std::string_view identity, std::optio
   return !position || !history.position || *position < kShortestLog || *history.position >= *position / 2;
 }
 
+bool is_restored(const DataHistory& history, std::optional<std::uint64_t> position) {
+  return history.portable && position >= kShortestLog && history.position >= position;
+}
+
 void Resets::observe(const Facts& facts) {
   readings_.clear();
   for (const auto& replaced : facts.replaced_histories) {

@@ -11,6 +11,8 @@ namespace qw::signals {
 /// Whether `history` can be a later state of the history with this identity and position. A failover may lose
 /// the tail of a log, but not half of it.
 bool continues(const DataHistory& history, std::string_view identity, std::optional<std::uint64_t> position);
+/// Whether `history` has the data of one with another identity, which had reached this position.
+bool is_restored(const DataHistory& history, std::optional<std::uint64_t> position);
 
 /// Reports clusters that have come back without their data.
 class Resets {
