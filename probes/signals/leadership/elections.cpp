@@ -1,14 +1,21 @@
 #include "probes/signals/leadership/elections.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <ranges>
+
+#include "daemon/core/base/duration.hpp"
 
 namespace qw::signals {
 namespace {
 
 // Lineages are bounded, whatever the network says.
 constexpr std::size_t kMostLines = 8;
+constexpr Nanoseconds kReasonKept = std::chrono::minutes(15);
+// A sync that costs a leader its role may finish after the election.
+constexpr Nanoseconds kSyncNearElection = std::chrono::seconds(30);
 
 // A member that leads or has a leader.
 bool is_well(const Member& member) {
@@ -70,6 +77,7 @@ void Elections::count(Roster& roster, const Traits& traits, SteadyTime now) {
   unsigned elected = 0;
   for (auto& line : lines_) elected += count_epochs(line, roster, traits, now);
   if (lines_.empty()) elected = count_tenures(roster, traits, now);
+  update_reason(traits, now);
   seen_.left_alone = seen_.left_alone || (elected == 0 && seen_.lost_leader);
 
   if (elected > 0 || is_quiet(roster)) {
@@ -123,6 +131,8 @@ void Elections::note_evidence(const Member& member) {
   const auto& said = member.said;
   seen_.handing_over |= said.handing_over;
   seen_.handing_over |= !said.departed.empty() && is_holder(said.departed);
+  if (said.votes && said.slow_sync && (!slow_sync_ || *said.slow_sync >= slow_sync_->duration))
+    slow_sync_ = SlowSync{member.name, *said.slow_sync, said.asked.received};
   if (!member.well || !(said.votes || said.may_lead)) return;
   const bool follows = said.follows || said.hears_leader;
   seen_.without_leader |= said.campaigning || (said.claim == Claim::not_leader && !follows);
@@ -156,7 +166,7 @@ unsigned Elections::count_epochs(Line& line, const Roster& roster, const Traits&
         .epoch = newest->epoch,
         .claimed = line.claimed,
         .rise = traits.shared_epochs || traits.skips_epochs ? elected : newest->epoch - line.epoch};
-    tally_.add(explain(change, roster, traits), elected, now);
+    record(change, explain(change, roster, traits), elected, now);
     tally_.add(ElectionCause::failed, change.rise - elected, now);
     line.epoch = newest->epoch;
     line.holder = newest->holder;
@@ -180,13 +190,39 @@ unsigned Elections::count_tenures(const Roster& roster, const Traits& traits, St
     if (sole_) {
       const Change change{
           .from = sole_->holder, .to = leader.name, .epoch = std::nullopt, .claimed = sole_->claimed};
-      tally_.add(explain(change, roster, traits), 1, now);
+      record(change, explain(change, roster, traits), 1, now);
       elected = 1;
     }
     sole_ = Sole{leader.name, leader.said.tenure, std::nullopt};
   }
   note_claim(sole_->claimed, &leader, traits);
   return elected;
+}
+
+void Elections::record(const Change& change, ElectionCause cause, unsigned elected, SteadyTime now) {
+  if (elected == 0) return;
+  tally_.add(cause, elected, now);
+  elected_at_ = now;
+  awaits_disk_ = cause != ElectionCause::planned;
+  reason_.clear();
+  if (change.from == change.to) return;
+  if (cause == ElectionCause::planned) {
+    reason_ =
+        fmt::format("The latest election was an orderly handover from {} to {}.", change.from, change.to);
+  } else if (cause == ElectionCause::unplanned && seen_.lost_leader) {
+    reason_ = fmt::format("The leader {} stopped responding before the latest election.", change.from);
+  }
+}
+
+void Elections::update_reason(const Traits& traits, SteadyTime now) {
+  if (now - elected_at_ >= kReasonKept) reason_.clear();
+  if (now - elected_at_ > kSyncNearElection) awaits_disk_ = false;
+  if (slow_sync_ && now - slow_sync_->at > kSyncNearElection) slow_sync_.reset();
+  // The duration is a lower bound, and the true one may be twice as long.
+  if (!awaits_disk_ || !slow_sync_ || 2 * slow_sync_->duration < traits.failure_detection) return;
+  awaits_disk_ = false;
+  reason_ = fmt::format("A slow disk probably caused the latest election: an fsync on {} took more than {}.",
+                        slow_sync_->member, spoken_duration(seconds(slow_sync_->duration)));
 }
 
 // The old leader was well when we last asked it and follows its successor now, all in less time than the

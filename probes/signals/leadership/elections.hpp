@@ -23,6 +23,8 @@ class Elections {
   void count(Roster& roster, const Traits& traits, SteadyTime now);
 
   const ElectionTally& tally() const { return tally_; }
+  /// Why the latest election was held, as a sentence. Empty if that is unknown, and after 15 minutes.
+  const std::string& reason() const { return reason_; }
   std::uint64_t regressions() const { return regressions_; }
   /// The newest epoch that is known to have had a leader, in the lineage that most members spoke of in this
   /// round.
@@ -67,6 +69,11 @@ class Elections {
     bool without_leader = false;  ///< a member that had a leader has none, or stands for election
     Evidence operator|(const Evidence& other) const;
   };
+  struct SlowSync {
+    std::string member;
+    Nanoseconds duration;
+    SteadyTime at;
+  };
 
   void watch_regression(Member& member, std::uint64_t epoch);
   void watch_line(const Member& member, std::uint64_t epoch);
@@ -76,6 +83,8 @@ class Elections {
   unsigned count_epochs(Line& line, const Roster& roster, const Traits& traits, SteadyTime now);
   unsigned count_tenures(const Roster& roster, const Traits& traits, SteadyTime now);
   ElectionCause explain(const Change& change, const Roster& roster, const Traits& traits) const;
+  void record(const Change& change, ElectionCause cause, unsigned elected, SteadyTime now);
+  void update_reason(const Traits& traits, SteadyTime now);
   bool is_quiet(const Roster& roster) const;
 
   std::vector<Line> lines_;
@@ -84,6 +93,10 @@ class Elections {
   Evidence seen_;    ///< since the last quiet round
   Evidence before_;  ///< in that round
   ElectionTally tally_;
+  std::string reason_;
+  SteadyTime elected_at_;
+  bool awaits_disk_ = false;           ///< a slow sync may still explain the latest election
+  std::optional<SlowSync> slow_sync_;  ///< the slowest recent one
   std::uint64_t regressions_ = 0;
 };
 

@@ -23,6 +23,16 @@ bool is_willing(const Member& member, const std::string* leader) {
   return !leader || witness || (named && *named == *leader);
 }
 
+/// A Sentinel that watches a replica takes no part in the primary's failover. Only a newer epoch corrects it.
+bool watches_replica(const Member& member, const Roster& roster, const std::string* leader) {
+  if (!leader || !member.names() || *member.names() == *leader) return false;
+  const auto* named = roster.find(*member.names());
+  return named && named->denies() && std::ranges::any_of(roster.members(), [&](const Member& other) {
+           return other.votes() && other.names() && *other.names() == *leader &&
+                  other.said.tenure.epoch == member.said.tenure.epoch;
+         });
+}
+
 Turnout count_turnout(const Roster& roster, const std::string* leader, Nanoseconds notice) {
   Turnout out;
   for (const auto& member : roster.members()) {
@@ -31,7 +41,7 @@ Turnout count_turnout(const Roster& roster, const std::string* leader, Nanosecon
     ++out.probed;
     if (!member.answered) {
       if (member.known && roster.round_began() - member.said.asked.sent <= notice) ++out.missed;
-    } else if (is_willing(member, leader)) {
+    } else if (is_willing(member, leader) && !watches_replica(member, roster, leader)) {
       ++out.willing;
     } else if (member.denies() && !member.said.names_leader && !member.said.abstains) {
       ++out.reticent;

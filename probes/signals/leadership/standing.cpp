@@ -1,8 +1,12 @@
 #include "probes/signals/leadership/standing.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 #include <utility>
 
+#include "daemon/core/base/name_some.hpp"
 #include "probes/signals/leadership/quorum.hpp"
 
 namespace qw::signals {
@@ -108,14 +112,19 @@ bool name_one_server(const Roster& roster, const std::string& a, const std::stri
   return one && other && are_one_server(one->said.tenure, other->said.tenure);
 }
 
+std::optional<std::uint64_t> newest_named_epoch(const Roster& roster) {
+  std::optional<std::uint64_t> newest;
+  for (const auto& member : roster.members()) {
+    if (member.names()) newest = std::max(newest, member.said.tenure.epoch);
+  }
+  return newest;
+}
+
 // Members that name a leader in the newest epoch in which any is named; members without an epoch count where
 // nobody has one.
 std::optional<unsigned> count_views(const Roster& roster) {
   const auto& members = roster.members();
-  std::optional<std::uint64_t> newest;
-  for (const auto& member : members) {
-    if (member.names()) newest = std::max(newest, member.said.tenure.epoch);
-  }
+  const auto newest = newest_named_epoch(roster);
   unsigned views = 0;
   bool answered = false;
   for (auto member = members.begin(); member != members.end(); ++member) {
@@ -168,6 +177,29 @@ Standing find_standing(const Roster& roster, const Traits& traits) {
   // What is gone is told to be gone after one time-out, or after two where it had just been heard.
   out.failures_tolerated = failures_tolerated(roster, out.voters, followed, 2 * traits.failure_detection);
   return out;
+}
+
+std::string describe_views(const Roster& roster) {
+  constexpr std::size_t kMostNamed = 3;
+  using View = std::pair<std::string_view, std::vector<std::string_view>>;
+  const auto newest = newest_named_epoch(roster);
+  std::map<View::first_type, View::second_type> by_leader;
+  for (const auto& member : roster.members()) {
+    if (member.names() && member.said.tenure.epoch == newest)
+      by_leader[*member.names()].push_back(member.name);
+  }
+  std::vector<View> views(by_leader.begin(), by_leader.end());
+  std::ranges::sort(views, {}, [](const View& view) { return std::pair(view.second.size(), view.first); });
+  if (views.size() > kMostNamed) views.erase(views.begin() + kMostNamed - 1, views.end() - 1);
+
+  std::string out;
+  for (const auto& [leader, members] : views) {
+    const auto* named = roster.find(leader);
+    out += fmt::format("{}{} {} {} as the leader{}", out.empty() ? "" : "; ", name_some(members, kMostNamed),
+                       members.size() == 1 ? "names" : "name", leader,
+                       named && named->denies() ? ", although that member is a replica" : "");
+  }
+  return out + ".";
 }
 
 unsigned support(const Member& leader, const Roster& roster) {

@@ -30,6 +30,9 @@ struct Standing {
 
 Standing find_standing(const Roster& roster, const Traits& traits);
 
+/// The members that name each leader in the newest epoch, as a sentence that begins with the dissenters.
+std::string describe_views(const Roster& roster);
+
 /// How many votes `leader` has: members that vote and name it in its own epoch, itself among them.
 unsigned support(const Member& leader, const Roster& roster);
 

@@ -20,8 +20,9 @@ std::map<std::string_view, const PeerView*> missed_peers(const ClusterView& view
 
 void add_peer(NodeList& list, const ClusterView& view, const PeerView& peer) {
   ++list.count;
-  // A system that does not identify the member itself has only opaque IDs for the peers.
-  if (!view.node.empty()) list.names.push_back(peer.address.empty() ? peer.node : peer.address);
+  // A system that does not identify the member itself has opaque IDs for the peers.
+  if (!view.node.empty() || !peer.address.empty())
+    list.names.push_back(peer.address.empty() ? peer.node : peer.address);
 }
 
 }  // namespace

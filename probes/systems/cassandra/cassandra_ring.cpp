@@ -54,10 +54,15 @@ void add_schemas(std::span<const Answer<CassandraState>> answers, Facts& into) {
   for (const auto& answer : answers) {
     const auto& schemas = hosts[release_line(answer.state)];
     const auto own = answer.state.local["schema_version"];
-    const bool odd = std::ranges::any_of(schemas, [&](const auto& other) {
+    const auto usual = std::ranges::find_if(schemas, [&](const auto& other) {
       return other.first != own && other.second.size() >= schemas.at(own).size();
     });
-    Readings(into).of("member", answer.member).add(kCassandraOddSchema, odd);
+    Reading odd{&kCassandraOddSchema, {{"member", answer.member}}, 0};
+    if (usual != schemas.end()) {
+      odd.value = 1;
+      odd.detail = "this node has schema " + sanitize(own) + ", but others have " + sanitize(usual->first);
+    }
+    into.readings.push_back(std::move(odd));
     most = std::max(most, schemas.size());
   }
   Readings(into).add(kCassandraSchemas, most);

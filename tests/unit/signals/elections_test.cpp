@@ -214,5 +214,56 @@ TEST(Elections, WithoutEpochsAreChangesOfTheSoleLeadersTenure) {
   EXPECT_THAT(story.elections(), ElementsAre(1, 1, 1, 0));
 }
 
+std::string reason_in(const Story& story, const std::string& family) {
+  const auto found = story.values().lower_bound(family);
+  return found != story.values().end() && found->first.starts_with(family) ? found->first : "";
+}
+
+TEST(ElectionReasons, AHandoverIsNamedForFifteenMinutes) {
+  Story story(etcd());
+  story.round({Look(0, 2).hands_over("a", 7).follows("b", "a", 7)});
+  story.round({Look(5000, 5002).follows("a", "b", 8).leads("b", 8)});
+  EXPECT_THAT(reason_in(story, "leader_election_info"), testing::HasSubstr("handover from a to b"));
+  story.round({Look(910'000, 910'002).follows("a", "b", 8).leads("b", 8)});
+  EXPECT_EQ(reason_in(story, "leader_election_info"), "");
+}
+
+TEST(ElectionReasons, OnlyALongSyncNearTheElectionIsItsReason) {
+  const auto reason = [](double reported_at, int milliseconds) {
+    Story story(etcd());
+    story.round({Look(0, 2).leads("a", 7).follows("b", "a", 7)});
+    story.round({Look(5000, 5002).follows("a", "b", 8).leads("b", 8)});
+    auto later = Look(reported_at, reported_at + 2).follows("a", "b", 8).leads("b", 8);
+    later.facts().claims.front().slow_sync = std::chrono::milliseconds(milliseconds);
+    story.round({later});
+    return reason_in(story, "leader_election_info");
+  };
+  EXPECT_THAT(reason(10'000, 2000), testing::HasSubstr("an fsync on a took more than 2"));
+  EXPECT_EQ(reason(10'000, 100), "");
+  EXPECT_EQ(reason(90'000, 2000), "");
+}
+
+TEST(LeaderDissent, ASentinelThatWatchesAReplicaIsNamedAndCannotHelpInAFailover) {
+  Story story(redis());
+  const auto nodes = [](double sent) {
+    return Look(sent, sent + 2)
+        .leads("a")
+        .without_vote()
+        .follows("b", "a")
+        .without_vote()
+        .witnesses("s1", "a", 3)
+        .witnesses("s2", "a", 3);
+  };
+  story.round({nodes(0).witnesses("s3", "b", 3)});
+  EXPECT_THAT(
+      reason_in(story, "leader_dissent_info"),
+      testing::HasSubstr("s3 names b as the leader, although that member is a replica; s1, s2 name a"));
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), 0);
+
+  story.round({nodes(5000).witnesses("s3", "b", 2)});
+  EXPECT_EQ(reason_in(story, "leader_dissent_info"), "") << "an older epoch is corrected by the others";
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), 1);
+}
+
 }  // namespace
 }  // namespace qw::signals
