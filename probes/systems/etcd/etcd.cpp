@@ -24,10 +24,12 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/http_checks.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
+#include "probes/systems/etcd/etcd_elections.hpp"
 #include "probes/systems/etcd/etcd_facts.hpp"
 #include "probes/systems/etcd/etcd_locks.hpp"
 #include "probes/systems/etcd/etcd_service.hpp"
@@ -89,8 +91,10 @@ class Etcd final : public Probe {
         cluster_(members, options.access.found, options.times, options.clock_profile, context.memory),
         locks_(context.memory.keep<Locks>({}, context, options.locks)),
         service_(cluster_, context.memory),
+        elections_(cluster_.size()),
         read_check_(context.clock, options.read_check),
-        write_check_(context, options.write_check) {
+        write_check_(context, options.write_check),
+        connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {
     // Status 401 only means that the token has expired; log_in() has its own pause.
     const BackoffHttpClient::Rejections rejections{std::bind_front(&Etcd::refusal_in, this)};
     for (auto& member : members) {
@@ -122,9 +126,11 @@ class Etcd final : public Probe {
     auto facts = cluster_.read(answers, second_look);
     if (second_look) co_return facts;
     service_.add_facts(answers, cluster_, facts);
+    elections_.add_facts(answers, cluster_, facts);
     if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
     co_await check_reads(answers, facts, write_check_.is_enabled() ? half_way(deadline) : deadline);
     co_await check_writes(facts, deadline);
+    co_await check_connections(facts, deadline);
     co_return facts;
   }
 
@@ -182,6 +188,16 @@ class Etcd final : public Probe {
     return write_check_.run(WriteRoute::leader_or(std::move(voters)), connect, into, deadline);
   }
 
+  Task<void> check_connections(Facts& into, SteadyTime deadline) {
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      const auto& address = *std::ranges::find(addresses_, name, &net::HostPort::print);
+      return std::bind_front(&check_http_connection,
+                             std::make_shared<HttpMember>(context_, address, tls_, HttpMember::Token()),
+                             "/version");
+    };
+    co_await connection_check_.run(prepare, into, deadline);
+  }
+
   Task<void> ask_for_locks(Facts& facts, SteadyTime deadline) {
     const auto* const keeper = find_keeper(facts);
     if (!keeper && !facts.claims.empty()) locks_->skip(facts);
@@ -223,11 +239,7 @@ class Etcd final : public Probe {
     const bool needs_status = shown ? !second_look : may_trust_status(answer);
     const auto status_deadline = shown ? half_way(deadline) : deadline;
     if (needs_status) co_await ask_status(answer, second_look, status_deadline);
-    if (shown && !second_look && cluster_.wants_peers(*answer.vars.value)) {
-      net::HttpRequest metrics("GET", "/metrics");
-      answer.peers =
-          co_await hear(*clients_[index], std::move(metrics), &wire::parse_etcd_peers, half_way(deadline));
-    }
+    if (shown && !second_look) co_await query_metrics(answer, half_way(deadline));
     answer.asked.received = clock_.steady();
     const bool closed = shown && answer.status.replied && !answer.status.value;
     if (closed && !second_look && !peers_.empty()) co_await ask_as_peer(answer, half_way(deadline));
@@ -237,6 +249,19 @@ class Etcd final : public Probe {
           co_await hear(*peers_[index], std::move(now), &wire::parse_etcd_probing, half_way(deadline));
     }
     co_return answer;
+  }
+
+  Task<void> query_metrics(EtcdAnswer& answer, SteadyTime deadline) {
+    const auto& vars = *answer.vars.value;
+    const bool wants_peers = cluster_.wants_peers(vars);
+    if (!elections_.wants_metrics(answer.index, vars, clock_.steady()) && !wants_peers) co_return;
+    net::HttpRequest request("GET", "/metrics");
+    auto reply = co_await clients_[answer.index]->exchange(std::move(request), deadline);
+    const auto body = reply && reply->status == 200 ? std::exchange(reply->body, {}) : std::string();
+    answer.slow_syncs = wire::parse_etcd_slow_syncs(body);
+    if (!wants_peers || body.empty()) co_return;
+    if (auto peers = wire::parse_etcd_peers(body)) answer.peers.value = std::move(*peers);
+    answer.peers.reply = std::move(*reply);
   }
 
   /// What a member without raft.status says of itself counts for less, so it is believed only where
@@ -403,8 +428,10 @@ class Etcd final : public Probe {
   EtcdCluster cluster_;
   std::shared_ptr<Locks> locks_;
   EtcdService service_;
+  EtcdElections elections_;
   ReadCheck read_check_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
   std::shared_ptr<Secret> write_token_ = std::make_shared<Secret>();
   std::vector<std::unique_ptr<BackoffHttpClient>> clients_;
   std::vector<std::unique_ptr<BackoffHttpClient>>
@@ -481,7 +508,7 @@ const ProbeKind kEtcd{
     .asks =
         "GET /debug/vars (no permissions required). POST /v3/maintenance/status and /v3/cluster/member/list "
         "(with authentication enabled, newer versions require a user, usually without a role). GET /metrics "
-        "from a leader that not all voters follow, or from all members if none is the leader. If /v3 is "
+        "every 10 minutes, around elections, and from a leader that not all voters follow. If /v3 is "
         "unavailable, GET /health from one member. With `peer_port`, GET /raft/probing for the clock, and "
         "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive. The "
         "read check sends a linearizable /v3/cluster/member/list, or /v3/kv/range "

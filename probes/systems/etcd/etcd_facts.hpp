@@ -43,6 +43,7 @@ struct EtcdAnswer {
   Heard<WallTime> clock;                     ///< at its peer address
   /// That are active somewhere in the cluster, where no status tells them.
   std::optional<std::vector<std::string_view>> alarms = std::nullopt;
+  std::optional<wire::EtcdSlowSyncs> slow_syncs = std::nullopt;  ///< set if /metrics was requested
 };
 
 /// The cluster as far as its members have told us: state that is kept between looks.

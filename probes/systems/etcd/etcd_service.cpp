@@ -70,9 +70,13 @@ void EtcdService::add_facts(std::span<const EtcdAnswer> answers, const EtcdClust
     add_etcd_pending_work(member, answer, into);
     const auto cluster_id = status ? fmt::format("{:x}", status->cluster_id) : "";
     // The cluster ID is a hash of the initial configuration, so a wiped cluster often has the same one.
-    if (claim->claim == Claim::leader) {
-      into.histories.push_back(
-          {.member = member, .identity = cluster_id, .position = vars ? vars->commit : status->commit});
+    // A restore starts a new Raft log, but keeps the revision.
+    if (claim->claim == Claim::leader && status) {
+      into.histories.push_back({.member = member,
+                                .identity = cluster_id,
+                                .position = status->revision,
+                                .portable = true,
+                                .unit = "revision"});
     }
 
     // A member that is installing a snapshot or applying a backlog moves its two counters at different times.

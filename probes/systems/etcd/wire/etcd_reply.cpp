@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <charconv>
 #include <utility>
 
 #include "daemon/core/base/error_codes.hpp"
@@ -277,6 +278,27 @@ Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body) {
       peer.received_bytes = counters.contains(id) ? counters.find(id)->second : "0";
   }
   return peers;
+}
+
+EtcdSlowSyncs parse_etcd_slow_syncs(std::string_view body) {
+  const auto number = [](std::string_view text) {
+    double value = 0;
+    std::from_chars(text.data(), text.data() + text.size(), value);
+    return value;
+  };
+  const std::array histogram{
+      Selector{.metric = "etcd_disk_wal_fsync_duration_seconds_bucket", .labels = {{"le", "*"}}}};
+  const auto selected = select_values(body, histogram);
+  if (!selected || !selected->front().contains("+Inf")) return {};
+
+  const auto& buckets = selected->front();
+  EtcdSlowSyncs out;
+  for (const auto& [bound, count] : buckets) {
+    const std::chrono::duration<double> duration(number(bound));
+    if (duration.count() >= 0.5 && duration.count() < 3600)
+      out[std::chrono::round<Nanoseconds>(duration)] = number(buckets.at("+Inf")) - number(count);
+  }
+  return out;
 }
 
 std::string make_etcd_login(std::string_view name, std::string_view password) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -95,6 +96,11 @@ struct EtcdPeer {
 };
 /// The peers that a member is connected to, from its GET /metrics.
 Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body);
+
+/// How many WAL syncs have taken longer than each duration, for durations of at least half a second.
+using EtcdSlowSyncs = std::map<Nanoseconds, double>;
+/// From GET /metrics. Empty if the histogram is missing.
+EtcdSlowSyncs parse_etcd_slow_syncs(std::string_view body);
 
 /// The body of POST /v3/auth/authenticate, and the token in its reply.
 std::string make_etcd_login(std::string_view name, std::string_view password);

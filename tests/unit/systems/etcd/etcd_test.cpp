@@ -1073,5 +1073,20 @@ TEST_F(EtcdProbe, WritesThroughAFollowerIfTheLeaderFails) {
   EXPECT_EQ(servers_[1]->count("POST /v3/kv/txn"), 1U);
 }
 
+TEST_F(EtcdProbe, ReportsEachNewSlowSyncOnce) {
+  auto replies = member("leader");
+  serve([&replies](const ScriptedRequest& request) { return always(replies)(request); });
+  make();
+  const auto slow_sync_with = [&](int syncs) {
+    at(replies, "GET /metrics").body = fmt::format(
+        "{0}{{le=\"1.024\"}} 5\n{0}{{le=\"2.048\"}} 5\n{0}{{le=\"4.096\"}} {1}\n{0}{{le=\"+Inf\"}} {1}\n",
+        "etcd_disk_wal_fsync_duration_seconds_bucket", syncs);
+    return ask().claims.at(0).slow_sync;
+  };
+  EXPECT_FALSE(slow_sync_with(6)) << "it may have been long ago";
+  EXPECT_EQ(slow_sync_with(7), 2048ms);
+  EXPECT_FALSE(slow_sync_with(7));
+}
+
 }  // namespace
 }  // namespace qw::probes
