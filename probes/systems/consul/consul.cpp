@@ -1,7 +1,6 @@
 // Measures the leader and Raft term of a Consul datacenter, each server's log lag, the failure tolerance,
-// each server's view of the gossip pool, and the lock holders. Queries every server directly, and the leader
-// for the locks (permissions: kConsul.asks). Cannot see the view of client agents, or the gossip between
-// datacenters.
+// each server's view of the gossip pools, and the lock holders. Queries every server directly, and the leader
+// for the locks (permissions: kConsul.asks). Cannot see the view of client agents.
 #include <algorithm>
 #include <map>
 
@@ -14,6 +13,8 @@
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/common/service/connection_check.hpp"
+#include "probes/common/service/http_checks.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
@@ -29,6 +30,8 @@ using wire::ConsulState;
 constexpr std::uint16_t kPort = 8500;
 /// For servers that do not report it: the value for the default raft_multiplier of 5.
 constexpr Nanoseconds kHeartbeatTimeout = std::chrono::seconds(5);
+/// The pool's counts stay the same if one server fails while another returns.
+constexpr Nanoseconds kWanListKept = std::chrono::minutes(1);
 
 struct Options {
   Access access;
@@ -63,6 +66,9 @@ struct ConsulHistory {
 struct ConsulPeer {
   std::string address;  ///< by which the other servers know the member; empty if unknown
   bool votes = true;    ///< false for a read replica, and for a server that has just joined
+  std::vector<wire::GossipNode> remote_servers;  ///< of other datacenters, in the member's WAN pool
+  std::string wan_state;                         ///< when they were listed
+  SteadyTime next_wan_list;
 };
 
 class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
@@ -77,7 +83,8 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
         locks_(context.memory.keep<Locks>("", context, options.locks)),
         voters_(context),
         read_check_(context.clock, options.read_check),
-        write_check_(context, options.write_check) {}
+        write_check_(context, options.write_check),
+        connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {}
 
  private:
   /// The claim is read first, and a failure of a later request does not discard it.
@@ -98,6 +105,10 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     if (!with_gossip) co_return answer;
     auto gossip = co_await member.stream("/v1/agent/members", wire::stream_consul_gossip(), deadline);
     if (gossip) {
+      const auto listed = co_await list_remote_servers(member, answer.state.self, deadline);
+      if (!listed) gossip = std::unexpected(listed.error());
+    }
+    if (gossip) {
       answer.state.gossip = std::move(gossip->value);
       gossip_errors_.erase(member.name());
     } else {
@@ -105,6 +116,24 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
       answer.state.gossip_too_large = gossip.error().kind() == ErrorKind::too_large;
     }
     co_return answer;
+  }
+
+  Task<Result<void>> list_remote_servers(HttpMember& member, const wire::ConsulSelf& self,
+                                         SteadyTime deadline) {
+    auto& peer = *peers_.at(member.name());
+    if (self.wan_state.empty()) {
+      peer.remote_servers.clear();
+    } else if (self.wan_state != peer.wan_state || clock().steady() >= peer.next_wan_list) {
+      auto pool = co_await member.stream("/v1/agent/members?wan=1",
+                                         wire::stream_consul_gossip(/*with_all_names=*/true), deadline);
+      if (!pool) co_return std::unexpected(pool.error());
+      std::erase_if(pool->value,
+                    [&self](const auto& server) { return datacenter_of(server) == self.datacenter; });
+      peer.remote_servers = std::move(pool->value);
+      peer.next_wan_list = clock().steady() + kWanListKept;
+    }
+    peer.wan_state = self.wan_state;
+    co_return Result<void>();
   }
 
   bool queries_cluster() const override { return locks_->any(); }
@@ -118,6 +147,8 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     co_await locks_->query(store, clock(), into, deadline);
   }
 
+  bool sends_read_checks() const override { return true; }
+
   Task<void> check_service(std::span<const Answer<ConsulReplies>> answers, Facts& into,
                            SteadyTime deadline) override {
     std::vector<ReadCheck::Member> members;
@@ -128,6 +159,11 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     co_await read_check_.run(std::move(members), request, into,
                              write_check_.is_enabled() ? half_way(deadline) : deadline);
     co_await check_writes(answers, into, deadline);
+
+    const ConnectionCheck::Prepare prepare = [this](const std::string& name) -> ConnectionCheck::Attempt {
+      return std::bind_front(&check_http_connection, client_of(name).clone(), "/v1/status/leader?stale");
+    };
+    co_await connection_check_.run(prepare, into, deadline);
   }
 
   Task<void> check_writes(std::span<const Answer<ConsulReplies>> answers, Facts& into, SteadyTime deadline) {
@@ -177,7 +213,8 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     for (const auto& answer : answers) {
       learn(answer);
       if (answer.state.gossip)
-        views.push_back({answer.member, answer.state.self.datacenter, &*answer.state.gossip, answer.times});
+        views.push_back({answer.member, answer.state.self.datacenter, &*answer.state.gossip, answer.times,
+                         peers_.at(answer.member)->remote_servers});
     }
     if (!views.empty()) history_->gossip.observe(views, clock().steady());
     if (!answers.empty() &&
@@ -316,6 +353,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
   ConsulVoters voters_;
   ReadCheck read_check_;
   WriteCheck write_check_;
+  ConnectionCheck connection_check_;
 };
 
 ProbeMaker read(config::Fields& fields) {
@@ -342,9 +380,9 @@ ProbeMaker read(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kFamilies[]{
-    &kGossipMembers,         &signals::kGossipDisputed, &kMembersUnseen,  &kLockCanaryAttempts,
-    &kLockCanaryFailures,    &kLockCanarySeconds,       &kLockCanaryUp,   &kLockUnreadable,
-    &kQuorumExpectedMembers, &kListingInterval,         &kListingDuration};
+    &kGossipMembers,         &signals::kGossipDisputed, &kMembersUnseen,   &kLockCanaryAttempts,
+    &kLockCanaryFailures,    &kLockCanarySeconds,       &kLockCanaryUp,    &kLockUnreadable,
+    &kQuorumExpectedMembers, &kListingInterval,         &kListingDuration, &kMembersDown};
 
 constexpr KnownProgram kConsulPrograms[] = {
     {.program = "consul",
@@ -379,7 +417,8 @@ const ProbeKind kConsul{
     .summary = "Consul servers, through each server's HTTP API",
     .asks =
         "GET /v1/agent/self (ACL: agent:read), /v1/operator/raft/configuration (operator:read) and "
-        "/v1/agent/members (node:read); with `locks`, /v1/kv (key:read) and /v1/session/info (session:read). "
+        "/v1/agent/members for the LAN and WAN pools (node:read); with `locks`, /v1/kv (key:read) and "
+        "/v1/session/info (session:read). "
         "The read check gets /v1/catalog/node (no permission). The write check sends a conditional DELETE of "
         "/v1/kv/quorumwatch/write-check over a second connection (key:write).",
     .metrics = kFamilies,

@@ -3,8 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <set>
 
+#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/warnings.hpp"
+#include "probes/common/members/member_metrics.hpp"
 
 namespace qw::probes {
 
@@ -17,6 +21,7 @@ namespace {
 
 using wire::GossipState;
 using NodeHashes = std::vector<std::uint64_t>;
+using NodeNames = std::map<std::uint64_t, std::string_view>;
 
 // A node takes 500 bytes of the reply, so this limits each server to 50 kB per second.
 constexpr Nanoseconds kCostOfNode = std::chrono::microseconds(500);
@@ -29,43 +34,79 @@ constexpr std::pair<GossipState, const char*> kGossipStates[] = {{GossipState::a
                                                                  {GossipState::left, "left"},
                                                                  {GossipState::failed, "failed"}};
 
+std::array<std::span<const wire::GossipNode>, 2> pools_of(const ConsulGossip::View& view) {
+  return {*view.nodes, view.remote};
+}
+
 NodeHashes alive_in(const ConsulGossip::View& view) {
   NodeHashes out;
-  for (const auto& node : *view.nodes) {
-    if (node.state == GossipState::alive) out.push_back(node.name_hash);
+  for (const auto pool : pools_of(view)) {
+    for (const auto& node : pool) {
+      if (node.state == GossipState::alive) out.push_back(node.name_hash);
+    }
   }
   std::ranges::sort(out);
   return out;
 }
 
 /// The nodes that some, but not all, servers of the datacenter report as alive.
-NodeHashes disputed_in(const std::vector<ConsulGossip::View>& views, const std::string& datacenter) {
-  std::map<std::uint64_t, std::size_t> reports;
+NodeNames disputed_in(const std::vector<ConsulGossip::View>& views, const std::string& datacenter) {
+  struct Reports {
+    std::size_t alive = 0;
+    std::string_view name;
+  };
+  std::map<std::uint64_t, Reports> nodes;
   std::size_t servers = 0;
   for (const auto& view : views) {
     if (view.datacenter != datacenter || view.nodes->empty()) continue;
     ++servers;
-    for (const auto node : alive_in(view)) ++reports[node];
+    for (const auto pool : pools_of(view)) {
+      for (const auto& node : pool) {
+        auto& reports = nodes[node.name_hash];
+        if (node.state == GossipState::alive) ++reports.alive;
+        if (!node.name.empty()) reports.name = node.name;
+      }
+    }
   }
-  NodeHashes out;
-  for (const auto& [node, count] : reports) {
-    if (count < servers && out.size() < kMaxDisputed) out.push_back(node);
+  NodeNames out;
+  for (const auto& [node, reports] : nodes) {
+    if (reports.alive > 0 && reports.alive < servers && out.size() < kMaxDisputed) out[node] = reports.name;
   }
   return out;
 }
 
-ClusterView view_of_pool(const ConsulGossip::View& view, const NodeHashes& disputed) {
+ClusterView view_of_pool(const ConsulGossip::View& view, const NodeNames& disputed) {
   const auto alive = alive_in(view);
+  const auto alive_locally = std::ranges::count(*view.nodes, GossipState::alive, &wire::GossipNode::state);
   ClusterView out{.member = view.member,
                   .asked = view.times,
                   .source = "serf",
                   .lineage = view.datacenter,
                   .lists_peers = true,
-                  .alive = static_cast<unsigned>(alive.size())};
-  for (const auto node : disputed)
+                  .alive = static_cast<unsigned>(alive_locally)};
+  for (const auto& [node, name] : disputed)
     out.peers.push_back(
         {.node = fmt::format("{:x}", node),
-         .state = std::ranges::binary_search(alive, node) ? PeerState::alive : PeerState::dead});
+         .state = std::ranges::binary_search(alive, node) ? PeerState::alive : PeerState::dead,
+         .address = std::string(name)});
+  return out;
+}
+
+/// The failed servers of datacenters without a live one. While one is alive, requests are still forwarded.
+Reading lost_datacenters(const ConsulGossip::View& view) {
+  std::set<std::string_view> reachable, lost, servers;
+  for (const auto& server : view.remote) {
+    if (server.state == GossipState::alive) reachable.insert(datacenter_of(server));
+  }
+  for (const auto& server : view.remote) {
+    if (server.state != GossipState::failed || reachable.contains(datacenter_of(server))) continue;
+    lost.insert(datacenter_of(server));
+    servers.insert(server.name);
+  }
+  Reading out{&kMembersDown, {{"member", view.member}}, static_cast<double>(servers.size())};
+  if (!lost.empty())
+    out.detail =
+        fmt::format("every server of {} in the WAN gossip pool ({})", name_some(lost), name_some(servers));
   return out;
 }
 
@@ -73,7 +114,7 @@ ClusterView view_of_pool(const ConsulGossip::View& view, const NodeHashes& dispu
 
 void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
   known_.clear();
-  std::map<std::string, NodeHashes> disputed;  // by datacenter
+  std::map<std::string, NodeNames> disputed;  // by datacenter
   Nanoseconds cost{};
   for (const auto& view : views) {
     if (const auto nodes = std::ssize(*view.nodes); nodes > kFewGossipNodes)
@@ -85,6 +126,7 @@ void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
       known.readings.push_back(
           {&kGossipMembers, {{"member", view.member}, {"state", word}}, static_cast<double>(count)});
     }
+    if (!view.remote.empty()) known.readings.push_back(lost_datacenters(view));
     if (!disputed.contains(view.datacenter)) disputed[view.datacenter] = disputed_in(views, view.datacenter);
     known.view = view_of_pool(view, disputed[view.datacenter]);
   }

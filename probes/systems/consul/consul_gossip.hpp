@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -11,13 +12,19 @@ namespace qw::probes {
 
 extern const MetricFamily kGossipMembers;
 
-/// Each server's view of the gossip pool. Large pools are polled less often than the target is probed.
+/// A server's name in the WAN pool is "NODE.DATACENTER".
+inline std::string_view datacenter_of(const wire::GossipNode& server) {
+  return std::string_view(server.name).substr(server.name.rfind('.') + 1);
+}
+
+/// Each server's view of the gossip pools. Large pools are polled less often than the target is probed.
 class ConsulGossip {
  public:
   struct View {
     std::string member, datacenter;
     const std::vector<wire::GossipNode>* nodes;
     RequestTimes times;
+    std::span<const wire::GossipNode> remote = {};  ///< the servers of other datacenters in the WAN pool
   };
 
   bool is_due(SteadyTime now) const { return pace_.is_due(now); }

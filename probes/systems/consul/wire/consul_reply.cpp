@@ -43,6 +43,10 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   out.leader = stats.inner("consul").name("leader_addr");
   out.bootstrap_expect = parse_uint64(member.inner("Tags").text("expect")).value_or(0);
   out.name_hash = stable_hash(member.text("Name"));
+  if (stats.inner("consul").decimal("known_datacenters") > 1) {
+    auto wan = stats.if_inner("serf_wan");
+    out.wan_state = wan.name("members") + "/" + wan.name("failed") + "/" + wan.name("left");
+  }
   const auto configuration = raft.text("latest_configuration");
   const auto status = member.if_count("Status");
   out.joined = configuration != "[]";
@@ -66,16 +70,18 @@ Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body) {
   return root.finish(std::move(out));
 }
 
-std::unique_ptr<JsonStream<std::vector<GossipNode>>> stream_consul_gossip() {
+std::unique_ptr<JsonStream<std::vector<GossipNode>>> stream_consul_gossip(bool with_all_names) {
   return std::make_unique<JsonListStream<std::vector<GossipNode>>>(
-      [](std::string_view item, std::vector<GossipNode>& into) -> Result<void> {
-        constexpr std::size_t kMaxGossipNodes = 100'000;
+      [with_all_names](std::string_view item, std::vector<GossipNode>& into) -> Result<void> {
+        constexpr std::size_t kMaxGossipNodes = 100'000, kNamedNodes = 1000;
         if (into.size() == kMaxGossipNodes) return fail(ErrorKind::too_large, "more than 100,000 nodes");
         auto node = JsonReader::of(item);
         const auto status = node.plain("Status");
         const bool known = status <= std::to_underlying(GossipState::failed);
         into.push_back({stable_hash(node.text("Name")),
                         known ? static_cast<GossipState>(status) : GossipState::unknown});
+        if (with_all_names || into.size() <= kNamedNodes || into.back().state != GossipState::alive)
+          into.back().name = node.name("Name");
         if (!node.good()) return node.error();
         return {};
       });

@@ -31,6 +31,8 @@ struct ConsulSelf {
   bool leaving = false;                ///< it has left the Raft configuration, or is leaving the gossip pool
   std::uint64_t bootstrap_expect = 0;  ///< 0: not set
   std::uint64_t last_log = 0;          ///< the index of the newest entry; 0 if it is not reported
+  /// Changes with the state of the WAN gossip pool. Empty if the server knows no other datacenter.
+  std::string wan_state = {};
 };
 /// Errors: rejected, for an agent that is no server; protocol.
 Result<ConsulSelf> parse_consul_self(std::string_view body);
@@ -48,10 +50,11 @@ enum class GossipState : std::uint8_t { unknown, alive, leaving, left, failed };
 struct GossipNode {
   std::uint64_t name_hash = 0;  ///< thousands of them are kept for each server
   GossipState state = GossipState::unknown;
+  std::string name = {};  ///< may be empty for a live node of a large pool
 };
 /// In the order of `name_hash`.
 /// At most 100,000 nodes.
-std::unique_ptr<JsonStream<std::vector<GossipNode>>> stream_consul_gossip();
+std::unique_ptr<JsonStream<std::vector<GossipNode>>> stream_consul_gossip(bool with_all_names = false);
 
 /// GET /v1/kv/KEY. The value keeps the last holder's name after a release.
 struct ConsulKey {

@@ -341,5 +341,37 @@ TEST(Consul, TheWriteCheckUsesTheLeaderAndNamesAMissingPermission) {
   EXPECT_FALSE(two.value("quorumwatch_service_up", "operation", "write"));
 }
 
+TEST(Consul, AServerThatNamesAnotherLeaderIsNamed) {
+  Datacenter three({replies(http(self({.state = "Leader"}))), replies(http(self({.number = 2}))),
+                    replies(http(self({.number = 3, .leader = 9})))});
+  const auto reason = fmt::format("{} names 10.1.0.9:8300 as the leader; {}, {} name {} as the leader.",
+                                  three.name(2), three.name(0), three.name(1), three.name(0));
+  EXPECT_EQ(three.value("quorumwatch_leader_dissent_info", "reason", reason), 1);
+}
+
+TEST(Consul, WanGossipShowsDisputedServersAndLostDatacenters) {
+  const auto server = [](int number, int failed) {
+    const auto stats =
+        fmt::format(R"("serf_wan":{{"failed":"{}"}},"consul":{{"known_datacenters":"2",)", failed);
+    auto words = replies(http(with(self({.number = number}), R"("consul":{)", stats)));
+    words["GET /v1/agent/members HTTP/1.1"] = http(R"([{"Name":"a","Status":1}])");
+    words["GET /v1/agent/members?wan=1 HTTP/1.1"] =
+        http(fmt::format(R"([{{"Name":"x.dc2","Status":{}}},{{"Name":"y.dc2","Status":{}}}])",
+                         failed > 0 ? 4 : 1, failed > 1 ? 4 : 1));
+    return words;
+  };
+  Datacenter two({server(1, 0), server(2, 1)});
+  two.run_round();
+  EXPECT_EQ(two.value("quorumwatch_gossip_disputed_members", "member", two.name(1)), 1);
+  EXPECT_TRUE(two.value("quorumwatch_fault_info", "reason", "x.dc2"));
+  EXPECT_EQ(two.value("quorumwatch_members_down"), 0) << "dc2 still has a server";
+
+  two.member(0) = server(1, 2);
+  two.member(1) = server(2, 2);
+  two.run_round();
+  EXPECT_EQ(two.value("quorumwatch_members_down", "member", two.name(0)), 2);
+  EXPECT_EQ(two.value("quorumwatch_gossip_disputed_members"), 0);
+}
+
 }  // namespace
 }  // namespace qw::probes
