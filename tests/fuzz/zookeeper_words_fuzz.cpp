@@ -12,5 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (state && state->mode && !text.contains("Mode: ")) std::abort();
   const auto followers = qw::wire::parse_zookeeper_mntr(text);
   if (followers.voters && !text.contains("zk_quorum_size")) std::abort();
+  const auto timeout = qw::wire::parse_zookeeper_conf(text).election_timeout;
+  if (timeout && *timeout <= qw::Nanoseconds(0)) std::abort();
   return 0;
 }

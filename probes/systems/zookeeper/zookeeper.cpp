@@ -1,5 +1,5 @@
 // Measures the leader and epoch of a ZooKeeper ensemble, each follower's lag, and the failure tolerance.
-// Sends `srvr`, which is always allowed, to every member, and `mntr` to the leader if that is allowed.
+// Sends `srvr`, which is always allowed, to every member, and `mntr` and `conf` to the leader.
 // Cannot see the clocks, or which member is the leader with leaderServes=no.
 #include <fmt/format.h>
 
@@ -30,6 +30,7 @@ constexpr Nanoseconds kElection = std::chrono::milliseconds(200);
 constexpr Nanoseconds kSettling = std::chrono::seconds(12);
 /// The server logs each command that is not allowed.
 constexpr Nanoseconds kRetryMntrAfter = std::chrono::minutes(10);
+constexpr Nanoseconds kConfKept = std::chrono::hours(1);
 /// A Keeper observer's zxid is within this many transactions, plus 1%, of the ensemble's.
 constexpr std::uint64_t kObserverLag = 100;
 
@@ -51,6 +52,7 @@ struct ZookeeperHistory {
   std::string leader;                  ///< the last one
   std::optional<std::uint64_t> epoch;  ///< of that leader
   std::size_t voters = 0;              ///< as a leader last reported; 0 if none has
+  wire::ZookeeperTimes times;
 };
 
 struct ZookeeperPeer {
@@ -62,6 +64,7 @@ struct ZookeeperOptions {
   Access access;
   bool write_check = false;
   std::string write_path = "/quorumwatch-write-check";
+  std::optional<Nanoseconds> election_timeout;
 };
 
 class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
@@ -70,6 +73,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       : MemberProbe(context.clock, std::move(members)),
         history_(context.memory.keep<ZookeeperHistory>()),
         peers_(context.memory.keep_each<ZookeeperPeer>(options.access.member_names())),
+        election_timeout_(options.election_timeout),
         write_path_(options.write_path),
         write_check_(context, options.write_check) {}
 
@@ -86,6 +90,13 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       const auto response = co_await member.query("mntr", half_way(deadline));
       if (response) answer->state.followers = wire::parse_zookeeper_mntr(response->text);
       if (response && !answer->state.followers.voters) next_mntr_ = now + kRetryMntrAfter;
+    }
+    // The settings change only with a restart, which brings a new epoch.
+    if (!is_confirmation && !election_timeout_ && answer && answer->state.epoch() &&
+        (answer->state.epoch() != history_->epoch || clock().steady() >= next_conf_)) {
+      const auto response = co_await member.query("conf", half_way(deadline));
+      if (response) history_->times = wire::parse_zookeeper_conf(response->text);
+      next_conf_ = clock().steady() + (response ? kConfKept : std::chrono::minutes(1));
     }
     co_return answer;
   }
@@ -116,11 +127,15 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       if (is_keeper_observer(answer, replies)) answer.state.srvr.mode = ZookeeperMode::observer;
     }
 
+    const auto timeout = election_timeout_ ? election_timeout_ : history_->times.election_timeout;
+    const auto settling = std::max(kSettling, timeout.value_or(Nanoseconds{}) / 5 * 6);
     Facts facts;
     facts.traits = {.fencing = Fencing::fenced,
                     .failure_detection = kElection,
-                    .settling = kSettling,
-                    .failover_time = 2 * kSettling};
+                    .settling = settling,
+                    .election_timeout = timeout,
+                    .heartbeat_interval = history_->times.heartbeat_interval,
+                    .failover_time = 2 * settling};
     const auto* const leader = find_leader(answers);
     for (const auto& answer : answers) {
       add_claim(answer, leader, facts);
@@ -253,7 +268,8 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     } else if (state.srvr.keeper) {
       position.lineage = "log";
       position.position = state.srvr.zxid;
-    } else if (state.leads() || history_->epoch == state.srvr.zxid >> kEpochShift) {
+    } else if (state.leads() || history_->epoch == state.srvr.zxid >> kEpochShift ||
+               (!history_->epoch && state.srvr.zxid > 0)) {
       position.lineage = fmt::format("epoch {}", state.srvr.zxid >> kEpochShift);
       position.position = state.srvr.zxid & 0xFFFF'FFFFU;
     }
@@ -274,16 +290,22 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
 
   std::shared_ptr<ZookeeperHistory> history_;
   ProbeMemory::ByMember<ZookeeperPeer> peers_;
+  std::optional<Nanoseconds> election_timeout_;  ///< as configured
   std::string write_path_;
   WriteCheck write_check_;
   std::size_t most_voters_ = 0;  ///< the upper bound that follows from the observed majorities
-  SteadyTime next_mntr_{};
+  SteadyTime next_mntr_{}, next_conf_{};
 };
 
 ProbeMaker read(config::Fields& fields) {
   ZookeeperOptions options;
   options.access =
       read_access(fields, kPort, "Client address of every member, including observers (default port 2181).");
+  fields.optional(
+      "election_timeout", &options.election_timeout,
+      "The servers' tickTime multiplied by their syncLimit, if the `conf` command is not allowed. "
+      "If the value is unknown, quorumwatch_election_timeout_margin_ratio is absent.");
+  fields.check("election_timeout", options.election_timeout != Nanoseconds{}, "must be greater than 0");
   unused_read_check_field(fields);
   options.write_check = write_check_field(
       fields, "committing an update that changes no znode", [&options](config::Fields& inner) {
@@ -318,8 +340,10 @@ const ProbeKind kZookeeper{
     .system = "zookeeper",
     .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
     .asks =
-        "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` on the leader if it "
-        "is in 4lw.commands.whitelist. No permissions are required. The write check opens a session with one "
+        "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` and `conf` on the "
+        "leader "
+        "if they are in 4lw.commands.whitelist. No permissions are required. The write check opens a session "
+        "with one "
         "server and sends a setData whose version does not match.",
     .metrics = kZookeeperFamilies,
     .read = read,

@@ -76,4 +76,18 @@ ZookeeperFollowers parse_zookeeper_mntr(std::string_view text) {
   return out;
 }
 
+ZookeeperTimes parse_zookeeper_conf(std::string_view text) {
+  constexpr std::uint64_t kLongestMilliseconds = 3'600'000;
+  std::uint64_t tick = 0, ticks = 0;
+  for (const auto line : split(text, '\n')) {
+    const auto value = count_of(trim(line.substr(line.find('=') + 1))).value_or(0);
+    if (line.starts_with("tickTime=")) tick = value;
+    if (line.starts_with("syncLimit=")) ticks = value;
+  }
+  if (tick * ticks == 0 || tick * ticks > kLongestMilliseconds) return {};
+  // The leader pings its followers twice in each tick.
+  return {.election_timeout = std::chrono::milliseconds(tick * ticks),
+          .heartbeat_interval = Nanoseconds(std::chrono::milliseconds(tick)) / 2};
+}
+
 }  // namespace qw::wire

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "daemon/core/base/error.hpp"
+#include "daemon/core/base/time.hpp"
 
 /// The responses of ZooKeeper and ClickHouse Keeper to four-letter words.
 namespace qw::wire {
@@ -31,5 +32,12 @@ struct ZookeeperFollowers {
   bool operator==(const ZookeeperFollowers&) const = default;
 };
 ZookeeperFollowers parse_zookeeper_mntr(std::string_view text);
+
+struct ZookeeperTimes {
+  std::optional<Nanoseconds> election_timeout;  ///< after which a follower gives up its leader
+  std::optional<Nanoseconds> heartbeat_interval;
+};
+/// From the response to `conf`. The values are unset if the command is not allowed.
+ZookeeperTimes parse_zookeeper_conf(std::string_view text);
 
 }  // namespace qw::wire

@@ -19,6 +19,7 @@ Words srvr(std::string_view mode, std::string_view zxid = "0x500000007",
            std::string_view server = "Zookeeper") {
   return {{"srvr", std::string(server) + " version: 3.8.4, built on 2024-02-12\nZxid: " + std::string(zxid) +
                        "\nMode: " + std::string(mode) + "\nNode count: 5\n"},
+          {"conf", "conf is not executed because it is not in the whitelist.\n"},
           {"mntr", "mntr is not executed because it is not in the whitelist.\n"}};
 }
 Words replies(std::string_view text) {
@@ -213,6 +214,19 @@ TEST(Zookeeper, RemembersAnObserverOnlyWhileItIsAMember) {
   five.set_members({0, 1, 2, 3, 4});
   five.run_round();
   EXPECT_EQ(five.value("quorumwatch_quorum_members"), 4);
+}
+
+TEST(Zookeeper, TheTimeoutsAreReadOrConfiguredButNeverGuessed) {
+  auto leader = srvr("leader");
+  EXPECT_FALSE(Ensemble({leader}).value("quorumwatch_election_timeout_seconds"));
+  EXPECT_EQ(
+      TextCluster(kZookeeper, {leader}, "election_timeout: 4s").value("quorumwatch_election_timeout_seconds"),
+      4);
+  leader["conf"] = "clientPort=2181\ntickTime=3000\ninitLimit=20\nsyncLimit=10\n";
+  Ensemble slow({leader});
+  EXPECT_EQ(slow.value("quorumwatch_election_timeout_seconds"), 30);
+  EXPECT_EQ(slow.value("quorumwatch_heartbeat_interval_seconds"), 1.5);
+  EXPECT_GT(slow.value("quorumwatch_leader_absent_limit_seconds"), 60);
 }
 
 }  // namespace
