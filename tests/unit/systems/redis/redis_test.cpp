@@ -223,10 +223,10 @@ TEST_F(RedisProbe, ReadsClaimPositionRoundTripAndClockOfAMasterFromOnePipeline) 
 
   EXPECT_TRUE(facts.unanswered.empty());
   EXPECT_EQ(server.connections, 1u);
-  EXPECT_EQ(
-      server.commands,
-      (std::vector<std::string>{"PING", "TIME", "ROLE", "INFO replication", "INFO server", "INFO persistence",
-                                "INFO memory", "INFO persistence", "INFO errorstats", "INFO keyspace"}));
+  EXPECT_EQ(server.commands,
+            (std::vector<std::string>{"PING", "TIME", "ROLE", "INFO replication", "INFO server",
+                                      "INFO persistence", "INFO clients", "INFO memory", "INFO persistence",
+                                      "INFO errorstats", "INFO keyspace"}));
   EXPECT_EQ(facts.traits.fencing, Fencing::unfenced);
   EXPECT_EQ(facts.traits.settling, 0s);
   EXPECT_EQ(facts.traits.failure_detection, 30s);
