@@ -28,6 +28,11 @@ def main(arguments):
     return 0
 
 
+def call(arguments: list[str]) -> dict[str, object]:
+    """Sends a command to a running lab without the cost of a new process. Raises LabError."""
+    return _carry_out(_parser(arguments).parse_args(arguments))
+
+
 def _parser(arguments):
     parser = argparse.ArgumentParser(prog="lab", description="Real servers in network namespaces of their own.")
     parser.add_argument("--dir", default="lab-data", help="the lab's logs and state; one directory, one lab")
