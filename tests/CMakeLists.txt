@@ -96,7 +96,8 @@ target_sources(deep_limits PRIVATE bench/loop_hold/cost.cpp unit/app/support.cpp
   unit/web/pages/large_view.cpp unit/systems/kafka/scripted_kafka.cpp unit/systems/kafka/scripted_kafka_answers.cpp)
 
 file(GLOB_RECURSE scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} e2e/*_test.py integration/*_test.py)
-foreach(script IN LISTS scripts ITEMS smoke_test.py replay/campaign_test.py replay/causes_test.py replay/every_alert_test.py)
+foreach(script IN LISTS scripts ITEMS smoke_test.py replay/campaign_test.py replay/campaign_plan_test.py
+    replay/causes_test.py replay/corpus_test.py replay/every_alert_test.py)
   string(REGEX REPLACE "_test\\.py$" "" name ${script})
   qw_script_test(${name} ${script})
 endforeach()

@@ -1,9 +1,11 @@
 """Machines in network namespaces, with their daemons and Alertmanagers, and the faults that need no knowledge of a cluster."""
 
 import contextlib
+import ctypes
 import json
 import os
 import pathlib
+import re
 import signal
 import struct
 import subprocess
@@ -15,6 +17,7 @@ from support.waiting import until
 
 DOMAIN = "estate.test"
 PATIENCE = 120
+_CLONE_NEWNET = 0x40000000
 _HERE = pathlib.Path(__file__).resolve().parent
 
 
@@ -62,13 +65,19 @@ class Machines:
                     check=True,
                 )
 
+    def move_thread_to(self, host):
+        """The calling thread opens its later connections from this host."""
+        with open(f"/run/netns/{self._namespace[host]}", "rb") as namespace:
+            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), _CLONE_NEWNET) != 0:
+                raise OSError(ctypes.get_errno(), f"cannot enter the network of {host}")
+
     def redis_with_clocks(self):
         """A redis-server that gives `redis-N` and `sentinel-N` the clock of set_redis_clock(N)."""
         subprocess.run(
             ["clang-19", "-shared", "-fPIC", "-o", self.directory / "wrong_clock.so", _HERE / "wrong_clock.c"],
             check=True,
         )
-        for number in (1, 2, 3):
+        for number in range(1, len(self.machines) + 1):
             (self.directory / f"clock-{number}").write_bytes(bytes(8))
         # The first argument is the configuration file, in a directory such as redis-2 or sentinel-2.
         redis = self.directory / "redis-server"
@@ -177,12 +186,23 @@ class Machines:
 
     def drop(self, sources, destinations, match="", table="fault"):
         """Drops the packets that satisfy the nft expression `match`. They are dropped on arrival, so that the sender gets no error."""
+        self._filter(sources, destinations, f"{match} counter drop", table)
+
+    def count_packets(self, sources, destinations, table):
+        self._filter(sources, destinations, "counter", table)
+
+    def matched_packets(self, host, table):
+        """How many packets drop() and count_packets() have matched on this host, until stop_dropping()."""
+        rules = self._nft(host, f"list table ip {table}\n") if (host, table) in self._filtering else ""
+        return sum(map(int, re.findall(r"counter packets (\d+)", rules)))
+
+    def _filter(self, sources, destinations, statement, table):
         for host in destinations:
             senders = ", ".join(self.address[source] for source in sources if source != host)
             self._nft(
                 host,
                 f"add table ip {table}\nadd chain ip {table} arriving {{ type filter hook input priority -20; }}\n"
-                f"add rule ip {table} arriving ip saddr {{ {senders} }} {match} drop\n",
+                f"add rule ip {table} arriving ip saddr {{ {senders} }} {statement}\n",
             )
             self._filtering.add((host, table))
 
@@ -211,9 +231,8 @@ class Machines:
             os.kill(pid, signal.SIGHUP)
 
     def _nft(self, host, commands):
-        subprocess.run(
-            ["ip", "netns", "exec", self._namespace[host], "nft", "-f", "-"], input=commands, text=True, check=True
-        )
+        nft = ["ip", "netns", "exec", self._namespace[host], "nft", "-f", "-"]
+        return subprocess.check_output(nft, input=commands, text=True)
 
     def _running_daemons(self):
         return {

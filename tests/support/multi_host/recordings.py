@@ -3,7 +3,6 @@
 import collections
 import gzip
 import io
-import json
 import pathlib
 import re
 import tarfile
@@ -72,13 +71,13 @@ def _thinned(recording):
         yield _coarse(word, line)
 
 
-def save(fault, packed_by_host, address, directory=_DIRECTORY, configurations=None):
+def save(fault, packed_by_host, address, directory=_DIRECTORY, other_files=None):
     subnet = address[MACHINES[0]].rpartition(".")[0] + "."
     files = {
         f"{host}.rec": "\n".join(_thinned(gzip.decompress(packed).decode())) + "\n"
         for host, packed in packed_by_host.items()
     }
-    files |= {f"{host}.yml": json.dumps(settings) for host, settings in (configurations or {}).items()}
+    files |= other_files or {}
     with tarfile.open(pathlib.Path(directory, f"{fault}.tar.xz"), "w:xz") as archive:
         for name, text in files.items():
             data = text.replace(subnet, "10.0.0.").encode()

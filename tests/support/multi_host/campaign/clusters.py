@@ -1,22 +1,19 @@
-"""The clusters of the conformance suite on shared machines, each with a client that writes and reads through any member."""
+"""The clusters of the conformance suite, in several sizes and on shared machines."""
 
-import base64
 import contextlib
-import json
-import os
-import socket
-import subprocess
-import threading
+import itertools
+import math
+import signal
 
-from support.conformance.column import Column
+from support.conformance.column import Column, wait
 from support.conformance.columns import consul, etcd, kafka, mongodb, mysql, nats, postgres, rabbitmq, redis, zookeeper
-from support.lab.qwlab import ask
+from support.lab.qwlab import ask, patroni
 from support.lab.qwlab import mongodb as mongod
-from support.lab.qwlab.consul import TOKEN
 from support.lab.qwlab.rabbitmq import GUEST
+from support.multi_host.campaign import connections
 from support.multi_host.clients import sql
+from support.pasting import BLOCKS
 
-FAILURES = (ask.NotReady, OSError, subprocess.SubprocessError, AssertionError)
 _TLS = {"tls": {"ca_file": "lab/certs/ca.crt"}}
 
 
@@ -24,24 +21,34 @@ class Cluster(Column):
     """Comes last among the bases, so that a column's own methods take precedence."""
 
     name = ""  # of the target
-    tls = False
+    connection_type = connections.Connection
+    listening_ports = ()
+    has_one_writer = False  # whether only the leader may accept a client's write
+    deletes_consumed = False
+    consumer_idle_seconds = 5  # without a message, after which the consumer reconnects
 
     def set_up(self, machines, homes, plan):
         self.folder, self.daemon, self.variables = str(machines.directory), machines.program, {}
-        self.tls, self.has_write_check = plan.tls, plan.write_check
+        self.size, self.tls, self.has_write_check = len(homes), plan.tls, plan.write_check
         self.has_disks = plan.uses(resource="disk", mode="full") or plan.uses(resource="disk", mode="frozen")
         self.up = f"--share {','.join(homes * 2)} {self.up_options(machines, plan)}"
+        self.record_numbers = itertools.count(1)
         self.start()
+        # The clients also need these during a wipe, when the lab does not know the servers.
+        self.machine_of = dict(zip(self.processes(), homes * 2, strict=False))
+        self._member_addresses = {name: self.address(name) for name in self.names}
 
     def up_options(self, machines, plan):
-        return self.up
+        return f"{self.up} --members {self.size}"
 
     def start(self):
-        self.written_through = None
         super().start()
-        self.settle()
+        self.prepare_clients()
         if self.has_write_check:
             self.prepare_write_check()
+
+    def prepare_clients(self):
+        """Creates what the clients write to."""
 
     def processes(self):
         return self.names
@@ -50,9 +57,9 @@ class Cluster(Column):
         self.lab("remove", *self.processes())
         self.start()
 
-    def start_process(self, name):
-        """Does not wait for the member to join."""
-        self.start_member(name)
+    def start_flags(self, name):
+        """For `lab start`, after a fault."""
+        return []
 
     def settings(self):
         """The target, as a user would configure it."""
@@ -68,266 +75,278 @@ class Cluster(Column):
             **({"write_check": True} if self.has_write_check else {}),
         }
 
-    def use(self, number):
-        """Whether a client can write and read through some member."""
-        for name in sorted(self.names, key=lambda member: member != self.written_through):
-            with contextlib.suppress(*FAILURES):
-                self.use_through(name)
-                self.written_through = name
-                return True
-        return False
+    def leaders(self):
+        return self.names if self.size == 1 else super().leaders()
 
-    def use_through(self, name):
-        # The data does not compress and does not fit in one packet.
-        self.write_through(name, os.urandom(1200).hex())
-        self.read_through(name)
+    def candidates(self, last_used):
+        """The members that a client tries, in order."""
+        return sorted(self._member_addresses, key=lambda name: name != last_used)
 
-    def read_through(self, name):
-        pass
+    def connect_to(self, name):
+        return self.connection_type(self._member_addresses[name])
 
-    def is_whole(self):
-        """Whether all members work. It may raise one of FAILURES instead."""
+    def is_whole(self, serving):
+        """Whether all members work, given one that serves clients. It may raise one of FAILURES instead."""
         for name in self.names:
-            self.use_through(name)
+            with self.connect_to(name) as connection:
+                connection.write(next(self.record_numbers))
         return True
 
     def recover(self):
         """What an operator does after a repair, besides starting the servers that have exited."""
 
-    def count_lost_writes(self):
-        return 0
+    def undo_promotion(self, name):
+        self.replace(name)
 
     def back_up(self):
         self.shell(
-            f"tar --warning=no-file-changed --warning=no-file-removed -czf {self.name}.tar.gz lab/data/{self.names[-1]} || [ $? = 1 ]"
+            "tar --warning=no-file-changed --warning=no-file-removed "
+            f"-czf {self.name}.tar.gz lab/data/{self.names[-1]} || [ $? = 1 ]"
         )
 
 
 class Etcd(etcd.Etcd, Cluster):
-    name = "control"
-
-    def write_through(self, name, data):
-        # A simple token is valid only on members that were running when it was issued.
-        address = self.address(name)
-        self.token = ask.post(address, 2379, "/v3/auth/authenticate", {"name": "root", "password": "lab"}, timeout=3)[
-            "token"
-        ]
-        super().write_through(name, data)
-
-    def read_through(self, name):
-        ask.post(self.address(name), 2379, "/v3/kv/range", {"key": "bG9hZA=="}, token=self.token, timeout=3)
+    name, connection_type, listening_ports = "control", connections.Etcd, (2379, 2380)
 
     def back_up(self):
         self.shell(f"ETCDCTL_ENDPOINTS={self.members()[0]} etcdctl snapshot save etcd.snapshot")
 
 
 class Redis(redis.Redis, Cluster):
-    name, disk_options = "sessions", ""
+    """With three or more members, each machine also runs a Sentinel."""
+
+    name, connection_type, listening_ports = "sessions", connections.Redis, (6379,)
+    has_one_writer, disk_options = True, ""
 
     def up_options(self, machines, plan):
-        return f"{self.up} --set appendonly=yes" + (
-            f" --binary {machines.redis_with_clocks()}" if plan.uses(resource="clock") else ""
-        )
+        sizes = f"--replicas {self.size - 1} --sentinels {self.size if self.size > 2 else 0}"
+        binary = f"--binary {machines.redis_with_clocks()}" if plan.uses(resource="clock") else ""
+        return f"{self.up} {sizes} --set appendonly=yes --set maxclients=200 {binary}"
 
     def prepare(self):
-        self.unsettled = set()  # the writes that were acknowledged while two servers accepted writes
-        super().prepare()
+        self.names, self.sentinels = self.names[: self.size], self.names[self.size :]
+        self.variables = {"SENTINELS": " ".join(f"{self.address(name)}:26379" for name in self.sentinels)}
+        self.shell("cp redis.password sentinel.password")
+        self.paste("sentinel")
+        for name in self.sentinels:
+            self.command(name, "SENTINEL", "FLUSHCONFIG")
+        self.grant()
+        self.restore()
+
+    def keys(self):
+        return {key: value for key, value in super().keys().items() if self.sentinels or "sentinel" not in key}
 
     def processes(self):
         return self.names + self.sentinels
 
-    def primary_by_sentinel(self):
-        for sentinel in list(self.sentinels):
-            try:
-                with ask.Redis(self.address(sentinel), 26379, timeout=0.5) as server:
-                    address = server.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")[0]
-                return next(name for name in self.names if self.address(name) == address)
-            except ask.NotReady:
-                self.sentinels = [*(other for other in self.sentinels if other != sentinel), sentinel]
-        return None
+    def candidates(self, last_used):
+        """The primary according to the Sentinel with the newest configuration."""
+        if not self.sentinels:
+            return super().candidates(last_used)
+        views = []
+        for address in self._member_addresses.values():
+            with contextlib.suppress(ask.NotReady), ask.Redis(address, 26379, timeout=0.4) as sentinel:
+                fields = sentinel.ask("SENTINEL", "MASTER", "mymaster")
+                primary, _ = sentinel.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
+                views.append((int(fields[fields.index("config-epoch") + 1]), primary))
+        return [name for name, address in self._member_addresses.items() if views and address == max(views)[1]]
 
-    def use(self, number):
-        """One client follows Sentinel, and one stays with its server for as long as that accepts writes."""
-        accepted = []
-        for name in dict.fromkeys(filter(None, (self.written_through, self.primary_by_sentinel()))):
-            with contextlib.suppress(ask.NotReady), ask.Redis(self.address(name), 6379, timeout=2) as server:
-                server.ask("SET", "order", os.urandom(1200).hex())
-                server.ask("SADD", "writes", f"{number} {name}")
-                server.ask("GET", "order")
-                accepted.append(name)
-        if len(accepted) > 1:
-            self.unsettled.update(f"{number} {name}" for name in accepted)
-        self.written_through = accepted[0] if accepted else None
-        return bool(accepted)
+    def is_whole(self, serving):
+        return self.command(serving, "INFO", "replication").count("state=online") == self.size - 1
 
-    def count_lost_writes(self):
-        return len(self.unsettled - set(self.command(self.primary_by_sentinel(), "SMEMBERS", "writes")))
+    def stop_member(self, name):
+        super().stop_member(name)
+        if self.sentinels:
+            wait(lambda: set(self.candidates(None)) - {name}, "another primary")
 
-    def is_whole(self):
-        return self.command(self.primary_by_sentinel(), "INFO", "replication").count("state=online") == 2
+    def fail_over(self):
+        """SENTINEL FAILOVER would lose the writes of the clients that stay connected to the old primary."""
+        self.restart(self.leader())
+
+    def promote(self, name):
+        self.command(name, "REPLICAOF", "NO", "ONE")
+
+    def undo_promotion(self, name):
+        if not self.sentinels:
+            self.command(name, "REPLICAOF", self.addresses()[0], 6379)
 
     def back_up(self):
         self.shell(f"redis-cli -h {self.address(self.leader())} --rdb redis.rdb")
 
 
 class Postgres(postgres.Postgres, Cluster):
-    name = "orders"
+    name, connection_type, listening_ports = "orders", connections.Postgres, (5432,)
+    has_one_writer = True
 
     def up_options(self, machines, plan):
-        return self.up if plan.tls else self.up.replace(" --tls", "")
+        up = self.up if plan.tls else self.up.replace(" --tls", "")
+        return f"{up} --standbys {self.size - 1} --set max_connections=100 --set wal_retrieve_retry_interval=5s"
+
+    def prepare_clients(self):
+        sql(self.addresses()[0], "CREATE TABLE writes (number int, data text)")
 
     def keys(self):
         return {key: value for key, value in super().keys().items() if key != "tls" or self.tls}
 
-    def write_through(self, name, data):
-        # With a short timeout, abandoned sessions on a frozen disk would use up max_connections.
-        sql(self.address(name), f"insert into lab values ('{data}')", timeout=30)
-
-    def read_through(self, name):
-        sql(self.address(name), "select from lab limit 1")
-
-    def is_whole(self):
+    def is_whole(self, serving):
         sql(
-            self.address(self.written_through),
-            "select 1 / (count(*) = 2)::int from pg_stat_replication where replay_lag is null or replay_lag < '2 s'",
+            self.address(serving),
+            f"SELECT 1 / (count(*) = {self.size - 1})::int FROM pg_stat_replication "
+            "WHERE state = 'streaming' AND (replay_lag IS NULL OR replay_lag < '2 s')",
         )
         return True
 
-    def back_up(self):
+    def promote(self, name):
+        sql(self.address(name), "SELECT pg_promote()", timeout=60)
+
+    def back_up(self, user="postgres"):
         self.shell(
-            f"pg_basebackup -d 'host={self.addresses()[0]} user=postgres sslmode=disable' -D postgres.backup --checkpoint=fast --max-rate=2M"
+            f"pg_basebackup -d 'host={self.addresses()[0]} user={user} sslmode=disable' -D postgres.backup "
+            "--checkpoint=fast --max-rate=2M"
         )
 
 
+class Patroni(Postgres):
+    """Its etcd runs on the pager's machine. A frozen process is Patroni alone: PostgreSQL keeps running."""
+
+    name, listening_ports, stop_signal = "accounts", (5432, patroni.PORT), signal.SIGTERM
+
+    def up_options(self, machines, plan):
+        return f"patroni --members {self.size}"
+
+    def start(self):
+        self.lab("up", "--share", "pager", "etcd", "--members", "1")
+        super().start()
+
+    def prepare(self):
+        self.variables = {"PGHOST": self.addresses()[0], "PGUSER": "postgres", "PGSSLMODE": "disable"}
+        self.paste("postgres")
+        self._control("edit-config --set postgresql.remove_data_directory_on_diverged_timelines=true")
+
+    def keys(self):
+        members = [f"{address}:5432" for address in self.addresses()]
+        return {"members": members, "username": "quorumwatch", "password_file": self.secret}
+
+    def _control(self, words):
+        self.shell(f"patronictl -c lab/data/{self.names[0]}/patroni.yml {words} --force")
+
+    def fail_over(self):
+        self._control(f"switchover --leader {self.leader()} --candidate {self.follower()}")
+
+    def replace(self, name):
+        self._control(f"reinit lab {name} --wait")
+
+    def back_up(self):
+        super().back_up("replicator")
+
+
 class _Mysql(Cluster):
-    name = "shop"
+    name, connection_type, listening_ports = "shop", connections.Mysql, (3306, 4567)
+
+    def up_options(self, machines, plan):
+        return f"{super().up_options(machines, plan)} --durable"
+
+    def prepare_clients(self):
+        self.sql(
+            self.names[0],
+            "CREATE TABLE lab.writes (number int PRIMARY KEY, data text); "
+            "CREATE USER client; GRANT INSERT, SELECT ON lab.writes TO client",
+        )
 
     def settings(self):
         return super().settings() | (_TLS if self.tls else {})
 
-    def read_through(self, name):
-        self.query(name, "SELECT max(id) FROM lab.large")
-
-    def query(self, name, statement):
-        return subprocess.run(
-            ["mariadb", "--no-defaults", "-h", self.address(name), "-ulab", "-plab", "-Be", statement],
-            capture_output=True,
-            text=True,
-            timeout=3,
-            check=True,
-        ).stdout
-
     def back_up(self):
         self.shell(
-            f"mariadb-dump --no-defaults -h {self.addresses()[-1]} -ulab -plab --all-databases --single-transaction >mysql.dump"
+            f"mariadb-dump --no-defaults -h {self.addresses()[-1]} -ulab -plab --all-databases --single-transaction "
+            ">mysql.dump"
         )
 
 
 class Mariadb(mysql.Mariadb, _Mysql):
-    def is_whole(self):
-        return all(
-            "Seconds_Behind_Master: 0\n" in self.query(name, "SHOW REPLICA STATUS\\G")
-            for name in self.names
-            if name != self.written_through
-        )
+    has_one_writer = True
+
+    def start_flags(self, name):
+        return [] if name == self.names[0] else ["--flag=--read-only"]
+
+    def is_whole(self, serving):
+        position = self.sql(serving, "SELECT @@gtid_binlog_pos")
+        replicas = set(self.names) - {serving}
+        return all(self.sql(name, f"SELECT MASTER_GTID_WAIT('{position}', 2)") == "0" for name in replicas)
 
 
 class Galera(mysql.Galera, _Mysql):
-    def start_process(self, name):
-        self.lab("start", name)
-
     def leaders(self):
-        """The node that the client uses."""
+        """The node that the clients use."""
         return self.names[:1]
+
+    def recover(self):
+        """If no primary component is left, the most advanced node forms a new one."""
+        states = {}
+        for name in self.names:
+            with contextlib.suppress(ask.NotReady):
+                rows = self.sql(name, "SHOW STATUS LIKE 'wsrep%'").splitlines()
+                states[name] = dict(row.partition("\t")[::2] for row in rows)
+        if states and all(state["wsrep_cluster_status"] != "Primary" for state in states.values()):
+            newest = max(states, key=lambda name: int(states[name]["wsrep_last_committed"]))
+            self.sql(newest, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=yes'")
 
 
 class Consul(consul.Consul, Cluster):
-    name = "services"
+    name, connection_type, listening_ports = "services", connections.Consul, (8300, 8301, 8302, 8500)
 
-    def read_through(self, name):
-        ask.get(self.address(name), 8500, "/v1/kv/load", {"X-Consul-Token": TOKEN}, timeout=3)
-
-    def write_through(self, name, data):
-        super().write_through(name, json.dumps(data))
-
-    def is_whole(self):
-        return (
-            super().is_whole()
-            and sum(server["Voter"] for server in self.request("GET", "operator/raft/configuration")["Servers"]) == 3
-        )
+    def is_whole(self, serving):
+        servers = self.request("GET", "operator/raft/configuration")["Servers"]
+        return sum(server["Voter"] for server in servers) == self.size and super().is_whole(serving)
 
     def back_up(self):
         self.shell("consul snapshot save consul.snapshot")
 
 
 class Zookeeper(zookeeper.Zookeeper, Cluster):
-    name = "coordination"
+    name, connection_type, listening_ports = "coordination", connections.Zookeeper, (2181, 2888, 3888)
 
 
 class Mongodb(mongodb.Mongodb, Cluster):
-    name = "catalog"
+    name, connection_type, listening_ports = "catalog", connections.Mongodb, (mongod.PORT,)
+    has_one_writer = True
 
     def settings(self):
         return super().settings() | (_TLS if self.tls else {})
 
-    def use_through(self, name):
-        with mongod.connect(self.address(name), timeout=3) as client:
-            client.run(
-                {"insert": "rows", "documents": [{"data": os.urandom(1200).hex()}], "writeConcern": {"w": "majority"}},
-                "lab",
-            )
-            client.run({"find": "rows", "limit": 1}, "lab")
-
-    def is_whole(self):
-        members = mongod.run(self.address(self.written_through), {"replSetGetStatus": 1}, timeout=3)["members"]
-        return sorted(member["state"] for member in members) == [1, 2, 2]
+    def is_whole(self, serving):
+        members = mongod.run(self.address(serving), {"replSetGetStatus": 1}, timeout=3)["members"]
+        return sorted(member["stateStr"] for member in members) == ["PRIMARY"] + ["SECONDARY"] * (self.size - 1)
 
 
 class Nats(nats.Nats, Cluster):
-    name = "bus"
+    name, connection_type, listening_ports = "bus", connections.Nats, (4222, 6222, 8222)
 
-    def read_through(self, name):
-        self.publish(name, "$JS.API.STREAM.MSG.GET.load", json.dumps({"last_by_subj": "load"}))
+    def prepare(self):
+        self.client("declare", f"num_replicas={self.size}", 'subjects=["jobs.*"]')
+
+    def prepare_write_check(self):
+        self.variables = {"NATS_HOST": self.addresses()[0]}
+        commands = BLOCKS["sh nats-write-check"].replace('"num_replicas": 3', f'"num_replicas": {self.size}')
+        self.assertIn('"created"', self.shell(commands))
+
+    def is_whole(self, serving):
+        return super().is_whole(serving) and all(ask.get(address, 8222, "/healthz", {}) for address in self.addresses())
 
 
 class Rabbitmq(rabbitmq.Rabbitmq, Cluster):
-    name = "broker"
-
-    def use_through(self, name):
-        """Clients use AMQP. A resource alarm blocks those, but not the management API."""
-        import pika  # Only the runs with RabbitMQ need it.
-
-        parameters = pika.ConnectionParameters(
-            self.address(name), heartbeat=2, socket_timeout=3, stack_timeout=3, blocked_connection_timeout=3
-        )
-        try:
-            with pika.BlockingConnection(parameters) as connection:
-                # A call has no timeout, and waits for as long as the queue has no leader.
-                deadline = threading.Timer(3, connection._impl._transport._sock.shutdown, [socket.SHUT_RDWR])
-                deadline.start()
-                try:
-                    channel = connection.channel()
-                    channel.confirm_delivery()
-                    if not self.written_through:
-                        channel.queue_declare("load", durable=True, arguments={"x-queue-type": "quorum"})
-                    channel.basic_publish(
-                        "", "load", os.urandom(1200).hex(), pika.BasicProperties(delivery_mode=2), mandatory=True
-                    )
-                    channel.basic_get("load", auto_ack=True)
-                finally:
-                    deadline.cancel()
-        except (pika.exceptions.AMQPError, pika.adapters.utils.connection_workflow.AMQPConnectorException) as error:
-            raise ask.NotReady(repr(error)) from error
+    name, connection_type, listening_ports = "broker", connections.Rabbitmq, (5672, 15672, 25672)
+    deletes_consumed = True
 
     def partitioned(self):
         def has_partitions(name):
             nodes = ask.get(self.address(name), 15672, "/api/nodes?columns=name,partitions", GUEST, timeout=5)
             return any(node.get("partitions") for node in nodes if node["name"] == f"rabbit@{self.address(name)}")
 
-        return [name for name in self.names if self.running(name) < 3 or has_partitions(name)]
+        return [name for name in self.names if self.running(name) < self.size or has_partitions(name)]
 
-    def is_whole(self):
-        return super().is_whole() and not self.partitioned()
+    def is_whole(self, serving):
+        return super().is_whole(serving) and not self.partitioned()
 
     def recover(self):
         """Mnesia stays split until a node restarts."""
@@ -338,58 +357,26 @@ class Rabbitmq(rabbitmq.Rabbitmq, Cluster):
 
 
 class Kafka(kafka.Kafka, Cluster):
-    name = "events"
-    _producer = None
+    name, connection_type, listening_ports = "events", connections.Kafka, (9092, 9093, 9094)
+    consumer_idle_seconds = math.inf  # librdkafka reconnects by itself.
 
     def up_options(self, machines, plan):
-        return self.up if plan.tls else self.up.replace(" --tls", "")
+        return f"{self.up if plan.tls else self.up.replace(' --tls', '')} --nodes {self.size}"
 
     def keys(self):
         return {key: value for key, value in super().keys().items() if key != "tls" or self.tls}
 
-    def prepare(self):
-        super().prepare()
-        if "consumer" in self.lab("show")["nodes"]:
-            self.lab("kill", "consumer")
-        self.run("consumer", *self.command("--quiet consume orders --group billing"))
-        self._producer = None
+    def client(self, words):
+        if self.size == 1 and words.startswith("topic create"):
+            words += " --copies 1 --set min.insync.replicas=1"
+        super().client(words)
 
-    def _client(self):
-        import confluent_kafka  # Only the runs with Kafka need it.
-
-        self._producer = self._producer or confluent_kafka.Producer(
-            {
-                "bootstrap.servers": ",".join(self.members("peer_port")),
-                "acks": "all",
-                "message.timeout.ms": 3000,
-                "socket.timeout.ms": 3000,
-                "request.timeout.ms": 3000,
-                "topic.metadata.refresh.interval.ms": 5000,
-                "log_level": 0,
-            }
-        )
-        return self._producer
-
-    def use(self, number):
-        """Every partition must accept a message."""
-        producer, errors = self._client(), []
-        for partition in range(3):
-            producer.produce(
-                "orders",
-                base64.b64encode(os.urandom(1800)),
-                partition=partition,
-                on_delivery=lambda error, _: errors.append(error),
-            )
-        producer.flush(5)
-        # Comparing a KafkaError with == leaves an exception pending, which would end the client's thread.
-        return len(errors) == 3 and all(error is None for error in errors)
-
-    def is_whole(self):
-        partitions = self._client().list_topics("orders", timeout=3).topics["orders"].partitions.values()
-        return all(len(partition.isrs) == 3 for partition in partitions)
+    def is_whole(self, serving):
+        with self.connect_to(serving) as connection:
+            return connection.fewest_in_sync() == self.size
 
 
 CLUSTERS = {
     cluster.__name__.lower(): cluster
-    for cluster in (Etcd, Redis, Postgres, Mariadb, Galera, Consul, Zookeeper, Mongodb, Nats, Rabbitmq, Kafka)
+    for cluster in (Etcd, Redis, Postgres, Patroni, Mariadb, Galera, Consul, Zookeeper, Mongodb, Nats, Rabbitmq, Kafka)
 }

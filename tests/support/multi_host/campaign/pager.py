@@ -35,6 +35,10 @@ class Pager:
         self._server = http.server.ThreadingHTTPServer((address, 0), Handler)
         threading.Thread(target=self._server.serve_forever, daemon=True).start()
 
+    def has_open_page(self):
+        latest = {(body["receiver"], body["groupKey"]): body for body in list(self.notifications)}
+        return any(body["status"] == "firing" and body["receiver"] == "pager" for body in latest.values())
+
     def write_configuration(self, path):
         """Only the addresses of the receivers differ from the shipped file."""
         shipped = yaml.safe_load(pathlib.Path(ROOT, "deploy/alertmanager.yml").read_text())

@@ -1,27 +1,37 @@
-"""Carries out a plan, and returns what the clients and the pager experienced."""
+"""Carries out a plan, and saves what the clients, the daemons and the pager experienced."""
 
 import concurrent.futures
 import contextlib
 import dataclasses
 import itertools
 import json
+import pathlib
 import re
-import threading
+import subprocess
 import time
 
-from support.lab.qwlab import disks
-from support.multi_host import recordings
-from support.multi_host.campaign import cpu
-from support.multi_host.campaign.clusters import CLUSTERS, FAILURES
+from support.lab.qwlab import cli, disks
+from support.multi_host.campaign import archive, overload
+from support.multi_host.campaign.clients import Clients
+from support.multi_host.campaign.clusters import CLUSTERS
+from support.multi_host.campaign.connections import FAILURES
 from support.multi_host.campaign.injections import Injection, do_routine
 from support.multi_host.campaign.pager import Pager
+from support.multi_host.campaign.plan import WITH_CONSUMER, failover_seconds
 from support.multi_host.machines import DOMAIN, Machines
+from support.paths import ROOT
 
-_CALM_SECONDS = 40
+_CALM_SECONDS = 25
 _RECOVERY_SECONDS = 150
-# After the clusters have recovered.
-_WATCHED_SECONDS = 120
+# After the clusters have recovered. Between these limits, the watch ends when all alerts have resolved.
+_SHORTEST_WATCH_SECONDS, _LONGEST_WATCH_SECONDS = 40, 120
+# An alert may stay for 90 s after a flapping fault, and a replay with another build must still reach its end.
+_SHORTEST_WATCH_AFTER_FLAPPING_SECONDS = 100
 _ALERTMANAGER_PORT = 9099
+# A new installation lowers these alerts to warnings.
+_LOWERED = ("QuorumwatchHostPartitioned", "QuorumwatchLinkFault", "QuorumwatchHeavyPacketLoss")
+# The lab's verbs that begin and end each state of a daemon.
+_BEGINS, _ENDS = {"run": "running", "start": "running", "stop": "frozen"}, {"kill": "running", "cont": "frozen"}
 
 
 class Run(Machines):
@@ -32,99 +42,84 @@ class Run(Machines):
             program,
             plan.machines,
             has_names=plan.uses(resource="resolver"),
-            has_line=any(fault.mode == "slow" and fault.resource != "process" for fault in plan.faults),
+            has_line=plan.uses(resource="path", mode="slow") or plan.uses(resource="cluster_link", mode="slow"),
         )
-        self.plan, self.clusters = plan, {}
-        self._daemon_hosts = self.machines if plan.layout == "every_node" else ("monitor",)
-        self._attempts = {}  # target: [(time, whether the client was served)]
-        self._clients = []
-        self._stalls = []  # seconds by which this process woke up late
-        self._loads = []  # of the CPU, for each minute
-        self._stopped = threading.Event()
+        self.plan = plan
+        self.clusters, self.clients = {}, {}  # by system
+        self.offline = []  # A machine is listed once for each fault that disconnects it.
+        hosts = self.machines if plan.layout == "every_node" else ("monitor",)
+        self._daemons = {host: {"running": [], "frozen": [], "cut_off": []} for host in hosts}
+        self._stalls = overload.StallMeter(self._daemon_pids)
 
     def carry_out(self, output):
-        """Saves the daemons' recordings and configuration in the directory `output`."""
+        """Saves the run's archive in the directory `output`."""
         self.directory.chmod(0o755)  # Galera does not run as root.
         try:
-            pager = self._start()
-            began = time.time()
-            injections = self._act()
-            recovered = time.time() if self.await_recovery() else None
-            time.sleep(_WATCHED_SECONDS)
-            if not all(client.is_alive() for client in self._clients):
-                raise AssertionError("a client has stopped, which would count as an outage")
-            record = {
-                "plan": dataclasses.asdict(self.plan),
-                "title": str(self.plan),
-                "began": began,
-                "daemons_started": self._daemons_started,
-                "recovered": recovered,
-                "ended": time.time(),
-                "longest_stall": max(self._stalls, default=0),
-                "highest_load": max(self._loads, default=0),
-                "machines": {machine: self.address[machine] for machine in self.machines},
-                "faults": [
-                    dataclasses.asdict(injection.fault)
-                    | {"machines": injection.machines, "began": injection.began, "ended": injection.ended}
-                    for injection in injections
-                ],
-                "clusters": {
-                    cluster.name: self._experience_of(system, cluster) for system, cluster in self.clusters.items()
-                },
-                "still_firing": json.loads(self.get("pager", _ALERTMANAGER_PORT, "/api/v2/alerts")),
-                "notifications": list(pager.notifications),
-                "messages": list(pager.messages),
-            }
-            self._save_recordings(output)
-            return record
+            self._start()
+            record = self._describe() | {"began": time.time()}
+            record |= self._do_routine() if self.plan.routine else self._inject_faults()
+            record["recovered"] = time.time() if self.await_recovery() else None
+            self._watch()
+            record |= self._finish(record["began"])
+            record["spoiled"] = overload.evidence(record)
+            self._save(record, output)
         finally:
-            self._stopped.set()
             self.lab("down")
 
-    def machine_of(self, name):
-        address = next(iter(self.clusters.values())).address(name)
-        return next(machine for machine in self.machines if self.address[machine] == address)
+    def lab(self, verb, *words):
+        """Also notes the periods in which each daemon runs or is frozen."""
+        if verb in ("up", "down"):
+            return super().lab(verb, *words)
+        # On a busy machine, a process for each step would stretch the start of a fault over several seconds.
+        result = cli.call(["--dir", str(self.directory / "lab"), verb, *words])
+        for periods in (periods for host, periods in self._daemons.items() if f"quorumwatch-{host}" in words):
+            if verb in _BEGINS:
+                periods[_BEGINS[verb]].append([time.time(), None])
+            elif verb in _ENDS:
+                periods[_ENDS[verb]][-1][1] = time.time()
+        return result
 
     def signal(self, verb, names):
-        """Skips the processes that another fault has ended."""
-        nodes = self.lab("show")["nodes"]
-        for name in (name for name in names if nodes.get(name, {}).get("state") in ("running", "stopped")):
-            with contextlib.suppress(AssertionError):
-                self.lab(verb, name)
+        """Skips the processes that have exited or were never started."""
+        if names := self._in_state("stopped" if verb == "cont" else "running", names):
+            self.lab(verb, *names)
 
     def revive(self, names):
-        nodes = self.lab("show")["nodes"]
-        for name in (name for name in names if nodes.get(name, {}).get("state") == "dead"):
+        for name in self._in_state("dead", names):
             cluster = next((candidate for candidate in self.clusters.values() if name in candidate.names), None)
-            with contextlib.suppress(AssertionError):  # Another fault's repair has started it.
-                cluster.start_process(name) if cluster else self.lab("start", name)
-
-    def freeze_disks_of(self, servers):
-        with contextlib.suppress(AssertionError):  # Another fault has frozen them.
-            self.lab("disk", "freeze", *servers)
+            self.lab("start", name, *(cluster.start_flags(name) if cluster else ()))
 
     def heal_disks_of(self, servers):
         for server in servers:
             disks.heal(str(self.directory / "lab/data" / server))
 
     def await_recovery(self):
-        """Whether all members work again. Some servers need a repair that the campaign does not know."""
+        """Whether all members and clients work again. Some servers need a repair that the campaign does not know."""
         began = time.time()
         for turn in itertools.count(1):
-            self.revive([name for cluster in self.clusters.values() for name in cluster.processes()])
-            broken = [cluster for cluster in self.clusters.values() if not self._is_whole(cluster, began)]
+            time.sleep(2)
+            broken = [cluster for system, cluster in self.clusters.items() if not self._is_whole(system, began)]
             if not broken or time.time() > began + _RECOVERY_SECONDS:
                 return not broken
-            for cluster in broken if turn % 10 == 0 else ():
+            if turn % 3 == 0:
+                self.revive([name for cluster in broken for name in cluster.processes()])
+            for cluster in broken if turn % 12 == 0 else ():
                 with contextlib.suppress(*FAILURES):
                     cluster.recover()
-            time.sleep(3)
 
-    def _is_whole(self, cluster, since):
-        at, served = self._attempts[cluster.name][-1]
+    def _in_state(self, state, names):
+        nodes = self.lab("show")["nodes"]
+        return [name for name in names if nodes.get(name, {}).get("state") == state]
+
+    def _daemon_pids(self):
+        nodes = json.loads((self.directory / "lab/state.json").read_text())["nodes"]
+        return [node["pid"] for name, node in nodes.items() if name.startswith("quorumwatch-") and node["pid"]]
+
+    def _is_whole(self, system, since):
+        clients = self.clients[system]
         try:
-            return at > since and served and cluster.is_whole()
-        except Exception:  # Each client library has its own errors.
+            return clients.are_served(since) and self.clusters[system].is_whole(clients.reconnecting.member)
+        except FAILURES:
             return False
 
     def _start(self):
@@ -135,21 +130,19 @@ class Run(Machines):
                 cluster.folder, cluster.variables = str(self.directory), {}
                 cluster.paste("passwords")
             cluster.set_up(self, homes, self.plan)
-            self._attempts[cluster.name] = [(time.time(), False)]
-            self._clients.append(threading.Thread(target=self._use, args=(cluster,), daemon=True))
-            self._clients[-1].start()
-        if not self.await_recovery():
-            raise AssertionError("the clients are not served before the first fault")
+            machine = self.plan.client_machines[system]
+            self.clients[system] = Clients(cluster, self, machine, has_consumer=system in WITH_CONSUMER)
         if self.plan.uses(resource="resolver"):
             self.start_dns()
-        pager = Pager(self.address["outside"])
-        pager.write_configuration(self.directory / "alertmanager.yml")
+        self._pager = Pager(self.address["outside"])
+        self._pager.write_configuration(self.directory / "alertmanager.yml")
         self.start_alertmanager("shipped", _ALERTMANAGER_PORT, self.directory / "alertmanager.yml")
-        for host in self._daemon_hosts:
+        for host in self._daemons:
             (self.directory / f"{host}.yml").write_text(json.dumps(self._configuration(host)))
-        for measure in (self._measure_stalls, self._measure_load):
-            threading.Thread(target=measure, daemon=True).start()
-        return pager
+        if not self.await_recovery():
+            errors = {system: clients.last_errors() for system, clients in self.clients.items()}
+            raise AssertionError(f"the clusters do not work before the first fault: {errors}")
+        self._stalls.start()
 
     def _configuration(self, host):
         targets = [cluster.settings() for cluster in self.clusters.values()]
@@ -172,80 +165,102 @@ class Run(Machines):
             "targets": targets,
             "hosts": hosts,
             "causes": {"explain": True},
+            "alerting": {"external_labels": {"daemon": host}},
+            "rules": {"overrides": {name: {"labels": {"severity": "warning"}} for name in _LOWERED}},
             "alertmanagers": [{"url": f"http://{self.address['pager']}:{_ALERTMANAGER_PORT}"}],
         }
-        return settings | (
-            {"reflector": {"listen": ["0.0.0.0:862"]}, "rules": {"scrape_labels": {"instance": host}}}
-            if host != "monitor"
-            else {}
-        )
+        if host != "monitor":
+            settings["reflector"] = {"listen": ["0.0.0.0:862"]}
+            settings["rules"]["scrape_labels"] = {"instance": host}
+        return settings
 
-    def _start_daemons(self, halted=()):
-        for host in self._daemon_hosts:
-            if host not in halted:
-                self.start_daemon(host)
-        self._daemons_started = time.time()
-
-    def _act(self):
-        injections = [Injection(self, fault, f"fault{number}") for number, fault in enumerate(self.plan.faults)]
-        is_older = bool(injections) and injections[0].fault.timing == "older"
-        if not is_older:
-            self._start_daemons()
-            self.await_daemons(self._daemon_hosts)
-            time.sleep(_CALM_SECONDS)
-        if self.plan.routine:
-            do_routine(self, self.plan.routine)
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            playing = []
-            for injection in injections:
-                time.sleep(injection.fault.start)
-                has_begun = threading.Event()
-                playing.append(pool.submit(injection.play, has_begun))
-                if injection.fault.timing == "older":
-                    has_begun.wait(60)
-                    time.sleep(20)
-                    self._start_daemons(halted=injection.machines if injection.fault.resource == "host" else ())
-            for task in playing:
-                task.result()
-        for host in (host for host in self._daemon_hosts if not (self.directory / host).exists()):
-            self.start_daemon(host)
-        return injections
-
-    def _use(self, cluster):
-        for number in itertools.count():
-            if self._stopped.wait(1):
-                return
-            try:
-                served = cluster.use(number)
-            except Exception:  # A wipe removes the members and the client's state.
-                served = False
-            self._attempts[cluster.name].append((time.time(), served))
-
-    def _measure_stalls(self):
-        before = time.monotonic()
-        while not self._stopped.wait(0.5):
-            self._stalls.append(time.monotonic() - before - 0.5)
-            before = time.monotonic()
-
-    def _measure_load(self):
-        while not self._stopped.is_set():
-            self._loads.append(cpu.load_over(60))
-
-    def _experience_of(self, system, cluster):
-        lost = 0
-        with contextlib.suppress(*FAILURES):
-            lost = cluster.count_lost_writes()
+    def _describe(self):
+        version = subprocess.check_output([self.program, "--version"], text=True)
         return {
-            "machines": self.plan.clusters[system],
-            "attempts": list(self._attempts[cluster.name]),
-            "lost_writes": lost,
+            "seed": self.plan.seed,
+            "title": str(self.plan),
+            "plan": dataclasses.asdict(self.plan),
+            "build": version.split()[-1].strip("()"),
+            "machines": {machine: self.address[machine] for machine in self.machines},
         }
 
-    def _save_recordings(self, output):
-        recordings.save(
-            str(self.plan.seed),
-            {host: self.recording(host) for host in self._daemon_hosts},
-            self.address,
-            output,
-            configurations={host: self._configuration(host) for host in self._daemon_hosts},
-        )
+    def _start_daemons(self, halted=()):
+        for host, periods in self._daemons.items():
+            if host not in halted and not periods["running"]:
+                self.start_daemon(host)
+
+    def _monitor_healthy_clusters(self):
+        self._start_daemons()
+        self.await_daemons(self._daemons)
+        time.sleep(_CALM_SECONDS)
+
+    def _do_routine(self):
+        self._monitor_healthy_clusters()
+        machines = sorted(set().union(*self.plan.clusters.values()))
+        routine = {"name": self.plan.routine, "machines": machines, "began": time.time()}
+        do_routine(self, self.plan.routine)
+        return {"faults": [], "routine": routine | {"ended": time.time()}}
+
+    def _inject_faults(self):
+        is_older = self.plan.faults[0].timing == "older"
+        if not is_older:
+            self._monitor_healthy_clusters()
+        injections = [Injection(self, fault, f"fault{number}") for number, fault in enumerate(self.plan.faults)]
+        first = injections[0]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            playing = [pool.submit(injection.play) for injection in injections]
+            first.has_begun.wait(60)
+            if is_older:
+                time.sleep(15)
+                self._start_daemons(halted=first.machines if first.fault.resource == "host" else ())
+            if self.plan.daemons_restart_after:
+                time.sleep(self.plan.daemons_restart_after)
+                self.restart_daemons()
+            for task in playing:
+                task.result()
+                self._start_daemons()
+        for injection, host in itertools.product(injections, self._daemons):
+            if injection.disconnects and host in injection.machines:
+                self._daemons[host]["cut_off"] += injection.periods
+        return {"faults": [injection.outcome() for injection in injections], "routine": None}
+
+    def _firing(self):
+        alerts = json.loads(self.get("pager", _ALERTMANAGER_PORT, "/api/v2/alerts"))
+        return [alert for alert in alerts if alert["labels"].get("severity") in ("critical", "warning")]
+
+    def _watch(self):
+        deadline = time.time() + _LONGEST_WATCH_SECONDS
+        has_flapped = any(fault.timing == "flapping" for fault in self.plan.faults)
+        time.sleep(_SHORTEST_WATCH_AFTER_FLAPPING_SECONDS if has_flapped else _SHORTEST_WATCH_SECONDS)
+        while time.time() < deadline and (self._pager.has_open_page() or self._firing()):
+            time.sleep(3)
+
+    def _finish(self, began):
+        ended, names = time.time(), [f"quorumwatch-{host}" for host in self._daemons]
+        record = {
+            "ended": ended,
+            "daemons_started": min(periods["running"][0][0] for periods in self._daemons.values()),
+            "longest_stalls": dict(self._stalls.longest),
+            "notifications": list(self._pager.notifications),
+            "messages": list(self._pager.messages),
+            "still_firing": self._firing(),
+            "crashed": self._in_state("dead", names),
+        }
+        self.lab("kill", "--in-order", *names)  # A daemon writes its last rounds when it stops.
+        clusters = {
+            cluster.name: {
+                "system": system,
+                "machines": self.plan.clusters[system],
+                "write_check": self.plan.write_check,
+                "failover_seconds": failover_seconds(system, cluster.size),
+                **self.clients[system].finish(began, ended),
+            }
+            for system, cluster in self.clusters.items()
+        }
+        return record | {"daemons": self._daemons, "clusters": clusters}
+
+    def _save(self, record, output):
+        names = [*(f"{host}.yml" for host in self._daemons), "lab/certs/ca.crt"]
+        texts = {name: (self.directory / name).read_text() for name in names if (self.directory / name).exists()}
+        texts["alertmanager.yml"] = pathlib.Path(ROOT, "deploy/alertmanager.yml").read_text()
+        archive.save(output, record, {host: self.recording(host) for host in self._daemons}, texts)
