@@ -46,6 +46,12 @@ std::string waited(const ConsumerRow& row) {
   return row.messages ? "a backlog of " + messages(*row.messages) : "a backlog";
 }
 
+std::string_view scheduling_hint(const ConsumerRow& row) {
+  if (row.messages != row.unacknowledged) return "";
+  return "; the broker cannot distinguish stuck messages from scheduled ones, so set 'holds_messages' if the "
+         "consumers keep messages until they are due";
+}
+
 /// Empty: the words for a log fit.
 std::string describe_queue(const ConsumerRow& row) {
   const auto held = row.unacknowledged.value_or(0);
@@ -69,10 +75,7 @@ std::string describe_queue(const ConsumerRow& row) {
   if (row.status != ConsumerStatus::stalled) return "";
   if (held == 0) return waiting(row) + ", and consumers are not receiving any";
   return fmt::format("{}, including {:.0f} delivered but not acknowledged{}", waiting(row), held,
-                     row.messages == held
-                         ? "; the broker cannot distinguish stuck messages from scheduled ones, so set "
-                           "'holds_messages' if the consumers keep messages until they are due"
-                         : "");
+                     scheduling_hint(row));
 }
 
 /// Empty if the status applies to all partitions, or its usual description already fits a part.
@@ -259,6 +262,19 @@ std::string describe(const ConsumerRow& row) {
   }
   if (row.messages.value_or(0) == 0) return "no backlog";
   return row.catch_up_seconds ? "catching up" : "keeping up";
+}
+
+std::string describe_without_counts(ConsumerRow row) {
+  if (row.status == ConsumerStatus::stalled) {
+    if (row.unacknowledged > 0.0)
+      return fmt::format("messages are delivered but not acknowledged{}", scheduling_hint(row));
+    row.members.reset();
+  }
+  // Which partitions are slow changes from poll to poll.
+  const bool is_partly_slow =
+      row.status == ConsumerStatus::slow && std::exchange(row.affected_partitions, 0) > 0;
+  row.messages = row.blocked = std::nullopt;
+  return describe(row) + (is_partly_slow ? " on some partitions" : "");
 }
 
 }  // namespace qw

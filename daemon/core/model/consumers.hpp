@@ -76,6 +76,9 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples);
 
 /// Why it is so, in words for a person on call: "the group has no members, and 8705 messages wait".
 std::string describe(const ConsumerRow& row);
+/// For a label value: describes a stopped, stalled, slow or blocked consumer without numbers that keep
+/// changing.
+std::string describe_without_counts(ConsumerRow row);
 /// "2 of 50 partitions (17, 42)". Empty if the status applies to all partitions.
 std::string describe_partitions(const ConsumerRow& row);
 

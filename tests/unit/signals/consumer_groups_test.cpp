@@ -364,6 +364,8 @@ TEST_F(Steady, StalledPartitionsAreNotDescribedAsTheWholeGroup) {
   intervals(6);
   EXPECT_EQ(describe(consumers_of(story.samples()).at(0)),
             "2 of 50 partitions (7, 42) have not advanced, and 7 messages are pending");
+  EXPECT_EQ(describe_without_counts(consumers_of(story.samples()).at(0)),
+            "2 of 50 partitions (7, 42) have not advanced, and messages are pending");
   std::erase(group.assigned["t"], 42);
   intervals(2);
   EXPECT_EQ(describe(consumers_of(story.samples()).at(0)),
