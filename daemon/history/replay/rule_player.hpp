@@ -38,6 +38,8 @@ class RulePlayer {
   void observe_restart() { restarts_ = true; }
   /// An estimate of the memory that its series and alerts take. Walks over all series.
   std::size_t bytes() const;
+  const rules::RuleEngine& engine() const { return engine_; }
+  const journal::Watch& watch() const { return changes_; }
 
  private:
   struct Due {
