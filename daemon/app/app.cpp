@@ -12,6 +12,7 @@
 #include <cstdlib>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/app/configuration.hpp"
@@ -278,6 +279,7 @@ bool App::Impl::start() {
     log::error("cannot start", {{"reason", configured.error().message()}});
     return false;
   }
+  rules.verdict().policy().is_dropped = [this](const Labels& labels) { return notifier.is_dropped(labels); };
   rules.start();
   chronicle.on_news([this] { site.hurry_page(); });
   chronicle.start(version());
@@ -333,7 +335,7 @@ Task<net::ServerReply> App::Impl::answer(net::ServerRequest request) {
 Task<Result<void>> App::Impl::reload() {
   manager.reloading();
   const auto swapped = co_await configuration.reload();
-  self.config_reloaded(swapped.has_value(), clock.wall());
+  self.config_reloaded(swapped.has_value(), clock.wall(), swapped ? "" : swapped.error().message());
   manager.reloaded(swapped);
   chronicle.on_reload(swapped);
   if (swapped) {
@@ -471,6 +473,7 @@ status::View App::Impl::view() const {
   out.alerts = alert_handlers.alerts();
   out.conditions = chronicle.watch().conditions();
   out.events = chronicle.journal().recent();
+  out.incidents = chronicle.journal().open_incidents();
   out.placement = targets.placement();
   out.causes = targets.causes();
   out.week = week.week();

@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/model/observation_text.hpp"
 #include "daemon/peers/handed_absences.hpp"
@@ -245,8 +246,12 @@ void WatchedTargets::on_round(RoundPtr round, SteadyTime /*due*/) {
   parts_.recorder.on_round(round);
   const auto published = round;
   parts_.store.publish(std::move(round));
-  const bool news = parts_.chronicle.on_round(*published);
-  publish_causes(finder_.on_round(*published));
+  const auto update = finder_.on_round(*published);
+  auto& verdict = parts_.rules.verdict();
+  if (update.changed) verdict.on_causes(finder_.causes());
+  parts_.rules.judge(*published);
+  const bool news = parts_.chronicle.on_round(*published, verdict.problems_of(published->target));
+  publish_causes(update);
   parts_.rules.on_round(*published, news);
 }
 
@@ -262,6 +267,7 @@ void WatchedTargets::on_removed(const TargetId& id) {
   answering_.erase(id);
   changes_.forget(id);
   publish_causes(finder_.forget(id));
+  parts_.rules.verdict().on_causes(finder_.causes());
   leaving_.erase(id);
   parts_.chronicle.on_removed(
       id, moved ? "another daemon now probes the target" : "the target is no longer monitored");

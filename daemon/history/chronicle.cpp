@@ -89,9 +89,9 @@ Task<void> Chronicle::stop(std::string_view why) {
   co_await journal_.flush();
 }
 
-bool Chronicle::on_round(const Round& round) {
+bool Chronicle::on_round(const Round& round, const health::Problems& problems) {
   const auto before = watch_.changes();
-  record(watch_.on_round(round));
+  record(watch_.on_round(round, problems));
   const bool news = watch_.changes() != before;
   if (news) tell_news_();
   return news;
@@ -208,7 +208,10 @@ void Chronicle::on_move(const placement::Move& move, const placement::Standing& 
 }
 
 void Chronicle::on_alerts(const rules::RuleEngine& engine, bool restored) {
-  if (restored) return alerts_.restored(engine);
+  if (restored) {
+    alerts_.restored(engine);
+    return record(alerts_.repeat_firing(engine, clock_.wall()));
+  }
   auto events = alerts_.on_cycle(engine, clock_.wall());
   if (folds_) causes_.note_folding(events);
   const bool worth_delivery = std::ranges::any_of(

@@ -46,7 +46,7 @@ class Chronicle {
   void on_news(std::function<void()> tell) { tell_news_ = std::move(tell); }
 
   /// Whether something began, ended or happened in it.
-  bool on_round(const Round& round);
+  bool on_round(const Round& round, const health::Problems& problems = {});
   /// As Watch::preparation().
   std::function<void()> preparation(const Round& round) { return watch_.preparation(round); }
   /// Whether one of them began or ended.

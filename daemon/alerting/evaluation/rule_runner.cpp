@@ -6,6 +6,7 @@
 
 #include "daemon/alerting/rules/history.hpp"
 #include "daemon/alerting/rules/pace.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw {
@@ -154,6 +155,18 @@ void RuleRunner::apply_configuration() {
   state_.want_save();
 }
 
+void RuleRunner::judge(const Round& round) {
+  const bool changed = engine_.verdict().on_round(round);
+  rules::publish_verdict(engine_, parts_.store, round.finished);
+  if (!changed) return;
+  hurry(rules::groups_of_verdict(engine_));
+  state_.want_save();
+}
+
+void RuleRunner::forget_unprobed() {
+  engine_.verdict().forget_if([this](const TargetId& id) { return !targets_.contains(id); });
+}
+
 void RuleRunner::on_round(const Round& round, bool news) {
   const auto found = targets_.find(round.target);
   if (found == targets_.end()) return;
@@ -181,6 +194,8 @@ void RuleRunner::hurry(const std::vector<std::size_t>& groups) {
 
 void RuleRunner::on_removed(const TargetId& target) {
   targets_.erase(target);
+  engine_.verdict().forget_if([&target](const TargetId& id) { return id == target; });
+  rules::publish_verdict(engine_, parts_.store, parts_.clock.steady());
   health_ = nullptr;
 }
 
@@ -239,6 +254,7 @@ void RuleRunner::apply_inherited() {
     });
   }
   engine_.inherit(std::move(*state));
+  forget_unprobed();
   publish_ = true;
   state_.want_save();
 }
@@ -252,6 +268,7 @@ Task<void> RuleRunner::run() {
     apply_hand_overs();
     apply_inherited();
     if (std::exchange(publish_, false)) co_await publish_alerts(true);
+    rules::publish_verdict(engine_, parts_.store, parts_.clock.steady());
     const auto next = std::ranges::min_element(due_, {}, &Due::at);
     const bool any = next != due_.end();
     if (any && next->at <= parts_.clock.steady()) {
@@ -278,6 +295,7 @@ Task<void> RuleRunner::restore() {
     engine_.let_go(target, now());
   }
   apply_hand_overs();
+  forget_unprobed();
   if (parts_.on_alerts) parts_.on_alerts(engine_, true);
   co_await publish_alerts(true);
 }

@@ -49,6 +49,9 @@ class RuleRunner {
   void configure(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings,
                  const std::vector<TargetId>& targets, Nanoseconds history = {},
                  std::vector<TargetId> elsewhere = {});
+  /// Passes a round to the verdict, and publishes its gauges. Call it before on_round().
+  void judge(const Round& round);
+  health::Verdict& verdict() { return engine_.verdict(); }
   /// `news`: something began or ended in it, besides that the target or a member stopped or began to answer.
   void on_round(const Round& round, bool news = false);
   /// A cause began or ended, and `series` are the metrics that say so.
@@ -106,6 +109,7 @@ class RuleRunner {
   void hand_over(HandOver what);
   void apply_hand_overs();
   void apply_inherited();
+  void forget_unprobed();
   void apply_configuration();
   Task<void> restore();
   Task<void> cycle(std::size_t group);

@@ -35,6 +35,7 @@ rules::GroupSettings settings_of(const config::Config& config, const std::string
   settings.scrape_labels = std::make_shared<const Labels>(std::move(scrape));
   settings.external_url = url;
   settings.keep_without_data = config.rules.no_data == "keep";
+  settings.explain = config.causes.explain;
   return settings;
 }
 

@@ -22,6 +22,7 @@ struct Policy {
   /// Whether `alerting.relabel` drops an alert with these labels. May be null.
   std::function<bool(const Labels&)> is_dropped;
 
+  std::string_view severity_label(const Code& code) const;
   Severity severity_of(const Code& code) const;
   std::optional<double> wait_of(const Code& code) const;
   /// Whether the alert of `problem` is sent, and is at least as urgent as the alert of `other`.

@@ -40,13 +40,14 @@ struct Code {
   Severity severity = Severity::warning;  ///< of the shipped rule
   Group group = Group::none;
   double wait = 0;    ///< seconds until it is reported, unless the finder sets Problem::wait
-  double calm = 0;    ///< seconds of recovery until it ends; longer if it has been flapping
+  double calm = 0;    ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
   double bridge = 0;  ///< a gap of fewer seconds does not restart the wait
   Proof proof = Proof::nothing_else;
   bool needs_history = false;  ///< the first rounds after a restart cannot show it
   bool inferred = false;       ///< a daemon that cannot reach the members finds it in a healthy cluster too
   bool yields = false;         ///< a headline hides it even without `causes.explain`
-  std::string_view what = {};  ///< of the journal's condition
+  bool yields_to_writes = false;  ///< the same, but only if the headline is that writes fail
+  std::string_view what = {};     ///< of the journal's condition
 };
 
 /// Within a group, the most specific code comes first.

@@ -35,8 +35,8 @@ class Verdict {
 
   /// The state to save. It is immutable, so a worker may read it.
   std::vector<std::shared_ptr<const Episodes>> state() const;
-  /// Continues an episode of an earlier run or of another daemon.
-  void restore(Episode episode);
+  /// Continues the episodes of an earlier run or of another daemon.
+  void restore(std::vector<Episode> episodes);
 
  private:
   struct Impl;

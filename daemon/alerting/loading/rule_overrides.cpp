@@ -8,8 +8,11 @@
 #include "config/problems.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
+#include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw {
 namespace {
@@ -37,10 +40,48 @@ std::string explain_unknown_alert(const std::string& name, const std::vector<std
                           : std::string("`quorumwatch rules` prints the built-in alerts"));
 }
 
+void set_expression(rules::Rule& rule, std::string text) {
+  auto parsed = promql::parse(text);
+  if (!parsed) return;
+  rule.expr = std::move(*parsed);
+  rule.text = std::move(text);
+}
+
+/// A page is folded only under a page, and a warning under any alert.
+void fold_by_severity(rules::Rule& rule, std::string_view severity) {
+  const bool is_page = severity == "critical";
+  if (!is_page && severity != "warning" && severity != "info") return;
+  const auto from = fmt::format("{}{}", metric::kFoldedPrefix, is_page ? "warning" : "critical");
+  const auto to = fmt::format("{}{}", metric::kFoldedPrefix, is_page ? "critical" : "warning");
+  auto text = rule.text;
+  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at))
+    text.replace(at, from.size(), to);
+  set_expression(rule, std::move(text));
+}
+
+/// The page and the warning for a cause become one rule if an override gives them the same labels. As two
+/// rules, one could resolve the alert of the other.
+void add_or_merge(std::vector<rules::RulePtr>& all, rules::RulePtr rule) {
+  const auto is_of_cause = [](const rules::Rule& candidate) {
+    const auto codes = rules::codes_of(candidate);
+    return !codes.empty() && codes.front()->group == health::Group::cause;
+  };
+  if (all.empty() || all.back()->name != rule->name || !is_of_cause(*all.back()) || !is_of_cause(*rule) ||
+      rules::print_labels_of(*all.back()) != rules::print_labels_of(*rule)) {
+    all.push_back(std::move(rule));
+    return;
+  }
+  auto merged = std::make_shared<rules::Rule>(*rule);
+  set_expression(*merged, fmt::format("{} or {}", all.back()->text, rule->text));
+  all.back() = std::move(merged);
+}
+
 rules::RulePtr with_override(const rules::Rule& rule, const config::RuleOverride& change) {
   auto out = std::make_shared<rules::Rule>(rule);
   if (change.hold) out->hold = std::chrono::duration_cast<std::chrono::milliseconds>(*change.hold).count();
+  if (change.hold && !rules::codes_of(rule).empty()) out->verdict_wait = std::exchange(out->hold, 0);
   for (const auto& [name, value] : change.labels) {
+    if (name == "severity") fold_by_severity(*out, value);
     std::erase_if(out->labels, [&name](const auto& label) { return label.name == name; });
     // apply_overrides() reports invalid templates.
     out->labels.push_back({.name = name,
@@ -96,7 +137,7 @@ std::vector<config::Problem> apply_overrides(const config::Config& config,
       if (found == overrides.end()) {
         group.rules.push_back(rule);
       } else if (found->second.enabled) {
-        group.rules.push_back(with_override(*rule, found->second));
+        add_or_merge(group.rules, with_override(*rule, found->second));
       }
     }
     // A reload replaces only the groups whose fingerprint changed.

@@ -232,6 +232,8 @@ void AlertStates::leave_out_unseen(std::vector<Candidate>& candidates, const Dat
 
 bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHealth& health, const Look& look,
                              const Lasted& lasted) const {
+  // The verdict itself keeps a problem until there is evidence of its end.
+  if (!selectors_->empty() && selectors_->front().name() == metric::kProblem) return false;
   // Not even a rule that asks for absence can say more before we have looked; and what made it true may lie
   // before our start, in history that nobody has any more.
   if (!selectors_->empty() && is_too_new(alert, health.since, at)) return true;

@@ -14,7 +14,7 @@ std::uint64_t fingerprint_of(const RuleGroup& group) {
     add(rule->alerting ? "alert" : "record");
     add(rule->name);
     add(rule->text);
-    add(fmt::format("{} {}", rule->hold, rule->keep_firing));
+    add(fmt::format("{} {} {}", rule->hold, rule->keep_firing, rule->verdict_wait.value_or(-1)));
     for (const auto* templates : {&rule->labels, &rule->annotations}) {
       add(std::to_string(templates->size()));
       for (const auto& named : *templates) {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 
 namespace qw::rules {
 namespace {
@@ -43,6 +44,8 @@ void keep_those_of(const TargetId& target, std::vector<ActiveAlert>& alerts) {
 
 }  // namespace
 
+RuleEngine::RuleEngine() : verdict_(std::make_shared<health::Verdict>()) {}
+
 void RuleEngine::replace(std::vector<RuleGroup> groups, const GroupSettings& settings, Millis now) {
   const auto same_settings =
       settings_.interval == settings.interval && settings_.query_offset == settings.query_offset &&
@@ -62,6 +65,7 @@ void RuleEngine::replace(std::vector<RuleGroup> groups, const GroupSettings& set
     groups_.push_back(same != old.end() ? std::move(*same)
                                         : std::make_shared<ActiveGroup>(std::move(group), settings));
   }
+  update_policy(*this, settings);
   selectors_.clear();
   for (const auto& group : groups_) {
     auto& all = selectors_.emplace_back();
@@ -152,6 +156,8 @@ AlertView RuleEngine::view() const {
       if (states && !states->all().empty()) out.rules_.push_back({group, states});
     }
   }
+  if (auto problems = verdict_->state(); !problems.empty())
+    out.pack_problems_ = [state = std::move(problems)](Millis now) { return pack_problems(state, now); };
   out.orphans_ = orphans_;
   out.handed_over_ = handed_over_;
   out.external_url_ = settings_.external_url;
@@ -174,15 +180,16 @@ std::vector<AlertPtr> AlertView::alerts(Millis now, Nanoseconds offset, Made& ma
     if (!known) {
       made.emplace(
           alert.get(),
-          std::pair(alert, std::make_shared<const Alert>(
-                               Alert{.labels = alert->labels,
-                                     .annotations = with_incident_url(alert->annotations, alert->labels,
-                                                                      wall(*alert->fired_at), external_url_),
-                                     .starts_at = wall(*alert->fired_at),
-                                     .ends_at = alert->resolved_at ? std::optional(wall(*alert->resolved_at))
-                                                                   : std::nullopt,
-                                     .generator_url = url(),
-                                     .handed_over = false})));
+          std::pair(alert, std::make_shared<const Alert>(Alert{
+                               .labels = alert->labels,
+                               .annotations = with_incident_url(
+                                   alert->annotations, alert->labels,
+                                   WallTime(std::chrono::milliseconds(*alert->fired_at)), external_url_),
+                               .starts_at = wall(*alert->fired_at),
+                               .ends_at = alert->resolved_at ? std::optional(wall(*alert->resolved_at))
+                                                             : std::nullopt,
+                               .generator_url = url(),
+                               .handed_over = false})));
       known = made.extract(alert.get());
     }
     out.push_back(known.mapped().second);
@@ -236,6 +243,7 @@ SavedState AlertView::save(Millis now) const {
     auto [name, rule, labels] = key_of(group->group(), states->rule());
     out.rules.push_back({std::move(name), std::move(rule), std::move(labels), alerts_of(*states)});
   }
+  if (pack_problems_) out.rules.push_back(pack_problems_(now));
   std::vector<ActiveAlert> recent;
   for (const auto& alert : orphans_) {
     if (now - *alert->resolved_at <= kResolvedRetention) recent.push_back(*alert);
@@ -258,8 +266,9 @@ SavedState AlertView::save(Millis now, const TargetId& target) const {
 }
 
 void RuleEngine::adopt(SavedState state, const TargetId& target) {
+  for (auto& rule : state.rules) keep_those_of(target, rule.alerts);
+  restore_problems(*this, state, settings_);
   for (auto& rule : state.rules) {
-    keep_those_of(target, rule.alerts);
     if (rule.alerts.empty()) continue;
     if (const auto [group, i] = find_saved_rule(groups_, rule); group)
       group->adopt(i, std::move(rule.alerts));
@@ -270,6 +279,7 @@ void RuleEngine::adopt(SavedState state, const TargetId& target) {
 }
 
 void RuleEngine::inherit(SavedState state) {
+  restore_problems(*this, state, settings_);
   for (auto& rule : state.rules) {
     const auto [group, i] = find_saved_rule(groups_, rule);
     if (group == nullptr || rule.alerts.empty()) continue;
@@ -283,6 +293,7 @@ void RuleEngine::inherit(SavedState state) {
 }
 
 void RuleEngine::let_go(const TargetId& target, Millis now) {
+  verdict_->forget_if([&target](const TargetId& id) { return id == target; });
   std::erase_if(handed_over_, [&](const HandedOver& one) { return now - one.at > kResolvedRetention; });
   for (const auto& group : groups_) {
     for (auto& alert : group->let_go(target.system, target.name)) {
@@ -296,6 +307,7 @@ bool RuleEngine::is_handed_over(const Labels& alert) const {
 }
 
 void RuleEngine::restore(SavedState state, Millis now) {
+  restore_problems(*this, state, settings_);
   Known known;
   for (auto& rule : state.rules) {
     known.emplace(std::tuple(std::move(rule.group), std::move(rule.rule), std::move(rule.labels)),
@@ -312,6 +324,14 @@ std::uint64_t RuleEngine::transitions() const {
 
 std::optional<Millis> RuleEngine::shortest_pending_hold() const {
   std::optional<Millis> shortest;
+  for (const auto& episodes : verdict_->state()) {
+    for (const auto& [key, episode] : *episodes) {
+      for (const auto& problem : episode.problems) {
+        const auto wait = static_cast<Millis>(std::min(problem.wait * 1000, double{kMostDowntime}));
+        if (problem.stage == health::Stage::waiting) shortest = std::min(wait, shortest.value_or(wait));
+      }
+    }
+  }
   for (const auto& group : groups_) {
     for (std::size_t rule = 0; rule < group->size(); ++rule) {
       const auto& states = group->alerts(rule);

@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -9,6 +10,10 @@
 #include "daemon/alerting/rules/state_file.hpp"
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/round.hpp"
+
+namespace qw::health {
+class Verdict;
+}
 
 namespace qw::rules {
 
@@ -45,12 +50,19 @@ class AlertView {
   std::vector<ActiveAlertPtr> orphans_;
   std::vector<HandedOver> handed_over_;
   std::string external_url_;
+  std::function<SavedRule(Millis now)> pack_problems_;  ///< null if there are none
 };
 
 /// All groups, what became of rules that are no longer there, and who depends on which target. Pure: whoever
 /// runs it brings the time and the samples.
 class RuleEngine {
  public:
+  RuleEngine();
+
+  /// It follows the loaded rules, and its state travels with that of the alerts (verdict_link.hpp).
+  health::Verdict& verdict() { return *verdict_; }
+  const health::Verdict& verdict() const { return *verdict_; }
+
   /// Takes the rules of a new configuration. Groups that did not change go on as they are; alerts of the
   /// others are found again by the names of group and rule and by the rule's labels; those of rules that are
   /// gone end now.
@@ -97,6 +109,7 @@ class RuleEngine {
   void hand_over(Known known, Millis now);
 
   GroupSettings settings_;
+  std::shared_ptr<health::Verdict> verdict_;
   std::vector<std::shared_ptr<ActiveGroup>> groups_;
   std::vector<std::vector<RuleSelector>> selectors_;  ///< of each group
   /// Alerts of rules that are gone: ended, and kept as long as others that ended.

@@ -34,6 +34,8 @@ struct Rule {
   std::vector<NamedTemplate> annotations;
   config::Place place;
   config::Place expr_place;
+  /// The `for` of an override, if the rule presents the verdict. The verdict then waits instead of the rule.
+  std::optional<Millis> verdict_wait = std::nullopt;
 };
 using RulePtr = std::shared_ptr<const Rule>;
 

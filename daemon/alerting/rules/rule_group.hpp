@@ -20,6 +20,7 @@ struct GroupSettings {
   std::shared_ptr<const Labels> scrape_labels;  ///< that each series has beside its own; null: none
   std::string external_url;
   bool keep_without_data = true;  ///< no data is not resolved
+  bool explain = false;           ///< `causes.explain`
 };
 
 /// How a rule fared in its last evaluation.

@@ -57,6 +57,9 @@ void write_rule(const Rule& rule, std::string& out) {
   out += fmt::format("      - {}: {}\n        expr: {}\n", rule.alerting ? "alert" : "record",
                      yaml_string(rule.name), yaml_expression(rule.text));
   if (rule.hold > 0) out += fmt::format("        for: {}\n", yaml_duration(rule.hold));
+  if (rule.verdict_wait)
+    out += fmt::format("        # The daemon applies `for: {}` from its rules.overrides.\n",
+                       yaml_duration(*rule.verdict_wait));
   if (rule.keep_firing > 0)
     out += fmt::format("        keep_firing_for: {}\n", yaml_duration(rule.keep_firing));
   write_templates("labels", rule.labels, out);

@@ -12,6 +12,7 @@
 
 #include "config/config.hpp"
 #include "daemon/alerting/causes/cause_series.hpp"
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/app/commands/system_pages.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/consumers.hpp"
@@ -152,6 +153,7 @@ std::vector<MetricFamily> all_families() {
   add(probes::target_families());
   add(signals::signal_families());
   add(causes::families());
+  add(health::families());
   for (const auto* kind : probes::probe_kinds()) add(kind->metrics);
   // Several kinds may have the same one.
   std::set<std::string_view> seen;
@@ -168,6 +170,7 @@ std::string print_metrics() {
                "`system` and `target`. Metrics without the `quorumwatch` prefix are exported only if the "
                "target sets `compatibility`.",
                values(signals::signal_families()));
+  out += table("The verdict", "See [Concepts](concepts.md#the-verdict).", values(health::families()));
   out += table("Causes",
                "See [Causes](causes.md). These metrics have no `system` or `target` label unless listed.",
                values(causes::families()));

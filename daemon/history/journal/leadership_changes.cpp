@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/byte_size.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/leaders.hpp"
@@ -16,14 +17,7 @@ namespace {
 /// Where the samples tell no limit, as in the shipped rule QuorumwatchNoLeader.
 constexpr double kAbsentTooLong = 45;
 
-std::string join(const std::vector<std::string>& names) {
-  constexpr std::size_t kMost = 4;
-  std::string out;
-  for (std::size_t i = 0; i < names.size() && i < kMost; ++i)
-    out += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
-  if (names.size() > kMost) out += fmt::format(" and {} more", names.size() - kMost);
-  return out;
-}
+using health::join_names;
 
 std::vector<std::string> leaders_of(const LeadershipRow& row) {
   std::vector<std::string> out;
@@ -74,8 +68,8 @@ class Finder {
     if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "no longer in use");
     if (!row_.absent_seconds) return;
     if (*row_.absent_seconds <= 0) {
-      out_.fine(Kind::election, "no_leader", scope_, leaders_.empty() ? "" : join(leaders_) + leads(leaders_),
-                evidence_of(row_));
+      out_.fine(Kind::election, "no_leader", scope_,
+                leaders_.empty() ? "" : join_names(leaders_) + leads(leaders_), evidence_of(row_));
       return;
     }
     auto evidence = evidence_of(row_);
@@ -86,11 +80,8 @@ class Finder {
                                 : Severity::warning,
                 .what = "no_leader",
                 .subject = scope_,
-                .text = fmt::format("no known leader for {}{}{}", spoken_duration(*row_.absent_seconds),
-                                    before_.empty() ? "" : "; last leader: " + join(before_),
-                                    row_.unchecked.empty() || row_.leaders == 0.0
-                                        ? ""
-                                        : "; a member that does not respond may still be the leader"),
+                .text = health::describe_absence(row_, " for " + spoken_duration(*row_.absent_seconds),
+                                                 join_names(before_)),
                 .evidence = std::move(evidence),
                 .size = row_.absent_seconds});
   }
@@ -112,16 +103,13 @@ class Finder {
   }
 
   void split_brain() {
-    const auto who = leaders_.size() > 1 ? join(leaders_) : "two members";
+    const auto who = leaders_.size() > 1 ? join_names(leaders_) : "two members";
     out_split("unfenced", row_.unfenced, Severity::critical,
-              leaders_.size() < 2 && !row_.overlap_lower_seconds
-                  ? "split brain: separate partitions are accepting writes"
-                  : "split brain: " + who + " are leaders at the same time and accept writes" + overlap());
+              health::describe_split(row_, leaders_) + overlap());
     out_split("fenced", row_.fenced, Severity::warning,
               who + " claim leadership at the same time (the stale leader is fenced and cannot commit)" +
                   overlap());
-    out_split("identity", row_.identity, Severity::critical,
-              "members belong to different clusters, each of which may elect its own leader");
+    out_split("identity", row_.identity, Severity::critical, std::string(health::kIdentitySplitText));
   }
 
   void isolation() {
@@ -131,17 +119,16 @@ class Finder {
       const auto subject = subject_of(name_in_scope(claim.member, row_.scope));
       if (!isolated) {
         out_.fine(Kind::split_brain, "isolated", subject,
-                  leaders_.empty() ? "" : join(leaders_) + leads(leaders_));
+                  leaders_.empty() ? "" : join_names(leaders_) + leads(leaders_));
         continue;
       }
-      out_.holds({.kind = Kind::split_brain,
-                  .severity = Severity::critical,
-                  .what = "isolated",
-                  .subject = subject,
-                  .text = "leader accepts writes while cut off from the majority, so they may be lost; no "
-                          "response from " +
-                          join(row_.unchecked),
-                  .evidence = evidence_of(row_)});
+      out_.holds(
+          {.kind = Kind::split_brain,
+           .severity = Severity::critical,
+           .what = "isolated",
+           .subject = subject,
+           .text = fmt::format("{}; no response from {}", health::kIsolatedText, join_names(row_.unchecked)),
+           .evidence = evidence_of(row_)});
     }
   }
 
@@ -151,15 +138,13 @@ class Finder {
     Evidence evidence;
     add_evidence(evidence, metric::kQuorumMembers, voters);
     add_evidence(evidence, metric::kQuorumFailuresTolerated, spare);
-    const double majority = static_cast<double>(static_cast<std::uint64_t>(voters) / 2 + 1);
-    const auto together =
-        fmt::format("{:.0f} of {:.0f} voters are available", row_.needed.value_or(majority) + spare, voters);
+    const auto together = health::describe_voters(row_);
     if (spare < 0) {
       out_.holds({.kind = Kind::quorum,
                   .severity = Severity::critical,
                   .what = "lost",
                   .subject = scope_,
-                  .text = together + (row_.needed ? ", fewer than the quorum" : ", fewer than a majority"),
+                  .text = together,
                   .evidence = evidence,
                   .size = -spare});
     } else {
@@ -206,7 +191,7 @@ class Finder {
         count == 1 ? std::string(words->one) : fmt::format(fmt::runtime(words->many), print_number(count));
     const auto epoch = row_.epoch ? fmt::format(", epoch {:.0f}", *row_.epoch) : "";
     const bool other = !before_.empty() && before_ != leaders_;
-    const auto before = other ? fmt::format("; previous leader: {}", join(before_)) : "";
+    const auto before = other ? fmt::format("; previous leader: {}", join_names(before_)) : "";
     std::string text;
     if (leaders_.size() == 1) {
       text = fmt::format("{}became leader after {}{}{}", scope_.empty() ? "" : leaders_.front() + " ", how,
@@ -214,7 +199,7 @@ class Finder {
     } else if (leaders_.empty()) {
       text = fmt::format("{}{}; the new leader is not yet known{}", how, epoch, before);
     } else {
-      text = fmt::format("{}{}; {} claim leadership{}", how, epoch, join(leaders_), before);
+      text = fmt::format("{}{}; {} claim leadership{}", how, epoch, join_names(leaders_), before);
     }
     out_.happened({.kind = Kind::election,
                    .severity = words->severity,
@@ -265,7 +250,7 @@ class Finder {
                  row_.overlap_upper_seconds);
     add_evidence(evidence, metric::kSplitBrainDivergedBytes, row_.diverged_bytes);
     if (flag != 1.0) {
-      const auto now = leaders_.empty() ? "" : join(leaders_) + leads(leaders_);
+      const auto now = leaders_.empty() ? "" : join_names(leaders_) + leads(leaders_);
       const auto lasted = what == "identity" ? "" : overlap();
       auto ending = now;
       if (!lasted.empty())

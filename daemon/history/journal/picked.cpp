@@ -26,7 +26,8 @@ Picker::Topic Picker::topic_of(std::string_view family) {
   if (family == metric::kConsumerStatus) return Topic::consumer_status;
   if (family == metric::kConsumerRebalancesTotal) return Topic::rebalances;
   if (family == metric::kConsumerLostMessagesTotal) return Topic::lost;
-  // Of single partitions nothing is told: a topic has thousands.
+  if (family == metric::kConsumerPartitionStatus) return Topic::consumer;
+  // The other metrics of partitions are not needed, and a topic has thousands.
   if (family.starts_with(metric::kConsumerPartitionPrefix)) return Topic::none;
   return family.starts_with(metric::kConsumerPrefix) ? Topic::consumer : Topic::none;
 }

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
@@ -70,6 +71,40 @@ void find_all(const Round& round, Picker& picker, Memory& memory, Findings& find
   find_states(round, picked, memory, findings);
 }
 
+bool is_of_verdict(const Condition& condition) {
+  return std::ranges::any_of(condition.evidence, [](const auto& pair) { return pair.first == "impact"; });
+}
+
+/// Gives each observed problem a finding with the verdict's severity. Returns the conditions that the verdict
+/// keeps open although this round does not show them.
+std::map<ConditionKey, health::Presence> apply_verdict(Findings& findings, const health::Problems& problems) {
+  std::map<ConditionKey, health::Presence> held;
+  if (problems.empty()) return held;
+  auto& wrong = findings.wrong();
+  std::map<ConditionKey, std::size_t> places;
+  for (std::size_t i = 0; i < wrong.size(); ++i) places.try_emplace({wrong[i].what, wrong[i].subject}, i);
+
+  for (const auto& problem : problems) {
+    const auto& code = *problem.code;
+    const ConditionKey key{std::string(code.what.empty() ? code.name : code.what),
+                           subject_of(problem.subject)};
+    const bool is_observed = problem.presence == health::Presence::observed;
+    if (is_observed || !places.contains(key)) held[key] = problem.presence;
+    if (!is_observed) continue;
+
+    const auto [place, is_new] = places.try_emplace(key, wrong.size());
+    if (is_new)
+      wrong.push_back({.what = key.what, .subject = key.subject, .text = problem.text, .evidence = {}});
+    auto& finding = wrong[place->second];
+    const bool is_waiting = problem.stage == health::Stage::waiting;
+    finding.severity = is_waiting ? std::min(finding.severity, problem.severity) : problem.severity;
+    finding.flickers = finding.flickers && is_waiting;
+    finding.evidence.emplace_back("impact", name(problem.impact));
+    if (!problem.first_step.empty()) finding.evidence.emplace_back("first_step", problem.first_step);
+  }
+  return held;
+}
+
 /// The findings of a round that on_round() has yet to see.
 struct PreparedFindings {
   PreparedFindings(SteadyTime finished_, Findings::IsOpen keys_)
@@ -115,7 +150,8 @@ struct Watch::Tell {
       : state(state_), round(round_), left_out(left_out_) {}
 
   bool add(Event event) {
-    if (events.size() >= kMostEvents) {
+    // A lost end would keep its incident open.
+    if (events.size() >= kMostEvents && event.change != Change::ended) {
       ++left_out;
       return false;
     }
@@ -214,6 +250,35 @@ struct Watch::Tell {
     state.remove(at);
   }
 
+  void apply(Findings& findings, const health::Problems& problems) {
+    const auto held = apply_verdict(findings, problems);
+    for (auto& finding : findings.over()) {
+      const auto found = state.open.find({finding.what, finding.subject});
+      if (found == state.open.end() || held.contains(found->first) ||
+          (finding.flickers && !is_over(found->second)))
+        continue;
+      ended(found, std::move(finding.text), std::move(finding.evidence));
+    }
+    for (auto& finding : findings.wrong()) {
+      const auto found = state.open.find({finding.what, finding.subject});
+      found == state.open.end() ? began(std::move(finding)) : goes_on(found->second, std::move(finding));
+    }
+    for (auto at = state.open.begin(); at != state.open.end();) {
+      const auto next = std::next(at);
+      auto& open = at->second;
+      if (const auto problem = held.find(at->first); problem != held.end()) {
+        open.heard = round.finished;
+        auto& unknown_since = open.condition.unknown_since;
+        unknown_since = problem->second == health::Presence::unknown
+                            ? std::optional(unknown_since.value_or(round.at))
+                            : std::nullopt;
+      } else if (round.success && open.heard != round.finished && is_of_verdict(open.condition)) {
+        ended(at, "");
+      }
+      at = next;
+    }
+  }
+
   Event event_of(const Findings::Finding& finding, Change change) const {
     return {.at = round.at,
             .kind = finding.kind,
@@ -248,7 +313,7 @@ std::function<void()> Watch::preparation(const Round& round) {
   };
 }
 
-std::vector<Event> Watch::on_round(const Round& round) {
+std::vector<Event> Watch::on_round(const Round& round, const health::Problems& problems) {
   auto& known = targets_[round.target];
   if (!known) known = std::make_shared<State>();
   auto& state = *known;
@@ -257,20 +322,21 @@ std::vector<Event> Watch::on_round(const Round& round) {
   const auto shown = state.shown();
   Tell tell(state, round, left_out_);
   if (round.success) {
-    judge(state, round, tell);
+    judge(state, round, problems, tell);
   } else {
     for (auto& [key, one] : state.open) {
       if (key.what != kSilent && !one.condition.unknown_since) one.condition.unknown_since = round.at;
     }
-    Findings::Finding finding{.kind = Kind::target,
-                              .severity = Severity::critical,
-                              .what = std::string(kSilent),
-                              .subject = "",
-                              .text = "all probes failed: " + sanitize(round.reason, kMaxText),
-                              .evidence = {{std::string(metric::kProbeSuccess), "0"}}};
-    const auto open = state.open.find({std::string(kSilent), ""});
-    open == state.open.end() ? tell.began(std::move(finding))
-                             : tell.goes_on(open->second, std::move(finding));
+    Findings::Finding finding{
+        .kind = Kind::target,
+        .severity = Severity::critical,
+        .what = std::string(kSilent),
+        .subject = "",
+        .text = fmt::format("{}: {}", health::kTargetDownText, sanitize(round.reason, kMaxText)),
+        .evidence = {{std::string(metric::kProbeSuccess), "0"}}};
+    Findings findings(state.keys);
+    findings.holds(std::move(finding));
+    tell.apply(findings, problems);
   }
   if (!tell.events.empty() || state.shown() != shown) ++changes_;
   tell.events.insert(tell.events.begin(), tell.updates.begin(), tell.updates.end());
@@ -278,23 +344,16 @@ std::vector<Event> Watch::on_round(const Round& round) {
   return std::move(tell.events);
 }
 
-void Watch::judge(State& state, const Round& round, Tell& tell) {
-  if (const auto silent = state.open.find({std::string(kSilent), ""}); silent != state.open.end())
-    tell.ended(silent, "target is responding again", {{std::string(metric::kProbeSuccess), "1"}});
+void Watch::judge(State& state, const Round& round, const health::Problems& problems, Tell& tell) {
   const auto prepared = std::exchange(state.prepared, nullptr);
   Findings found_now(state.keys);
   if (!prepared) find_all(round, picker_, state.memory, found_now);
   auto& findings = prepared ? prepared->findings : found_now;
-  for (auto& finding : findings.over()) {
-    const auto found = state.open.find({finding.what, finding.subject});
-    if (found == state.open.end() || (finding.flickers && !tell.is_over(found->second))) continue;
-    tell.ended(found, std::move(finding.text), std::move(finding.evidence));
-  }
-  for (auto& finding : findings.wrong()) {
-    const auto found = state.open.find({finding.what, finding.subject});
-    found == state.open.end() ? tell.began(std::move(finding))
-                              : tell.goes_on(found->second, std::move(finding));
-  }
+  findings.fine(Kind::target, kSilent, "", "target is responding again",
+                {{std::string(metric::kProbeSuccess), "1"}});
+  // The target's return is the first event of its round.
+  sort_stably(findings.over(), [](const Findings::Finding& finding) { return finding.what != kSilent; });
+  tell.apply(findings, problems);
   for (auto& finding : findings.events()) {
     auto event = tell.event_of(finding, Change::happened);
     if (is_news(event, round, state.last_answer)) tell.add_paced(std::move(event));

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/history/journal/event.hpp"
 #include "daemon/history/journal/picked.hpp"
 
@@ -33,7 +34,8 @@ class Watch {
   /// What this round changed, in the order of Kind. A failed round begins one condition of the target and
   /// leaves the others open, marked unknown: it proves nothing about them. A first round has conditions, and
   /// nothing that happened: there is nothing to compare it with.
-  std::vector<Event> on_round(const Round& round);
+  /// `problems` is the verdict on the target, which decides the severity and the end of its conditions.
+  std::vector<Event> on_round(const Round& round, const health::Problems& problems = {});
   /// For a large round: a job that does most of on_round()'s work in advance, on any thread. While it runs,
   /// `round` must live, and no other round of its target may be passed to this watch.
   std::function<void()> preparation(const Round& round);
@@ -59,7 +61,7 @@ class Watch {
   struct State;
   struct Tell;
 
-  void judge(State& state, const Round& round, Tell& tell);
+  void judge(State& state, const Round& round, const health::Problems& problems, Tell& tell);
   bool is_news(const Event& event, const Round& round, SteadyTime before);
 
   std::map<TargetId, std::shared_ptr<State>> targets_;

@@ -35,7 +35,7 @@ const MetricFamily kLockCanaryUp{metric::kLockCanaryUp,
                                   .what = "lock_canary_fails",
                                   .text = "canary could not acquire and release its lock in time"}};
 const MetricFamily kLockUnreadable{
-    "quorumwatch_lock_unreadable", MetricType::gauge,
+    metric::kLockUnreadable, MetricType::gauge,
     "1 while a configured lock cannot be read, absent otherwise; reason is permission, missing, unreadable, "
     "limit, throttled, unreachable (no route to the store's leader), timeout or unavailable (server error). "
     "At most 200 series per target.",

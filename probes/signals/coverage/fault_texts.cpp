@@ -4,6 +4,7 @@
 #include <array>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 namespace {
@@ -24,7 +25,7 @@ bool is_fault_reading(const Reading& reading) {
 }  // namespace
 
 constexpr MetricFamily FaultTexts::kFamily{
-    "quorumwatch_fault_info", MetricType::gauge,
+    metric::kFaultInfo, MetricType::gauge,
     "1 during a fault, for annotations. what is the name of the metric that shows the fault, without the "
     "prefix, and reason is the error message or the names of the affected nodes. At most 10 series for each "
     "value of what. reason changes at most 5 times during a fault, so it can be out of date.",

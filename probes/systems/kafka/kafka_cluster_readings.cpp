@@ -14,7 +14,7 @@ constexpr MetricFamily kKafkaBrokers{.name = "quorumwatch_kafka_brokers",
                                      .help = "Brokers that the cluster reports as live.",
                                      .labels = ""};
 constexpr MetricFamily kKafkaBrokerUp{
-    .name = "quorumwatch_kafka_broker_up",
+    .name = metric::kKafkaBrokerUp,
     .type = MetricType::gauge,
     .help = "Whether the broker responded. Also 0 for a broker that is missing from the cluster.",
     .labels = "member"};

@@ -3,12 +3,13 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
 
-const MetricFamily kMysqlGroupSize{"quorumwatch_mysql_group_size", MetricType::gauge,
+const MetricFamily kMysqlGroupSize{metric::kMysqlGroupSize, MetricType::gauge,
                                    "Number of Galera or Group Replication nodes that the member can reach, "
                                    "including itself and arbitrators.",
                                    "member"};

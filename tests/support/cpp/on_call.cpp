@@ -7,6 +7,7 @@
 #include <stdexcept>
 
 #include "daemon/alerting/rules/history.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
@@ -40,6 +41,8 @@ OnCall::OnCall(Rules use) {
 
 void OnCall::hear(const RoundPtr& round) {
   store_.publish(round);
+  engine_.verdict().on_round(*round);
+  rules::publish_verdict(engine_, store_, round->finished);
   const auto at = std::chrono::floor<std::chrono::milliseconds>(round->finished.time_since_epoch()).count();
   rules::DataHealth health;
   health.targets = {{.system = round->target.system,
@@ -49,6 +52,13 @@ void OnCall::hear(const RoundPtr& round) {
   for (const auto& one : round->facts->unanswered) health.targets[0].silent.insert(one.member);
   const promql::StoreSource source(index_, Nanoseconds{});
   active_.clear();
+  // A problem that the verdict has not reported yet is the equivalent of a pending alert.
+  for (const auto& problem : engine_.verdict().problems()) {
+    if (problem.stage != qw::health::Stage::waiting || problem.presence != qw::health::Presence::observed)
+      continue;
+    active_.emplace(problem.code->alert);
+    raised_.emplace(problem.code->alert);
+  }
   for (std::size_t i = 0; i < engine_.size(); ++i) {
     auto& group = engine_.group(i);
     group.evaluate(source, at, health);

@@ -1,0 +1,154 @@
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "daemon/alerting/health/problem.hpp"
+
+namespace qw::health {
+
+std::span<const Code> codes() {
+  using enum Impact;
+  using enum Group;
+  using enum Proof;
+  using enum journal::Severity;
+  // clang-format off
+  static constexpr Code kCodes[] = {
+    // The cluster or a scope does not serve. Finders shorten these waits if the failover time is known.
+    {.name = "alarm_active", .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
+     .group = service, .wait = 0, .calm = 20, .what = "alarm"},
+    {.name = "target_down", .alert = "QuorumwatchTargetDown", .impact = outage, .severity = critical,
+     .group = service, .wait = 15, .calm = 20, .proof = any_response, .inferred = true,
+     .yields_to_writes = true, .what = "silent"},
+    {.name = "quorum_lost", .alert = "QuorumwatchQuorumLost", .impact = outage, .severity = critical,
+     .group = service, .wait = 15, .calm = 20, .proof = leader, .inferred = true,
+     .yields_to_writes = true, .what = "lost"},
+    {.name = "no_majority", .alert = "QuorumwatchNoMajority", .impact = outage, .severity = critical,
+     .group = service, .wait = 15, .calm = 20, .proof = leader, .inferred = true,
+     .yields_to_writes = true, .what = "components"},
+    {.name = "no_leader", .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
+     .group = service, .wait = 45, .calm = 20, .proof = leader, .inferred = true, .what = "no_leader"},
+    {.name = "commits_hang", .alert = "QuorumwatchCommitsHang", .impact = outage, .severity = critical,
+     .group = service, .wait = 30, .calm = 20, .proof = leader, .needs_history = true,
+     .yields_to_writes = true, .what = "commits_hang"},
+    {.name = "writes_failing", .alert = "QuorumwatchWritesFailing", .impact = outage, .severity = critical,
+     .group = service, .wait = 8, .calm = 20, .proof = leader, .needs_history = true, .inferred = true,
+     .yields = true, .what = "outage"},
+    {.name = "reads_failing", .alert = "QuorumwatchReadsFailing", .impact = outage, .severity = critical,
+     .group = service, .wait = 8, .calm = 20, .proof = leader, .needs_history = true, .inferred = true,
+     .yields = true, .what = "outage"},
+
+    // After 1 minute, every lock with a usual TTL has expired.
+    {.name = "locks_unavailable", .alert = "QuorumwatchLocksUnavailable", .impact = outage, .severity = critical,
+     .group = service, .wait = 60, .calm = 20, .proof = any_response, .inferred = true, .yields = true,
+     .what = "locks_unavailable"},
+    {.name = "shard_alarm_active", .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
+     .group = shards, .wait = 0, .calm = 20, .what = "alarm"},
+    {.name = "slots_unserved", .alert = "QuorumwatchSlotsUnserved", .impact = outage, .severity = critical,
+     .group = shards, .wait = 30, .calm = 20, .what = "slots_unserved"},
+    {.name = "partitions_leaderless", .alert = "QuorumwatchPartitionsLeaderless", .impact = outage, .severity = critical,
+     .group = shards, .wait = 30, .calm = 20, .what = "partitions_leaderless"},
+    {.name = "shards_leaderless", .alert = "QuorumwatchPartitionsLeaderless", .impact = outage, .severity = critical,
+     .group = shards, .wait = 30, .calm = 20, .what = "shards_leaderless"},
+    {.name = "under_min_isr", .alert = "QuorumwatchPartitionsUnderMinIsr", .impact = outage, .severity = critical,
+     .group = shards, .wait = 30, .calm = 20, .what = "under_min_isr"},
+
+    // CockroachDB also counts the ranges whose lease is moving.
+    {.name = "ranges_unavailable", .alert = "QuorumwatchRangesUnavailable", .impact = outage, .severity = critical,
+     .group = shards, .wait = 120, .calm = 20, .inferred = true, .what = "ranges_unavailable"},
+
+    // A job may release its lock between runs, so separate absences do not add up.
+    {.name = "lock_not_held", .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
+     .wait = 45, .what = "no_leader"},
+    {.name = "target_unobserved", .alert = "QuorumwatchTargetDown", .impact = blind, .severity = critical,
+     .wait = 60, .proof = any_response, .inferred = true, .what = "silent"},
+
+    // Redis serves without the quorum that authorizes a failover. TILT mode ends by itself after 30 s.
+    {.name = "failover_quorum_lost", .alert = "QuorumwatchQuorumLost", .impact = degraded, .severity = critical,
+     .group = failover, .wait = 30, .calm = 15, .inferred = true, .what = "lost"},
+    {.name = "sentinels_unreachable", .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
+     .group = failover, .wait = 60, .yields = true, .what = "sentinels_unreachable"},
+    {.name = "sentinels_in_tilt", .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
+     .group = failover, .wait = 60, .yields = true, .what = "tilt"},
+
+    // The signal has confirmed a split brain. Views differ briefly at every change of the membership.
+    {.name = "split_brain", .alert = "QuorumwatchSplitBrain", .impact = data, .severity = critical,
+     .group = split, .wait = 0, .proof = any_response, .needs_history = true, .what = "unfenced"},
+    {.name = "identity_split", .alert = "QuorumwatchClusterIdentitySplit", .impact = data, .severity = critical,
+     .group = split, .wait = 0, .proof = any_response, .what = "identity"},
+    {.name = "group_split", .alert = "QuorumwatchGroupSplit", .impact = data, .severity = critical,
+     .group = split, .wait = 30, .what = "components"},
+    {.name = "metadata_split", .alert = "QuorumwatchMetadataSplit", .impact = data, .severity = critical,
+     .group = split, .wait = 120, .what = "metadata"},
+    {.name = "isolated_leader", .alert = "QuorumwatchIsolatedLeader", .impact = data, .severity = critical,
+     .group = split, .wait = 5, .calm = 15, .proof = leader, .needs_history = true, .what = "isolated"},
+
+    // The signals keep these reports of lost data for their periods.
+    {.name = "diverged_writes", .alert = "QuorumwatchDivergedWrites", .impact = data, .severity = critical,
+     .wait = 0, .proof = any_response, .needs_history = true},
+    {.name = "cluster_reset", .alert = "QuorumwatchClusterReset", .impact = data, .severity = critical,
+     .wait = 10, .proof = any_response, .needs_history = true, .what = "reset"},
+    {.name = "member_diverged", .alert = "QuorumwatchMemberDiverged", .impact = data, .severity = critical,
+     .wait = 60, .needs_history = true, .what = "diverged_data"},
+
+    // Causes. Those that blind the daemon are reported before the symptoms that they replace.
+    {.name = "monitor_isolated", .alert = "QuorumwatchMonitorIsolated", .impact = blind, .severity = critical,
+     .group = cause, .wait = 30, .calm = 15, .bridge = 15, .proof = any_response},
+    {.name = "probing_blocked", .alert = "QuorumwatchProbingBlocked", .impact = blind, .severity = critical,
+     .group = cause, .wait = 15, .calm = 15, .proof = any_response, .yields = true},
+
+    // Leaves 3 of the 5 minutes for which cached addresses are used.
+    {.name = "probing_at_risk", .alert = "QuorumwatchProbingBlocked", .impact = degraded, .severity = warning,
+     .group = cause, .wait = 120, .calm = 15, .bridge = 15, .yields = true},
+
+    // Allows for a reboot.
+    {.name = "host_unreachable", .alert = "QuorumwatchHostUnreachable", .impact = degraded, .severity = warning,
+     .group = cause, .wait = 300, .calm = 15, .bridge = 15, .proof = any_response},
+    {.name = "host_partitioned", .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = critical,
+     .group = cause, .wait = 60, .calm = 15, .bridge = 15},
+    {.name = "link_failing", .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = critical,
+     .group = cause, .wait = 30, .calm = 15, .yields = true},
+    {.name = "link_degraded", .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
+     .group = cause, .wait = 60, .calm = 15, .yields = true},
+    {.name = "leader_disk_fault", .alert = "QuorumwatchDiskFault", .impact = outage, .severity = critical,
+     .group = cause, .wait = 30, .calm = 15, .yields = true},
+    {.name = "disk_fault", .alert = "QuorumwatchDiskFault", .impact = degraded, .severity = warning,
+     .group = cause, .wait = 60, .calm = 15, .bridge = 15, .yields = true},
+    {.name = "clock_skewed", .alert = "QuorumwatchHostClockSkewed", .impact = data, .severity = critical,
+     .group = cause, .wait = 0},
+  };
+  // clang-format on
+  return kCodes;
+}
+
+const Code* find_code(std::string_view name) {
+  const auto all = codes();
+  const auto found = std::ranges::find(all, name, &Code::name);
+  return found == all.end() ? nullptr : &*found;
+}
+
+std::string_view name(Impact impact) {
+  static constexpr std::array<std::string_view, 4> kNames{"degraded", "blind", "outage", "data"};
+  return kNames.at(std::to_underlying(impact));
+}
+
+Impact impact_of(std::string_view alert, Severity severity) {
+  static constexpr std::string_view kOutages[] = {"BackendDown",  "CertificateInvalid", "CertificateRefused",
+                                                  "CloneStopped", "ConsumerLagLong",    "ConsumerStopped",
+                                                  "DnsBehind",    "DnsNameMissing",     "LeaderStalled",
+                                                  "PathsLost",    "QueueUnavailable"};
+  static constexpr std::string_view kDataRisks[] = {"CanaryLost",      "ClockSkewed",
+                                                    "ClocksApart",     "ElectionStorm",
+                                                    "EpochRegression", "LeaderWithoutLock",
+                                                    "MessagesLost",    "RetentionOvertakes",
+                                                    "SlotLost",        "SplitBrainAcrossDaemons",
+                                                    "TopicTruncated",  "UnfencedTakeover"};
+  constexpr std::string_view kPrefix = "Quorumwatch";
+  if (severity != Severity::critical || !alert.starts_with(kPrefix)) return Impact::degraded;
+  const auto all = codes();
+  if (const auto code = std::ranges::find(all, alert, &Code::alert); code != all.end()) return code->impact;
+  alert.remove_prefix(kPrefix.size());
+  if (std::ranges::count(kOutages, alert) > 0) return Impact::outage;
+  return std::ranges::count(kDataRisks, alert) > 0 ? Impact::data : Impact::degraded;
+}
+
+}  // namespace qw::health

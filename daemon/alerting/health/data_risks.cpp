@@ -1,0 +1,206 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::health {
+namespace {
+
+/// The sides of a split brain, as quorumwatch_split_brain_side_info describes them.
+Survey::Selection sides_in(Survey& survey, std::string_view scope,
+                           std::initializer_list<std::string_view> states) {
+  auto sides = survey.select(metric::kSplitBrainSideInfo, "scope", scope);
+  std::erase_if(
+      sides, [states](const Sample* side) { return std::ranges::count(states, label(side, "state")) == 0; });
+  return sides;
+}
+
+std::string step_for_split(Survey& survey, std::string_view scope) {
+  const auto keep = sides_in(survey, scope, {"keep"});
+  const auto other = sides_in(survey, scope, {"stop", "save"});
+  if (keep.size() == 1 && other.size() == 1) {
+    if (label(other[0], "state") == "save")
+      return fmt::format("Keep {}. Copy the data of {} before it becomes a replica.",
+                         label(keep[0], "member"), label(other[0], "member"));
+    return fmt::format(
+        "Keep {}, which {}. Stop writes to {} and copy its data before you repair the network.",
+        label(keep[0], "member"), label(keep[0], "reason"), label(other[0], "member"));
+  }
+  if (const auto unreachable = sides_in(survey, scope, {"unreachable"}); !unreachable.empty())
+    return fmt::format(
+        "Find out whether {} is running and serving clients. Until then, leave the other side in service and "
+        "do not repair the network.",
+        label(unreachable[0], "member"));
+  return "The evidence does not show which side to keep, so you must choose. Compare the sides in the "
+         "runbook before you stop either side or repair the network.";
+}
+
+/// Empty unless the order of both leaders is known.
+std::string describe_order(const Survey& survey, Survey::Selection order) {
+  if (order.size() != 2) return "";
+  std::ranges::sort(order, {}, &Sample::value);
+  return fmt::format(" The old leader is {}. The new leader is {}.",
+                     survey.with_host(label(order[0], "member")),
+                     survey.with_host(label(order[1], "member")));
+}
+
+std::string describe_partitions(Survey& survey) {
+  auto views = survey.select(metric::kFaultInfo, "what", "members_unseen");
+  if (views.size() > 3) views.resize(3);
+  std::string text;
+  for (const auto* view : views)
+    text += fmt::format(" {} cannot reach {}.", label(view, "member"), label(view, "reason"));
+  std::vector<std::string> sizes;
+  for (const auto* size : survey.select(metric::kMysqlGroupSize))
+    sizes.push_back(fmt::format("{} ({})", label(size, "member"), size->value));
+  return sentence("Nodes in each member's partition:", std::move(sizes)) + text;
+}
+
+void add_split_brain(Survey& survey, const Sample* sample) {
+  const auto scope = label(sample, "scope");
+  const auto& row = survey.leadership(scope);
+  auto order = survey.select(metric::kSplitBrainLeaderOrder, "scope", scope, is_positive);
+  std::vector<std::string> leaders;
+  for (const auto& claim : row.claims) {
+    if (claim.leads) {
+      leaders.push_back(claim.member);
+    } else {
+      std::erase_if(order,
+                    [&claim](const Sample* leader) { return label(leader, "member") == claim.member; });
+    }
+  }
+
+  auto text = describe_split(row, leaders) + "." + describe_order(survey, order);
+  for (const auto* side : sides_in(survey, scope, {"undecided", "unreachable", "keep", "stop", "save"}))
+    text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
+  if (leaders.size() < 2) text += describe_partitions(survey);
+  text += " Clients see different data on each side, and the writes accepted by one of them will be lost.";
+  survey.add("split_brain", sample, std::move(text)).first_step = step_for_split(survey, scope);
+}
+
+void find_splits(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kSplitBrain, is_positive)) {
+    if (label(sample, "kind") == "unfenced") add_split_brain(survey, sample);
+    if (label(sample, "kind") != "identity") continue;
+    const auto leaders = survey.select(metric::kLeaderClaim, "scope", label(sample, "scope"), is_positive);
+    survey
+        .add("identity_split", sample,
+             fmt::format("{}.{}", kIdentitySplitText, sentence("Current leaders:", leaders)))
+        .first_step =
+        "Check the members' addresses, and find out which cluster the clients use. Do not empty a data "
+        "directory, because it may hold the only copy of the data.";
+  }
+  for (const auto* sample :
+       survey.select(metric::kMysqlPrimaryComponents, [](double count) { return count > 1; })) {
+    const auto text =
+        "several partitions each claim a majority, and the writes of all but one will be lost." +
+        describe_partitions(survey);
+    survey.add("group_split", sample, text).first_step =
+        "Check which partition has the clients, and choose the one to keep. Move all clients there, and dump "
+        "the data of the other partition before its nodes rejoin.";
+  }
+  for (const auto* sample : survey.select(metric::kRabbitmqMetadataSplit, is_positive)) {
+    const auto text = fmt::format("a {}.{}", sample->series->family->fault.text, describe_partitions(survey));
+    survey.add("metadata_split", sample, text, {"member"}).first_step =
+        "Check which partition has the clients, and choose the one to keep. Drain the classic queues of the "
+        "other partition before you repair the network or restart its nodes.";
+  }
+}
+
+void find_isolated_leaders(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kLeaderIsolated, is_positive)) {
+    const auto member = label(sample, "member");
+    // A leader whose commits hang acknowledges no writes.
+    if (!survey.select(metric::kPostgresCommitsHanging, "member", member, is_positive).empty() ||
+        !survey.select(metric::kMysqlCommitsHanging, "member", member, is_positive).empty())
+      continue;
+    const auto text = fmt::format("the {}. The leader is {}.{}", kIsolatedText, survey.with_host(member),
+                                  survey.unreachable());
+    survey.add("isolated_leader", sample, text).first_step = fmt::format(
+        "Check from another host whether the other members have a leader. If they do, choose the side to "
+        "keep before you stop {} or repair the network.",
+        member);
+  }
+}
+
+std::string describe_diverged_writes(Survey& survey, std::string_view scope) {
+  if (const auto former = sides_in(survey, scope, {"save", "rejoined"}); former.size() == 1) {
+    auto text =
+        fmt::format("some writes went only to {}, which is no longer a leader.", label(former[0], "member"));
+    for (const auto* kept : sides_in(survey, scope, {"keep", "kept"}))
+      text += fmt::format(" {} does not have them.", label(kept, "member"));
+    return text;
+  }
+  const auto order =
+      describe_order(survey, survey.select(metric::kSplitBrainLeaderOrder, "scope", scope, is_positive));
+  return "some writes went only to the older of two leaders, so clients of the new leader do not see them." +
+         (order.empty()
+              ? sentence("The leaders were", survey.select(metric::kSplitBrainLeaderOrder, "scope", scope))
+              : order);
+}
+
+void find_lost_data(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kSplitBrainDivergedBytes, is_positive)) {
+    const auto scope = label(sample, "scope");
+    auto& problem = survey.add("diverged_writes", sample,
+                               describe_diverged_writes(survey, scope) +
+                                   " A member discards such writes when it becomes a replica.");
+    problem.value = sample->value;
+    problem.first_step = step_for_split(survey, scope);
+    for (const auto* side : sides_in(survey, scope, {"rejoined"}))
+      problem.first_step = fmt::format(
+          "{} has rejoined the cluster, so no server needs a repair. The discarded writes remain only in a "
+          "copy, if one was made.",
+          label(side, "member"));
+  }
+  for (const auto* sample : survey.select(metric::kClusterReset, is_positive)) {
+    const std::string change = label(sample, "reason") == "identity"
+                                   ? "the members report a different cluster identity than before."
+                                   : "the cluster's log is less than half as long as before.";
+    survey
+        .add("cluster_reset", sample,
+             change + " Unless the cluster was rebuilt or restored on purpose, its data is missing.")
+        .first_step =
+        "Unless the reset was intended, stop the applications that write to the cluster, and pause the jobs "
+        "that overwrite or expire backups. Copy the old data directories before you start a server on them.";
+  }
+  for (const auto* sample : survey.select(metric::kMemberDiverged, is_positive)) {
+    const auto member = label(sample, "member");
+    const auto text = fmt::format(
+        "{} has applied the same log as its peers, but its revision differs from theirs. Clients get "
+        "different results depending on the member that they use.{}",
+        member, survey.reason("Observed:", metric::kMemberDiverged, member));
+    survey.add("member_diverged", sample, text).first_step = fmt::format(
+        "Check that the other members agree with each other and form a quorum without {}. Save a snapshot "
+        "from one of them before you remove any member.",
+        member);
+  }
+}
+
+}  // namespace
+
+std::string join_names(const std::vector<std::string>& names) {
+  constexpr std::size_t kMaxJoined = 4;
+  std::string out;
+  for (std::size_t i = 0; i < names.size() && i < kMaxJoined; ++i)
+    out += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
+  if (names.size() > kMaxJoined) out += fmt::format(" and {} more", names.size() - kMaxJoined);
+  return out;
+}
+
+std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders) {
+  if (leaders.size() < 2 && !row.overlap_lower_seconds)
+    return "split brain: separate partitions are accepting writes";
+  return fmt::format("split brain: {} are leaders at the same time and accept writes",
+                     leaders.size() > 1 ? join_names(leaders) : "two members");
+}
+
+void find_data_risks(Survey& survey) {
+  find_splits(survey);
+  find_isolated_leaders(survey);
+  find_lost_data(survey);
+}
+
+}  // namespace qw::health

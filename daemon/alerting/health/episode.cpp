@@ -1,0 +1,247 @@
+#include "daemon/alerting/health/episode.hpp"
+
+#include <algorithm>
+
+namespace qw::health {
+namespace {
+
+/// Rounds do not finish exactly one interval apart.
+constexpr double kJitter = 0.25;
+/// What a healthy second takes off the outage clock. Failing for a quarter of 5 minutes leaves about 45 s.
+constexpr double kRecoveryRate = 0.125;
+/// Separate failures must exceed the wait by this much, because a rolling restart has several elections.
+constexpr double kInterruptedMargin = 15;
+/// With a probe interval and the delivery, a flapping alert still resolves within 90 s.
+constexpr double kMaxCalm = 75;
+/// For the gaps of an episode, and for an unreported problem without evidence.
+constexpr double kRemembered = 300;
+/// Leaves time for the alert about the daemon's own blindness.
+constexpr double kWaitWhenBlind = 60;
+/// How long a partial outage waits for the total outage of which it may be a part.
+constexpr double kWaitForWider = 30;
+
+using Pointers = std::vector<const Problem*>;
+
+bool is_observed(const Problem& problem) {
+  return problem.presence == Presence::observed;
+}
+bool has_recovered(const Problem& problem) {
+  return problem.presence == Presence::recovered;
+}
+bool is_reported(const Problem& problem) {
+  return problem.stage == Stage::reported;
+}
+
+bool runs_outage_clock(const Problem& problem) {
+  const auto& code = *problem.code;
+  const bool adds_up = code.impact == Impact::outage ? code.calm > 0 && code.group != Group::cause
+                                                     : code.impact == Impact::blind && code.inferred;
+  return adds_up && is_observed(problem) && problem.impact == code.impact;
+}
+
+/// The state of the previous step is assumed to have lasted until this one.
+void count_time(Episode& episode, double elapsed) {
+  if (std::ranges::any_of(episode.problems, runs_outage_clock)) {
+    episode.failing += elapsed;
+  } else if (std::ranges::all_of(episode.problems, has_recovered)) {
+    episode.failing = std::max(0.0, episode.failing - (elapsed * kRecoveryRate));
+    episode.calm += elapsed;
+  }
+  for (auto& problem : episode.problems) {
+    if (problem.presence != Presence::unknown) problem.lasted += elapsed;
+    if (is_observed(problem)) {
+      problem.presence = Presence::unknown;
+    } else {
+      problem.absent += elapsed;
+    }
+  }
+}
+
+void continue_problem(Problem& known, Problem found) {
+  const bool is_unbroken = !has_recovered(known) || known.absent < known.code->bridge;
+  if (found.lasted == 0) found.lasted = is_unbroken ? known.lasted : kJitter;
+  // Losing sight of a confirmed outage does not make it doubtful.
+  if (is_reported(known)) found.impact = std::max(found.impact, known.impact);
+  found.since = known.since;
+  found.stage = known.stage;
+  found.is_headline = known.is_headline;
+  found.witnesses.merge(known.witnesses);
+  known = std::move(found);
+}
+
+void add_observation(Episode& episode, Problem found, WallTime now, const Policy& policy) {
+  const double gap = std::exchange(episode.calm, 0);
+  if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
+  if (found.impact != found.code->impact) {
+    found.wait = std::max(found.wait, kWaitWhenBlind);
+    // The rounds before the diagnosis were blind too.
+    episode.failing = 0;
+  }
+  found.wait = policy.wait_of(*found.code).value_or(found.wait);
+  found.severity = policy.severity_of(*found.code);
+
+  auto& problems = episode.problems;
+  const auto known = std::ranges::find_if(problems, [&found](const Problem& problem) {
+    return problem.code == found.code && identity_of(problem) == identity_of(found);
+  });
+  if (known != problems.end()) {
+    if (!is_observed(*known)) continue_problem(*known, std::move(found));
+    return;
+  }
+  found.since = now - std::chrono::duration_cast<Nanoseconds>(std::chrono::duration<double>(found.lasted));
+  found.lasted = std::max(found.lasted, kJitter);
+  const auto place = std::ranges::upper_bound(problems, found.code, {}, &Problem::code);
+  problems.insert(place, std::move(found));
+}
+
+double calm_needed(const Episode& episode, const Problem& headline) {
+  if (headline.code->calm == 0) return 0;
+  return std::max(headline.is_restored ? 0 : headline.code->calm,
+                  std::min(2 * episode.longest_gap, kMaxCalm));
+}
+
+void remove_ended(Episode& episode) {
+  const bool is_calm = std::ranges::all_of(episode.problems, has_recovered);
+  const bool was_reported = std::ranges::any_of(episode.problems, is_reported);
+  std::erase_if(episode.problems, [&](const Problem& problem) {
+    if (problem.is_headline) return is_calm && episode.calm + kJitter >= calm_needed(episode, problem);
+    if (!has_recovered(problem)) return !was_reported && problem.absent > kRemembered;
+    return problem.absent + kJitter >= (is_reported(problem) ? problem.code->calm : problem.code->bridge);
+  });
+  if (was_reported && episode.problems.empty()) episode.failing = 0;
+}
+
+/// Whether the outage clock has run out for this problem, although it has not lasted without a break.
+bool is_due_by_clock(const Episode& episode, const Problem& problem, const Policy& policy) {
+  double wait = problem.wait;
+  // A failover keeps its allowance if another symptom appears for a moment.
+  for (const auto& other : episode.problems) {
+    if (is_observed(other) && !policy.wait_of(*other.code)) wait = std::max(wait, other.wait);
+  }
+  return runs_outage_clock(problem) && episode.failing >= wait + kInterruptedMargin;
+}
+
+bool is_hidden_by_wider(const Problem& problem, const Pointers& wider, const Policy& policy) {
+  const bool can_wait = problem.lasted >= problem.wait && problem.lasted < problem.wait + kWaitForWider;
+  return policy.explain && std::ranges::any_of(wider, [&](const Problem* other) {
+           return (is_reported(*other) || (can_wait && is_observed(*other))) &&
+                  policy.covers(*other, *problem.code);
+         });
+}
+
+bool yields_to(const Code& code, const Code& headline) {
+  return code.yields || (code.yields_to_writes && headline.name == "writes_failing");
+}
+
+/// `wider` has the outages that would include this episode.
+void choose_headline(Episode& episode, const Pointers& wider, const Problem* blinding, const Policy& policy) {
+  for (auto& problem : episode.problems) {
+    if (!is_observed(problem) || problem.is_headline) continue;
+    const auto cover = std::ranges::find_if(episode.problems, [&](const Problem& other) {
+      return other.is_headline && policy.covers(other, *problem.code);
+    });
+    const bool is_covered = cover != episode.problems.end();
+    const bool is_overdue = problem.lasted >= problem.wait;
+    if (!is_reported(problem)) {
+      const bool is_due = is_overdue || is_due_by_clock(episode, problem, policy);
+      const bool is_unseen = policy.explain && problem.impact == Impact::blind && problem.code->inferred &&
+                             blinding != nullptr && policy.covers(*blinding, *problem.code);
+      const bool is_detail =
+          is_covered && (policy.explain || yields_to(*problem.code, *cover->code) || !is_overdue);
+      const bool is_hidden = is_unseen || is_detail || (is_due && is_hidden_by_wider(problem, wider, policy));
+      problem.stage = is_hidden ? Stage::hidden : is_due ? Stage::reported : Stage::waiting;
+    }
+    if (!is_reported(problem) || is_covered) continue;
+
+    for (auto& other : episode.problems) {
+      if (other.is_headline && policy.covers(problem, *other.code)) other.is_headline = false;
+    }
+    problem.is_headline = true;
+  }
+}
+
+/// A headline keeps its name, but describes the current symptoms and gives the most specific advice.
+void update_headline_text(Episode& episode) {
+  const auto current = std::ranges::find_if(episode.problems, is_observed);
+  if (current == episode.problems.end()) return;
+  for (auto& headline : episode.problems) {
+    if (!headline.is_headline) continue;
+    if (!is_observed(headline) || !is_reported(*current)) headline.first_step = current->first_step;
+    if (!is_observed(headline)) {
+      headline.text = current->text;
+      continue;
+    }
+    for (const auto& other : episode.problems) {
+      if (!is_observed(other) || is_reported(other) || other.target.name.empty()) continue;
+      headline.text +=
+          " Also, " + other.text.substr(0, std::min(other.text.find(". "), other.text.size() - 1)) + ".";
+    }
+  }
+}
+
+bool can_be_part_of_outage(const Problem& problem) {
+  return problem.code->group == Group::service || problem.code->inferred;
+}
+
+}  // namespace
+
+Labels identity_of(const Problem& problem) {
+  if (problem.target.name.empty()) return problem.labels;
+  Labels out;
+  for (const auto* name : {"alarm", "backend", "consumer_group", "map", "member", "name", "part", "reason",
+                           "scope", "slot", "topic"}) {
+    if (const auto value = problem.labels.get(name); !value.empty()) out.set(name, value);
+  }
+  return out;
+}
+
+Episodes::key_type episode_key(const Problem& problem) {
+  const auto group = problem.code->group;
+  if (group == Group::cause) return {group, problem.labels};
+  if (group != Group::none) return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
+  auto labels = identity_of(problem);
+  labels.set("code", problem.code->name);
+  return {group, std::move(labels)};
+}
+
+void advance(Episodes& episodes, Step step, const Policy& policy) {
+  for (auto& [key, episode] : episodes) count_time(episode, step.elapsed);
+  for (auto& problem : step.observed) {
+    auto& episode = episodes[episode_key(problem)];
+    add_observation(episode, std::move(problem), step.now, policy);
+  }
+  for (auto& [key, episode] : episodes) {
+    for (auto& problem : episode.problems) {
+      if (problem.presence == Presence::unknown && (!policy.keep_without_data || step.has_ended(problem)))
+        problem.presence = Presence::recovered;
+    }
+    remove_ended(episode);
+  }
+  std::erase_if(episodes, [](const auto& entry) {
+    return entry.second.problems.empty() && entry.second.calm > kRemembered;
+  });
+
+  // From the widest outage to the narrowest, so that a part never hides the whole.
+  Pointers wider;
+  std::vector<const Episode*> decided;
+  for (const auto group : {Group::service, Group::shards}) {
+    const auto whole = episodes.find({group, Labels{{"scope", ""}}});
+    if (whole == episodes.end()) continue;
+    choose_headline(whole->second, wider, step.blinding, policy);
+    decided.push_back(&whole->second);
+    for (const auto& problem : whole->second.problems) wider.push_back(&problem);
+  }
+  for (auto& [key, episode] : episodes) {
+    if (std::ranges::count(decided, &episode) == 0) {
+      const bool is_part = std::ranges::any_of(episode.problems, can_be_part_of_outage);
+      auto including = is_part ? wider : Pointers();
+      // A target that cannot be probed at all is not part of an outage of some shards.
+      if (key.first == Group::none)
+        std::erase_if(including, [](const Problem* other) { return other->code->group == Group::shards; });
+      choose_headline(episode, including, step.blinding, policy);
+    }
+    update_headline_text(episode);
+  }
+}
+
+}  // namespace qw::health

@@ -1,0 +1,114 @@
+#include "daemon/alerting/health/gauges.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "daemon/alerting/health/verdict.hpp"
+#include "daemon/core/base/prose.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::health {
+namespace {
+
+constexpr MetricFamily kHealthFamily{
+    .name = metric::kHealth,
+    .type = MetricType::gauge,
+    .help =
+        "2 if the target has a confirmed problem with this impact, 1 if it has one that may still pass, and "
+        "otherwise 0. impact is outage, data, blind or degraded. While the target cannot be probed, the "
+        "series that would be 0 are absent. Threshold rules do not count.",
+    .labels = "impact"};
+constexpr MetricFamily kProblemFamily{
+    .name = metric::kProblem,
+    .type = MetricType::gauge,
+    .help =
+        "2 while the problem is reported, and 1 while it is too recent or another alert covers it. It has "
+        "the labels of its alert, so a cause has no system or target.",
+    .labels = "code scope member operation alarm kind reason part cause host peer"};
+constexpr MetricFamily kProblemInfoFamily{
+    .name = metric::kProblemInfo,
+    .type = MetricType::gauge,
+    .help =
+        "The texts of a problem, for annotations. severity is present while its alert is sent. The value is "
+        "its size, such as the number of partitions, or else its age in seconds.",
+    .labels =
+        "code text first_step severity consumer_group topic precision scope member operation alarm kind "
+        "reason part cause host peer"};
+
+constexpr std::size_t kMaxProblemText = 2000;
+
+std::string current_text(const Episode& episode, const Problem& problem) {
+  auto text = shorten(problem.text, kMaxProblemText);
+  const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
+  if (presence == Presence::unknown) text += " This is the last known state.";
+  if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
+  return text;
+}
+
+}  // namespace
+
+std::span<const MetricFamily* const> families() {
+  static constexpr const MetricFamily* kFamilies[] = {&kHealthFamily, &kProblemFamily, &kProblemInfoFamily};
+  return kFamilies;
+}
+
+RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& labels, const Episodes& episodes,
+                      const Policy& policy, SteadyTime now, WallTime wall) {
+  auto round = std::make_shared<Round>();
+  round->target = {.system = "", .name = "health of " + causes::describe(target)};
+  round->number = ++rounds_;
+  round->started = round->finished = now;
+  round->success = round->derived = true;
+
+  auto before = std::exchange(series_, {});
+  const auto add = [&](const MetricFamily& family, const Labels& of_series, double value) {
+    auto& series = before[{family.name, of_series}];
+    if (!series)
+      series = std::make_shared<const Series>(
+          Series{.family = &family, .suffix = {}, .labels = PackedLabels(of_series)});
+    if (series_.try_emplace({family.name, of_series}, series).second)
+      round->samples.push_back({.series = series, .value = value});
+  };
+
+  std::array<double, 4> levels{};
+  bool is_visible = true;
+  for (const auto& [key, episode] : episodes) {
+    for (const auto& problem : episode.problems) {
+      const bool is_reported = problem.stage == Stage::reported;
+      if (!is_reported && problem.presence == Presence::recovered) continue;
+      auto of_problem = problem.labels;
+      of_problem.set("code", problem.code->name);
+      if (!problem.code->alert.empty()) {
+        add(kProblemFamily, of_problem, is_reported ? 2 : 1);
+        auto& level = levels.at(std::to_underlying(problem.impact));
+        level = std::max(level, problem.stage == Stage::waiting ? 1.0 : 2.0);
+      }
+      if (problem.metric == metric::kProbeSuccess ||
+          (problem.code->inferred && problem.impact == Impact::blind))
+        is_visible = is_visible && problem.presence == Presence::recovered;
+      if (is_reported && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
+        of_problem.set("severity", policy.severity_label(*problem.code));
+      of_problem.set("text", current_text(episode, problem));
+      if (!problem.first_step.empty())
+        of_problem.set("first_step", shorten(problem.first_step, kMaxProblemText));
+      add(kProblemInfoFamily, of_problem,
+          problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since)))));
+    }
+  }
+
+  for (std::size_t impact = 0; labels && impact < levels.size(); ++impact) {
+    auto of_health = *labels;
+    of_health.set("system", target.system);
+    of_health.set("target", target.name);
+    of_health.set("impact", name(static_cast<Impact>(impact)));
+    if (is_visible || levels.at(impact) > 0) add(kHealthFamily, of_health, levels.at(impact));
+  }
+
+  if (!layout_ || !layout_->is_of(round->samples))
+    layout_ = std::make_shared<const PageLayout>(round->samples);
+  round->layout = layout_;
+  return round;
+}
+
+}  // namespace qw::health

@@ -1,0 +1,23 @@
+#pragma once
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "daemon/alerting/health/episode.hpp"
+
+namespace qw::health {
+
+/// The series through which rules see the verdict of one target, or the causes.
+class Gauges {
+ public:
+  /// `labels` are the target's. Without them, there is no quorumwatch_health.
+  RoundPtr make(const TargetId& target, const std::optional<Labels>& labels, const Episodes& episodes,
+                const Policy& policy, SteadyTime now, WallTime wall);
+
+ private:
+  std::map<std::pair<std::string_view, Labels>, SeriesPtr> series_;  ///< of the previous call
+  PageLayoutPtr layout_;
+  std::uint64_t rounds_ = 0;
+};
+
+}  // namespace qw::health

@@ -1,0 +1,104 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "daemon/alerting/health/finders.hpp"
+
+namespace qw::health {
+namespace {
+
+struct CauseWords {
+  std::string_view code, effect;
+  std::string first_step;
+};
+
+std::string step_for_path(const causes::Cause& cause) {
+  const auto [host, peer] = cause.ends();
+  const bool is_degraded = cause.kind == causes::Kind::bad_path;
+  return fmt::format(
+      "Check {} on {}{}{}.{}",
+      is_degraded || cause.intermittent ? "the network interfaces for errors, drops and saturation"
+                                        : "the latest changes to the firewall, the routes and the MTU",
+      host.empty() ? "the quorumwatch host" : host, peer.empty() ? "" : " and ", peer,
+      is_degraded ? "" : " If there is a split brain, follow that runbook before you repair the network.");
+}
+
+CauseWords words_for(const causes::Cause& cause, bool is_critical) {
+  using enum causes::Kind;
+  const auto& host = cause.host;
+  switch (cause.kind) {
+    case monitor_isolated:
+      return {"monitor_isolated", " Their state is unknown to this daemon.",
+              fmt::format("Check from another host whether the clusters are up, then check the network of "
+                          "the quorumwatch host{}{}. Do not fail over because of this alert.",
+                          host.empty() ? "" : " ", host)};
+    case login_rejected:
+    case resolver_failing:
+      return {
+          is_critical ? "probing_blocked" : "probing_at_risk",
+          is_critical ? " The state of at least one cluster is unknown." : " Most members are still probed.",
+          fmt::format("Check the {}. Do not fail over because of this alert.",
+                      cause.kind == login_rejected
+                          ? "password or certificate that quorumwatch uses, update it and reload the daemon"
+                          : "DNS servers that the quorumwatch host uses")};
+    case host_unreachable:
+      return {"host_unreachable", "",
+              fmt::format("Check whether {} is running and connected, and start it or repair its network. If "
+                          "it ran a primary that was replaced manually, keep clients away from it first.",
+                          host)};
+    case host_partitioned:
+      return {"host_partitioned", " Its members may serve stale data.",
+              fmt::format("Check the firewall and the routes of {}. Leave it in service, because it may run "
+                          "the only primary of a cluster. If there is a split brain, follow that runbook "
+                          "before you repair the network.",
+                          host)};
+    case disk_fault:
+      return {is_critical ? "leader_disk_fault" : "disk_fault",
+              is_critical ? " The leaders on this host may be unable to write." : "",
+              fmt::format("Check the free space and the kernel log on {}, and extend the disk if it is full. "
+                          "Never delete a WAL or transaction log manually.",
+                          host)};
+    case link_fault:
+    case bad_path:
+      return {is_critical ? "link_failing" : "link_degraded", "", step_for_path(cause)};
+    case clock_skewed:
+      return {"clock_skewed", " Leases, timestamps and TLS on that host are unreliable.",
+              fmt::format("Check the time service on {}, for example with `chronyc tracking`. Do not step "
+                          "the clock under a running database.",
+                          host)};
+    case process_unresponsive:
+    case member_isolated:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) {
+  // If one target rejects the login, its own alerts state that.
+  if (cause.kind == causes::Kind::login_rejected && cause.affected.size() < 2) return std::nullopt;
+  auto words = words_for(cause, is_critical);
+  Problem problem;
+  problem.code = find_code(words.code);
+  if (problem.code == nullptr) return std::nullopt;
+
+  const auto [host, peer] = cause.ends();
+  problem.labels.set("cause",
+                     name(cause.kind == causes::Kind::bad_path ? causes::Kind::link_fault : cause.kind));
+  if (!host.empty()) problem.labels.set("host", host);
+  if (!peer.empty()) problem.labels.set("peer", peer);
+
+  std::vector<std::string> targets;
+  for (const auto& affected : cause.affected) {
+    targets.push_back(causes::describe(affected.target));
+    problem.witnesses.insert(affected.members.begin(), affected.members.end());
+  }
+  problem.text =
+      fmt::format("{}{} Affected targets: {}.", cause.summary, words.effect, fmt::join(targets, ", "));
+  problem.first_step = std::move(words.first_step);
+  problem.wait = problem.code->wait;
+  problem.impact = problem.code->impact;
+  return problem;
+}
+
+}  // namespace qw::health

@@ -1,0 +1,356 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::health {
+namespace {
+
+/// Beyond the failover time: three failed rounds at the default interval.
+constexpr double kConfirmation = 10;
+/// For a missing leader or quorum while the write check succeeds, as it does without a Kafka controller.
+constexpr double kWaitWhileServing = 60;
+constexpr std::size_t kMaxLeadersKept = 1024;
+
+std::string fault_text(const Sample* sample) {
+  return std::string(sample->series->family->fault.text) + ".";
+}
+
+/// Shortens the wait for a system that fails over sooner.
+Problem& within_failover(const Survey& survey, Problem& problem) {
+  if (const auto failover = survey.round().facts->traits.failover_time)
+    problem.wait = std::min(problem.wait, seconds(*failover) + kConfirmation);
+  return problem;
+}
+
+/// Whether a client would get this error too. The others concern the daemon's account, settings or host.
+bool also_hits_clients(const Unanswered& failure) {
+  const auto kind = failure.error.kind();
+  return failure.error.step() != ErrorStep::resolve &&
+         (kind == ErrorKind::refused || kind == ErrorKind::timeout || kind == ErrorKind::unreachable);
+}
+
+std::string_view explain_failure(ErrorKind kind) {
+  if (kind == ErrorKind::protocol)
+    return " The responses are not the expected ones. Check the port and the TLS settings.";
+  if (kind == ErrorKind::credentials)
+    return " quorumwatch cannot obtain an OAuth token or AWS credentials, so it has not contacted the "
+           "members.";
+  return kind == ErrorKind::rejected
+             ? " The login or a certificate is rejected, or the servers accept no more clients."
+             : "";
+}
+
+void find_target_down(Survey& survey) {
+  static constexpr std::string_view kWithoutClients[] = {"certificates", "clocks", "host",
+                                                         "multipath",    "nodes",  "pacemaker"};
+  for (const auto* sample : survey.select(metric::kProbeSuccess, is_zero)) {
+    const auto& failures = survey.round().facts->unanswered;
+    const bool is_unreachable = !failures.empty() && std::ranges::all_of(failures, also_hits_clients);
+    const bool is_down = is_unreachable && std::ranges::count(kWithoutClients, survey.system()) == 0;
+
+    auto text = fmt::format("{}.{}", kTargetDownText, survey.unreachable());
+    std::set<std::string_view> errors;
+    for (const auto* info : survey.select(metric::kFaultInfo, "what", "member_up")) {
+      if (errors.size() < 2 && errors.insert(label(info, "reason")).second)
+        text += fmt::format(" Error: {}.", label(info, "reason"));
+    }
+    if (!failures.empty()) text += explain_failure(failures.front().error.kind());
+    text += is_down ? " Clients that use these addresses probably fail too."
+                    : " The state of the target is unknown.";
+
+    auto& problem = survey.add(is_down ? "target_down" : "target_unobserved", sample, std::move(text));
+    if (is_down) within_failover(survey, problem);
+    if (!is_unreachable) {
+      problem.first_step =
+          "Connect with the system's own client from the quorumwatch host. If that works, compare its "
+          "address, credentials and TLS settings with those of quorumwatch.";
+    } else if (std::ranges::all_of(failures, [](const auto& failure) {
+                 return failure.error.kind() == ErrorKind::refused;
+               })) {
+      problem.first_step =
+          "Check whether the servers are running. If they are not, read their logs and start them with their "
+          "existing data. Do not start a primary that was replaced or has lost its data.";
+    } else {
+      problem.first_step =
+          "Connect with the system's own client from another host. If that works, check the network of the "
+          "quorumwatch host, and otherwise the servers and their hosts.";
+    }
+  }
+}
+
+void find_lost_quorum(Survey& survey) {
+  for (const auto* sample :
+       survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
+    const bool is_redis = survey.system() == "redis";
+    const auto text =
+        fmt::format("{}.{} {} cluster cannot {}.", describe_voters(survey.leadership(label(sample, "scope"))),
+                    survey.unreachable(),
+                    survey.unreachable().empty() ? "The" : "Unless they are running and have a majority, the",
+                    is_redis ? "fail over" : "commit writes");
+    if (is_redis) {
+      survey.add("failover_quorum_lost", sample, text).first_step =
+          "Start the Sentinels or cluster nodes that are down, or repair the network between them. Do not "
+          "promote a replica while its primary is running.";
+    } else {
+      within_failover(survey, survey.add("quorum_lost", sample, text)).first_step =
+          "Start the members that are down, with their existing data, or repair the network between the "
+          "members. Do not force a recovery unless a majority is permanently gone.";
+    }
+  }
+  for (const auto* sample : survey.select(metric::kMysqlPrimaryComponents, is_zero)) {
+    const auto text = "no reachable node is in a partition with a majority, so writes to these nodes fail." +
+                      sentence("Not serving clients:", survey.select(metric::kMemberServing, is_zero)) +
+                      survey.unreachable();
+    survey.add("no_majority", sample, text).first_step =
+        "Start the nodes that are down, or repair the network between the nodes. Do not bootstrap a new "
+        "primary component unless the other nodes are definitely down.";
+  }
+}
+
+std::string step_without_leader(std::string_view system, std::string_view scope, bool is_lock) {
+  if (!is_lock && (system == "postgres" || system == "mysql"))
+    return "Check whether the last primary is running and writable, and read its log. Before you promote a "
+           "replica, make sure that the old primary is down and stays down.";
+  if (!is_lock && system == "redis")
+    return "Check whether the last leader is running, and read its log. Before you promote a replica, make "
+           "sure that the old primary is down. Do not start a primary that has replicas and no persistence.";
+  return fmt::format(
+      "Check the {}{} and the network between them. Start those that are down, and restart any that hang.",
+      scope.empty() ? "members" : "processes that can lead ", scope);
+}
+
+void find_missing_leaders(Survey& survey, Memory& memory) {
+  if (memory.last_leaders.size() > kMaxLeadersKept) memory.last_leaders.clear();
+  for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
+    memory.last_leaders[std::string(label(claim, "scope"))] = label(claim, "member");
+
+  for (const auto* sample : survey.select(metric::kLeaderAbsentSeconds, is_positive)) {
+    const auto scope = label(sample, "scope");
+    const auto& row = survey.leadership(scope);
+    const auto last = memory.last_leaders.find(scope);
+    const auto text =
+        describe_absence(row, "", last == memory.last_leaders.end() ? "" : survey.with_host(last->second));
+    auto& problem =
+        survey.add(row.held ? "lock_not_held" : "no_leader", sample, text + "." + survey.unreachable());
+    problem.first_step = step_without_leader(survey.system(), scope, row.held.has_value());
+    problem.lasted = sample->value;
+    problem.wait = row.absent_limit_seconds.value_or(problem.wait);
+  }
+}
+
+void find_hanging_commits(Survey& survey) {
+  static constexpr std::pair<std::string_view, std::string_view> kSteps[] = {
+      {metric::kPostgresCommitsHanging,
+       "Start or reconnect the synchronous standby, which completes the waiting commits. Do not turn off "
+       "synchronous replication without the data's owner."},
+      {metric::kMysqlCommitsHanging,
+       "Check the semi-synchronous replicas, and the free disk space on the primary. Do not delete binary "
+       "logs that a replica still needs."},
+      {metric::kCommitsHanging,
+       "Bring back the members that are not replicating, or end a backup that locks them."}};
+  for (const auto& [name, step] : kSteps) {
+    for (const auto* sample : survey.select(name, is_positive)) {
+      const auto member = label(sample, "member");
+      const auto detached =
+          survey.select(metric::kReplicationLinkUp, "scope", label(sample, "scope"), is_zero);
+      const auto text =
+          fmt::format("on {}, {}{}{}{}", member, fault_text(sample), survey.reason("Reason:", name, member),
+                      sentence("Not replicating:", detached), survey.unreachable());
+      within_failover(survey, survey.add("commits_hang", sample, text)).first_step = step;
+    }
+  }
+}
+
+struct AlarmWords {
+  std::string_view effect, first_step;
+};
+
+AlarmWords describe_alarm(std::string_view system, std::string_view alarm) {
+  if (alarm == "NOSPACE")
+    return {
+        "The database has reached its quota, and writes fail until the alarm is disarmed.",
+        "Compact the database, defragment one member at a time with the leader last, and disarm the alarm."};
+  if (alarm == "CORRUPT")
+    return {"Members hold different data, and writes fail until the alarm is disarmed.",
+            "Compare the members with `etcdctl endpoint hashkv`, and save a snapshot from a member that "
+            "matches the majority."};
+  if (system == "rabbitmq")
+    return {"A node has reached that limit, so all publishers are blocked.",
+            alarm == "disk" ? "Free disk space on the node, or start consumers for the largest queues."
+                            : "Start consumers for the largest queues."};
+  if (alarm == "flood_stage")
+    return {"A disk has exceeded the flood-stage watermark, so its indices reject writes.",
+            "Add disk space to the node, or delete indices that are no longer needed."};
+  if (alarm == "read_only")
+    return {"The cluster was set to read-only and rejects writes.",
+            "Find out why the cluster was set to read-only before you remove the setting."};
+  return {alarm == "stream_full" ? "A stream has reached its limit and rejects new messages."
+                                 : "A server has reached that limit and rejects writes.",
+          "Start the consumers of the largest streams, or raise the limit. Purging a stream deletes its "
+          "messages."};
+}
+
+void find_alarms(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kAlarmActive, is_positive)) {
+    const auto alarm = label(sample, "alarm");
+    const auto where = sentence("on", survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
+    const auto words = describe_alarm(survey.system(), alarm);
+    const auto text =
+        fmt::format("the {} alarm is active{} {}", alarm, where.empty() ? "." : where, words.effect);
+    const bool is_partial = alarm == "stream_full" || alarm == "flood_stage";
+    survey.add(is_partial ? "shard_alarm_active" : "alarm_active", sample, text, {"member"}).first_step =
+        words.first_step;
+  }
+}
+
+void find_unavailable_shards(Survey& survey) {
+  struct Shards {
+    std::string_view code, metric, first_step;
+  };
+  static constexpr Shards kShards[] = {
+      {"slots_unserved", metric::kSlotsUnserved,
+       "Start the nodes that are down, with their existing data. Force a replica to take over only if its "
+       "master is permanently gone."},
+      {"partitions_leaderless", metric::kKafkaPartitionsLeaderless,
+       "Start the brokers that are down, with their existing data. Do not force an unclean election, which "
+       "loses messages."},
+      {"shards_leaderless", metric::kShardsLeaderless,
+       "Start the nodes that are down, with their existing data. Do not allocate a stale or empty primary, "
+       "which loses data."},
+      {"under_min_isr", metric::kKafkaPartitionsUnderMinIsr,
+       "Start the brokers that are down, or find out why their replicas are out of sync. Do not lower "
+       "min.insync.replicas without the data's owner."},
+      {"ranges_unavailable", metric::kCockroachdbUnavailableRanges,
+       "Bring back the nodes that are down, with their disks. Do not decommission any node in the "
+       "meantime."}};
+  for (const auto& shards : kShards) {
+    const auto samples = survey.select(shards.metric, is_positive);
+    if (samples.empty()) continue;
+    const auto brokers = sentence("Brokers that are down:", survey.select(metric::kKafkaBrokerUp, is_zero));
+    const auto text = fault_text(samples.front()) + sentence("Reported by", samples) +
+                      survey.reason("Affected:", shards.metric) +
+                      (brokers.empty() ? survey.unreachable() : brokers);
+    auto& problem = survey.add(shards.code, samples.front(), text, {"member"});
+    problem.first_step = shards.first_step;
+    problem.value = std::ranges::max(samples, {}, &Sample::value)->value;
+  }
+}
+
+/// `allowance` is how long the other outages of this round are tolerated.
+void find_failing_requests(Survey& survey, std::string_view operation, double allowance) {
+  const bool is_write = operation == "write";
+  for (const auto* sample : survey.select(metric::kServiceOutageSeconds, "operation", operation)) {
+    auto text = fmt::format("{}s fail.", operation);
+    auto failures = survey.select(metric::kServiceFailureInfo, "operation", operation);
+    if (failures.size() > 3) failures.resize(3);
+    for (const auto* failure : failures) {
+      const auto member = label(failure, "member");
+      text += fmt::format(" {}: {}.", member.empty() ? "Error" : member, label(failure, "reason"));
+    }
+    auto& problem =
+        survey.add(is_write ? "writes_failing" : "reads_failing", sample, text + survey.unreachable());
+    problem.first_step =
+        is_write ? "Check the log, the free disk space and the limits of the failing member. Never delete a "
+                   "WAL or transaction log manually, and stop the old primary before any failover."
+                 : "Check the log and the connection limit of the failing member, and its connections to the "
+                   "others. Do not restart a server that is loading its data.";
+    problem.lasted = sample->value;
+    for (const auto* limit : survey.select(metric::kServiceOutageLimitSeconds, "operation", operation))
+      problem.wait = limit->value;
+    // Members refuse requests during an election. Only the limit of the write check allows for that.
+    if (!is_write || survey.select(metric::kServiceChecked, "operation", operation).empty())
+      problem.wait = std::max(problem.wait, allowance);
+  }
+}
+
+double longest_outage_wait(const Problems& problems) {
+  double longest = 0;
+  for (const auto& problem : problems) {
+    if (problem.impact == Impact::outage && problem.labels.get("scope").empty())
+      longest = std::max(longest, problem.wait);
+  }
+  return longest;
+}
+
+void find_unavailable_locks(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kLockUnreadable)) {
+    if (label(sample, "reason") != "timeout" && label(sample, "reason") != "unavailable") continue;
+    if (!survey.select(metric::kLockInUse).empty() ||
+        !survey.select(metric::kSlotsUnserved, is_positive).empty())
+      return;
+    std::string text =
+        "no lock is readable, because of timeouts or server errors. Holders probably cannot renew their "
+        "locks.";
+    if (const auto details = survey.select(metric::kFaultInfo, "part", "locks"); !details.empty())
+      text += fmt::format(" Details: {}.", label(details.front(), "reason"));
+    auto& problem = survey.add("locks_unavailable", sample, std::move(text), {"scope", "reason"});
+    problem.subject.clear();
+    problem.first_step =
+        survey.system() == "kubernetes"
+            ? "Check the health of etcd, and the network and certificates between it and the API servers."
+            : "Read a lock with the system's own client, and check the load on the servers.";
+    return;
+  }
+}
+
+void find_idle_sentinels(Survey& survey) {
+  const auto add_if_all = [&survey](std::string_view code, std::string_view name, Survey::Test test,
+                                    std::string_view intro) {
+    const auto idle = survey.select(name, test);
+    if (idle.empty() || idle.size() < survey.select(name).size()) return;
+    const auto text = "the primary may be healthy, but no Sentinel would replace it." +
+                      sentence(intro, idle) + survey.unreachable();
+    survey.add(code, idle.front(), text, {"member"}).first_step =
+        "Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their port to the "
+        "others.";
+  };
+  add_if_all("sentinels_unreachable", metric::kSentinelQuorumReachable, is_zero,
+             "Sentinels that cannot reach a quorum:");
+  add_if_all("sentinels_in_tilt", metric::kSentinelTilt, is_positive, "In TILT mode:");
+}
+
+}  // namespace
+
+std::string describe_absence(const LeadershipRow& row, std::string_view duration,
+                             std::string_view last_leader) {
+  const bool may_have_leader = !row.unchecked.empty() && row.leaders != 0.0;
+  return fmt::format("no known leader{}{}{}{}", duration,
+                     last_leader.empty() ? "" : "; last leader: ", last_leader,
+                     may_have_leader ? "; a member that does not respond may still be the leader" : "");
+}
+
+std::string describe_voters(const LeadershipRow& row) {
+  const double voters = row.voters.value_or(0);
+  const double spare = row.failures_tolerated.value_or(0);
+  const auto* const shortfall = row.needed ? ", fewer than the quorum" : ", fewer than a majority";
+  return fmt::format("{:.0f} of {:.0f} voters are available{}",
+                     row.needed.value_or(std::floor(voters / 2) + 1) + spare, voters,
+                     spare < 0 ? shortfall : "");
+}
+
+void find_outages(Survey& survey, Memory& memory) {
+  find_lost_quorum(survey);
+  find_missing_leaders(survey, memory);
+  for (auto& problem : survey.found()) {
+    if (problem.impact == Impact::outage && problem.labels.get("scope").empty() &&
+        survey.has_completed("write"))
+      problem.wait = std::max(problem.wait, kWaitWhileServing);
+  }
+  find_target_down(survey);
+  find_alarms(survey);
+  find_hanging_commits(survey);
+  find_unavailable_shards(survey);
+  if (!survey.select(metric::kServiceOutageSeconds).empty()) {
+    for (const auto* operation : {"write", "read"})
+      find_failing_requests(survey, operation, longest_outage_wait(survey.found()));
+  }
+  find_unavailable_locks(survey);
+  find_idle_sentinels(survey);
+}
+
+}  // namespace qw::health

@@ -1,0 +1,38 @@
+#include "daemon/alerting/health/policy.hpp"
+
+namespace qw::health {
+
+std::string_view Policy::severity_label(const Code& code) const {
+  const auto alert = alerts.find(&code);
+  if (alert != alerts.end()) return alert->second.severity;
+  return code.severity == Severity::critical ? "critical" : "warning";
+}
+
+Severity Policy::severity_of(const Code& code) const {
+  const auto severity = severity_label(code);
+  if (severity == "critical" || severity == "page") return Severity::critical;
+  return severity == "info" ? Severity::info : Severity::warning;
+}
+
+std::optional<double> Policy::wait_of(const Code& code) const {
+  const auto alert = alerts.find(&code);
+  return alert == alerts.end() ? std::nullopt : alert->second.wait;
+}
+
+bool Policy::covers(const Problem& problem, const Code& other) const {
+  const auto alert = alerts.find(problem.code);
+  if (!alerts.empty() && (alert == alerts.end() || !alert->second.is_prompt)) return false;
+
+  // The order of a user's own severities is unknown.
+  const auto own = severity_label(*problem.code);
+  const auto others = severity_label(other);
+  if (own != others && (own != "critical" || (others != "warning" && others != "info"))) return false;
+  if (!is_dropped) return true;
+
+  auto labels = problem.labels;
+  labels.set("alertname", problem.code->alert);
+  labels.set("severity", own);
+  return !is_dropped(labels);
+}
+
+}  // namespace qw::health

@@ -1,0 +1,160 @@
+#include "daemon/alerting/health/survey.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "daemon/alerting/health/episode.hpp"
+#include "daemon/core/base/prose.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/replicas.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::health {
+namespace {
+
+/// As the journal's finders name it.
+std::string journal_subject(const Sample* sample) {
+  const auto& fault = sample->series->family->fault;
+  const auto member = label(sample, "member");
+  if (fault.when == journal::FaultWhen::never) return name_in_scope(member, label(sample, "scope"));
+  return fmt::format("{}{}{}", member, member.empty() || fault.label.empty() ? "" : " ",
+                     label(sample, fault.label));
+}
+
+}  // namespace
+
+Survey::Selection Survey::select(std::string_view metric, Test test) const {
+  Selection out;
+  const auto consider = [&](const Sample& sample) {
+    if (test == nullptr || test(sample.value)) out.push_back(&sample);
+  };
+  if (!round_->layout) {
+    for (const auto& sample : round_->samples) {
+      if (sample.series->family->name == metric) consider(sample);
+    }
+    return out;
+  }
+  for (const auto& run : round_->layout->runs()) {
+    if (run.family->name != metric) continue;
+    for (const auto& line : round_->layout->lines().subspan(run.begin, run.end - run.begin))
+      consider(round_->samples[line.sample]);
+  }
+  return out;
+}
+
+Survey::Selection Survey::select(std::string_view metric, std::string_view name, std::string_view value,
+                                 Test test) {
+  const auto [index, is_new] = indexes_.try_emplace({std::string(metric), std::string(name)});
+  if (is_new) {
+    for (const auto* sample : select(metric)) index->second[label(sample, name)].push_back(sample);
+  }
+  const auto found = index->second.find(value);
+  if (found == index->second.end()) return {};
+  auto out = found->second;
+  if (test != nullptr) std::erase_if(out, [test](const Sample* sample) { return !test(sample->value); });
+  return out;
+}
+
+const LeadershipRow& Survey::leadership(std::string_view scope) {
+  static const LeadershipRow kNone{};
+  if (!rows_) rows_ = leaderships_of(round_->samples);
+  const auto row = std::ranges::lower_bound(*rows_, scope, {}, &LeadershipRow::scope);
+  return row != rows_->end() && row->scope == scope ? *row : kNone;
+}
+
+bool Survey::has_completed(std::string_view operation) {
+  return !select(metric::kServiceUp, "operation", operation, is_positive).empty() &&
+         select(metric::kServiceOutageSeconds, "operation", operation).empty();
+}
+
+bool Survey::has_working_leader(const Problem& problem) {
+  const auto scope = problem.labels.get("scope");
+  if (scope.empty() && has_completed("write")) return true;
+  if (!select(metric::kLeaderClaim, "scope", scope, is_positive).empty()) return true;
+  // In a cluster without leaders, any member that responds can serve the requests.
+  return problem.metric == metric::kServiceOutageSeconds && select(metric::kLeaderClaim).empty() &&
+         select(metric::kLeaderAbsentSeconds).empty();
+}
+
+bool Survey::shows_end_of(const Problem& problem) {
+  if (!round_->success) return false;
+  const auto proof = problem.code->proof;
+  if (proof == Proof::any_response || (proof == Proof::leader && has_working_leader(problem))) return true;
+
+  const auto member = problem.labels.get("member");
+  if (!member.empty()) return select(metric::kMemberUp, "member", member, is_zero).empty();
+
+  const auto scope = problem.labels.get("scope");
+  const auto identity = identity_of(problem);
+  const auto measures_it = [&identity](const Sample* sample) {
+    return std::ranges::all_of(
+        identity, [sample](const auto& pair) { return label(sample, pair.first) == pair.second; });
+  };
+  if (std::ranges::any_of(select(problem.metric, "scope", scope), measures_it)) return true;
+  // If nothing is hidden from the daemon, a missing series means that its subject was removed.
+  return round_->facts->unanswered.empty() && select(metric::kLockUnreadable, "scope", scope).empty();
+}
+
+std::string Survey::with_host(std::string_view member) const {
+  const auto host = machine_of(round_->tuning.get(), member);
+  return host == machine_of(nullptr, member) ? std::string(member) : fmt::format("{} on {}", member, host);
+}
+
+const std::string& Survey::unreachable() {
+  if (!unreachable_) {
+    std::vector<std::string> members;
+    for (const auto& failure : round_->facts->unanswered)
+      members.push_back(fmt::format("{} ({})", with_host(failure.member), name(failure.error.kind())));
+    unreachable_ = sentence("No response from", std::move(members));
+  }
+  return *unreachable_;
+}
+
+std::string Survey::reason(std::string_view intro, std::string_view metric, std::string_view member) {
+  for (const auto* info : select(metric::kFaultInfo, "what", metric.substr(metric.find('_') + 1))) {
+    if (member.empty() || label(info, "member") == member)
+      return fmt::format(" {} {}.", intro, label(info, "reason"));
+  }
+  return "";
+}
+
+Problem& Survey::add(std::string_view code, const Sample* sample, std::string text,
+                     std::initializer_list<std::string_view> without) {
+  auto& problem = found_.emplace_back();
+  problem.code = find_code(code);
+  if (problem.code == nullptr) throw std::logic_error(fmt::format("unknown problem code '{}'", code));
+  problem.target = round_->target;
+  for (const auto& [name, value] : sample->series->labels) {
+    if (!value.empty() && std::ranges::count(without, name) == 0) problem.labels.set(name, value);
+  }
+  problem.subject = journal_subject(sample);
+  problem.text = std::move(text);
+  problem.metric = sample->series->family->name;
+  problem.wait = problem.code->wait;
+  problem.impact = problem.code->impact;
+  return problem;
+}
+
+std::string sentence(std::string_view intro, std::vector<std::string> names) {
+  constexpr std::size_t kMaxNames = 5;
+  if (names.empty()) return "";
+  std::ranges::sort(names, NumericLess());
+  names.erase(std::ranges::unique(names).begin(), names.end());
+  const auto shown = std::span(names).first(std::min(names.size(), kMaxNames));
+  return fmt::format(" {} {}{}.", intro, fmt::join(shown, ", "),
+                     names.size() > kMaxNames ? " and others" : "");
+}
+
+std::string sentence(std::string_view intro, const Survey::Selection& samples) {
+  std::vector<std::string> members;
+  for (const auto* sample : samples) {
+    if (!label(sample, "member").empty()) members.emplace_back(label(sample, "member"));
+  }
+  return sentence(intro, std::move(members));
+}
+
+}  // namespace qw::health

@@ -1,0 +1,366 @@
+#include "daemon/alerting/health/verdict.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/gauges.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::health {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Until signals that compare several rounds, and then the causes, find a lasting fault again.
+constexpr Nanoseconds kSignalsWarmUp = 30s, kCausesWarmUp = 60s;
+constexpr std::uint64_t kWarmUpRounds = 3;
+/// A member on an isolated daemon's host takes this long to rejoin its cluster.
+constexpr Nanoseconds kRejoining = 45s;
+/// Well within the lookback of a query.
+constexpr Nanoseconds kRenewGauges = 60s;
+constexpr Nanoseconds kCauseInterval = 1s;
+
+/// Only needed while there are causes.
+struct Members {
+  std::map<std::string, bool> responds;
+  std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
+};
+
+/// The state of one target, or of all causes.
+struct Subject {
+  std::shared_ptr<const Episodes> episodes = std::make_shared<const Episodes>();
+  std::optional<Labels> labels;  ///< configured for the target; nothing before its first round
+  std::optional<SteadyTime> updated;
+  SteadyTime watched_since, published;
+  SteadyTime blind_until = SteadyTime::min();
+  Labels blinded_by;  ///< the labels of that cause's alert
+  Memory memory;
+  Members members;
+  Gauges gauges;
+};
+
+template <class Test>
+const Problem* find_problem(const Episodes& episodes, const Test& test) {
+  for (const auto& [key, episode] : episodes) {
+    const auto found = std::ranges::find_if(episode.problems, test);
+    if (found != episode.problems.end()) return &*found;
+  }
+  return nullptr;
+}
+
+bool is_doubted(const Problem& problem) {
+  return problem.code->inferred && problem.impact == Impact::blind && problem.presence == Presence::observed;
+}
+
+std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes) {
+  std::vector<std::pair<const Code*, Labels>> out;
+  for (const auto& [key, episode] : episodes) {
+    for (const auto& problem : episode.problems) {
+      if (problem.stage == Stage::reported && !problem.code->alert.empty())
+        out.emplace_back(problem.code, problem.labels);
+    }
+  }
+  return out;
+}
+
+Members members_in(Survey& survey) {
+  Members out;
+  for (const auto* sample : survey.select(metric::kMemberUp))
+    out.responds.emplace(label(sample, "member"), sample->value > 0);
+  if (survey.has_completed("write")) return out;
+  for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
+    out.unverified_leaders.emplace(label(claim, "member"));
+  return out;
+}
+
+Labels with_team(Labels labels, const Subject& target) {
+  for (const auto& [name, value] : target.labels.value_or(Labels())) {
+    if (labels.get(name).empty()) labels.set(name, value);
+  }
+  return labels;
+}
+
+/// Whether one round proves the end of a problem that it could not have found.
+bool is_disproved(const Problem& problem, Survey& survey) {
+  if (problem.impact == Impact::outage)
+    return survey.has_completed(problem.labels.get("operation") == "read" ? "read" : "write");
+  return problem.code->group == Group::split && survey.unreachable().empty() &&
+         survey.select(metric::kLeaderClaim, "scope", problem.labels.get("scope"), is_positive).size() == 1;
+}
+
+void add_restored(Episodes& into, Episode episode, const Policy& policy) {
+  for (auto& problem : episode.problems) {
+    auto& known = into[episode_key(problem)];
+    known.failing = std::max(known.failing, episode.failing);
+    known.longest_gap = std::max(known.longest_gap, episode.longest_gap);
+    problem.is_restored = true;
+    problem.presence = Presence::unknown;
+    problem.severity = policy.severity_of(*problem.code);
+
+    // The first rounds may finish before the saved state arrives.
+    const auto same = std::ranges::find_if(known.problems, [&problem](const Problem& other) {
+      return other.code == problem.code && identity_of(other) == identity_of(problem);
+    });
+    if (same == known.problems.end()) {
+      const auto place = std::ranges::upper_bound(known.problems, problem.code, {}, &Problem::code);
+      known.problems.insert(place, std::move(problem));
+      continue;
+    }
+    same->since = std::min(same->since, problem.since);
+    same->lasted = std::max(same->lasted, problem.lasted);
+    same->stage = std::max(same->stage, problem.stage);
+    same->is_headline = same->is_headline || problem.is_headline;
+  }
+}
+
+}  // namespace
+
+struct Verdict::Impl {
+  Subject& of_causes() { return subjects[TargetId()]; }
+  bool update(const TargetId& id, Step step, SteadyTime at);
+  static void begin_watching(Subject& target, SteadyTime at);
+  const Problem* apply_blindness(const TargetId& id, Problems& found);
+  bool needs_disk_page(const causes::Cause& cause) const;
+  bool has_cause_ended(const Problem& problem) const;
+  bool update_causes();
+
+  Policy policy;
+  causes::Causes causes;
+  bool causes_changed = false;
+  std::map<TargetId, Subject> subjects;  ///< the causes have the empty ID
+  std::set<TargetId> unpublished;
+  SteadyTime now;
+  WallTime wall;
+};
+
+bool Verdict::Impl::update(const TargetId& id, Step step, SteadyTime at) {
+  auto& subject = subjects[id];
+  step.elapsed = std::max(0.0, seconds(at - std::exchange(subject.updated, at).value_or(at)));
+  step.now = wall;
+  if (step.observed.empty() && subject.episodes->empty()) return false;
+
+  auto next = std::make_shared<Episodes>(*subject.episodes);
+  advance(*next, std::move(step), policy);
+  const bool changed = reported_in(*next) != reported_in(*subject.episodes);
+  subject.episodes = std::move(next);
+  unpublished.insert(id);
+  return changed;
+}
+
+/// The signals of a new probe have no history, as after a restart.
+void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
+  auto episodes = std::make_shared<Episodes>(*target.episodes);
+  for (auto& [key, episode] : *episodes) {
+    for (auto& problem : episode.problems) problem.is_restored = true;
+  }
+  target.episodes = std::move(episodes);
+  target.watched_since = at;
+}
+
+/// Marks the problems that may exist only in the daemon's view. Returns the reported cause of that, if any.
+const Problem* Verdict::Impl::apply_blindness(const TargetId& id, Problems& found) {
+  if (found.empty()) return nullptr;
+  auto& target = subjects[id];
+  bool is_blind = now < target.blind_until && find_problem(*target.episodes, is_doubted) != nullptr;
+  for (const auto& cause : causes) {
+    const auto* const affected = cause.find(id);
+    if (affected == nullptr || !affected->blind) continue;
+    is_blind = true;
+    target.blind_until = now + kRejoining;
+    if (const auto problem = problem_of(cause, cause.critical))
+      target.blinded_by = with_team(problem->labels, target);
+    break;
+  }
+  if (!is_blind) return nullptr;
+
+  for (auto& problem : found) {
+    if (problem.code->inferred) problem.impact = Impact::blind;
+  }
+  return find_problem(*of_causes().episodes, [&target](const Problem& cause) {
+    return cause.is_headline && cause.labels == target.blinded_by;
+  });
+}
+
+/// A disk pages on behalf of the leaders whose writes may fail without a page of their own.
+bool Verdict::Impl::needs_disk_page(const causes::Cause& cause) const {
+  const auto pages = [this](const Problem& problem) {
+    return problem.code->group == Group::service && problem.labels.get("scope").empty() &&
+           policy.covers(problem, *find_code("leader_disk_fault"));
+  };
+  return std::ranges::any_of(cause.affected, [&](const causes::Affected& affected) {
+    const auto target = subjects.find(affected.target);
+    if (target == subjects.end() || find_problem(*target->second.episodes, pages) != nullptr) return false;
+    const auto& leaders = target->second.members.unverified_leaders;
+    return std::ranges::any_of(affected.members,
+                               [&](const auto& member) { return leaders.contains(member); });
+  });
+}
+
+bool Verdict::Impl::has_cause_ended(const Problem& problem) const {
+  std::set<std::string_view> responding;
+  for (const auto& [id, target] : subjects) {
+    if (target.blinded_by == problem.labels && now < target.blind_until &&
+        find_problem(*target.episodes, is_doubted) != nullptr)
+      return false;
+    for (const auto& [member, responds] : target.members.responds) {
+      if (!problem.witnesses.contains(member)) continue;
+      if (responds) responding.insert(member);
+      // Servers exit when their disk is full, and then no longer report it.
+      if (!responds && problem.impact == Impact::outage) return false;
+    }
+  }
+  if (!problem.is_restored || now - subjects.at(TargetId()).watched_since >= kCausesWarmUp) return true;
+  return problem.code->proof == Proof::any_response && !responding.empty() &&
+         responding.size() == problem.witnesses.size();
+}
+
+bool Verdict::Impl::update_causes() {
+  const auto updated = of_causes().updated;
+  if (!updated) of_causes().watched_since = now;
+  if (!std::exchange(causes_changed, false) && updated && now - *updated < kCauseInterval) return false;
+
+  Step step;
+  for (const auto& cause : causes) {
+    const bool is_covered =
+        policy.explain && cause.kind == causes::Kind::disk_fault && !needs_disk_page(cause);
+    const auto problem = problem_of(cause, cause.critical && !is_covered);
+    if (!problem) continue;
+    // Each team gets its own alert.
+    std::set<Labels> teams;
+    for (const auto& affected : cause.affected) {
+      const auto target = subjects.find(affected.target);
+      if (target != subjects.end() && target->second.labels)
+        teams.insert(with_team(problem->labels, target->second));
+    }
+    for (const auto& labels : teams) step.observed.emplace_back(*problem).labels = labels;
+  }
+  step.has_ended = [this](const Problem& problem) { return has_cause_ended(problem); };
+  return update(TargetId(), std::move(step), now);
+}
+
+Verdict::Verdict() : impl_(std::make_unique<Impl>()) {}
+Verdict::~Verdict() = default;
+
+Policy& Verdict::policy() {
+  return impl_->policy;
+}
+
+void Verdict::on_causes(causes::Causes causes) {
+  impl_->causes = std::move(causes);
+  impl_->causes_changed = true;
+}
+
+bool Verdict::on_round(const Round& round) {
+  auto& self = *impl_;
+  self.now = std::max(self.now, round.finished);
+  self.wall = round.at + (round.finished - round.started);
+  auto& target = self.subjects[round.target];
+  if (!target.updated || round.number == 1) Impl::begin_watching(target, round.finished);
+  const auto labels = round.tuning ? round.tuning->labels : Labels();
+  if (std::exchange(target.labels, labels) != labels || self.now - target.published >= kRenewGauges)
+    self.unpublished.insert(round.target);
+
+  Survey survey(round);
+  find_problems(survey, target.memory);
+  target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
+
+  const bool is_warm =
+      round.finished - target.watched_since >= kSignalsWarmUp && round.number > kWarmUpRounds;
+  Step step;
+  step.observed = std::move(survey.found());
+  step.blinding = self.apply_blindness(round.target, step.observed);
+  step.has_ended = [&](const Problem& problem) {
+    const bool could_be_found = is_warm || !problem.is_restored || !problem.code->needs_history;
+    return (could_be_found || is_disproved(problem, survey)) && survey.shows_end_of(problem);
+  };
+  const bool changed = self.update(round.target, std::move(step), round.finished);
+  return self.update_causes() || changed;
+}
+
+void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
+  auto& subjects = impl_->subjects;
+  const auto withdraw = [this](const TargetId& id) { impl_->unpublished.insert(id); };
+  const auto removed = std::erase_if(subjects, [&](const auto& entry) {
+    if (entry.first.name.empty() || !is_gone(entry.first)) return false;
+    withdraw(entry.first);
+    return true;
+  });
+  // Without a target, no round would end the causes.
+  if (removed > 0 && subjects.size() == 1 && subjects.erase(TargetId()) > 0) withdraw(TargetId());
+}
+
+std::vector<RoundPtr> Verdict::take_series(SteadyTime now) {
+  std::vector<RoundPtr> out;
+  for (const auto& id : std::exchange(impl_->unpublished, {})) {
+    const auto found = impl_->subjects.find(id);
+    if (found == impl_->subjects.end()) {
+      out.push_back(Gauges().make(id, std::nullopt, {}, impl_->policy, now, impl_->wall));
+      continue;
+    }
+    auto& subject = found->second;
+    subject.published = std::max(subject.published, now);
+    out.push_back(subject.gauges.make(id, subject.labels, *subject.episodes, impl_->policy, subject.published,
+                                      impl_->wall));
+  }
+  return out;
+}
+
+Problems Verdict::problems_of(const TargetId& target) const {
+  Problems out;
+  const auto found = impl_->subjects.find(target);
+  if (found == impl_->subjects.end()) return out;
+  for (const auto& [key, episode] : *found->second.episodes) {
+    std::ranges::copy_if(episode.problems, std::back_inserter(out), [](const Problem& problem) {
+      return !problem.code->alert.empty() &&
+             (problem.stage == Stage::reported || problem.presence != Presence::recovered);
+    });
+  }
+  return out;
+}
+
+Problems Verdict::problems() const {
+  Problems out;
+  for (const auto& [id, subject] : impl_->subjects)
+    std::ranges::move(problems_of(id), std::back_inserter(out));
+  sort_stably(out, [](const Problem& problem) {
+    return std::tuple(-std::to_underlying(problem.severity), -std::to_underlying(problem.impact),
+                      !problem.is_headline);
+  });
+  return out;
+}
+
+std::vector<std::shared_ptr<const Episodes>> Verdict::state() const {
+  std::vector<std::shared_ptr<const Episodes>> out;
+  for (const auto& [id, subject] : impl_->subjects) {
+    if (!subject.episodes->empty()) out.push_back(subject.episodes);
+  }
+  return out;
+}
+
+void Verdict::restore(std::vector<Episode> episodes) {
+  std::map<TargetId, Episodes> restored;
+  for (auto& episode : episodes) {
+    if (episode.problems.empty()) continue;
+    const auto id = episode.problems.front().target;
+    auto& into = restored.try_emplace(id, *impl_->subjects[id].episodes).first->second;
+    add_restored(into, std::move(episode), impl_->policy);
+  }
+  for (auto& [id, all] : restored) {
+    impl_->subjects[id].episodes = std::make_shared<const Episodes>(std::move(all));
+    impl_->unpublished.insert(id);
+  }
+}
+
+Problems problems_in(std::span<const Round> rounds, const causes::Causes& causes) {
+  Verdict verdict;
+  for (const auto& round : rounds) {
+    verdict.on_causes(causes);
+    verdict.on_round(round);
+  }
+  return verdict.problems();
+}
+
+}  // namespace qw::health

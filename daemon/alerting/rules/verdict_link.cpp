@@ -1,0 +1,188 @@
+#include "daemon/alerting/rules/verdict_link.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::rules {
+namespace {
+
+constexpr std::string_view kProblemsRule = "quorumwatch problems";
+/// The shipped warnings about members wait this long for the cause that folds them.
+constexpr Millis kHoldOfWarnings = 30'000;
+/// Later times would overflow a WallTime.
+constexpr Millis kLatestStart = 1LL << 43;
+
+template <class Visit>
+void visit_verdict_rules(const RuleEngine& engine, const Visit& visit) {
+  for (std::size_t i = 0; i < engine.size(); ++i) {
+    for (const auto& rule : engine.group(i).group().rules) {
+      if (const auto codes = codes_of(*rule); !codes.empty()) visit(*rule, codes);
+    }
+  }
+}
+
+ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& problem, Millis now) {
+  const auto millis = [](double seconds) { return std::to_string(std::llround(seconds * 1000)); };
+  ActiveAlert out;
+  out.labels = problem.labels;
+  out.labels.set("alertname", problem.code->name);
+  out.active_at = now;
+  out.value = problem.value.value_or(-1);
+  out.system = problem.target.system;
+  out.target = problem.target.name;
+  out.annotations = {{"description", problem.text},
+                     {"first_step", problem.first_step},
+                     {"subject", problem.subject},
+                     {"metric", problem.metric},
+                     {"witnesses", fmt::to_string(fmt::join(problem.witnesses, "\n"))},
+                     {"impact", std::string(name(problem.impact))},
+                     {"reported", problem.is_headline                        ? "headline"
+                                  : problem.stage == health::Stage::reported ? "detail"
+                                                                             : ""},
+                     {"since", millis(seconds(problem.since.time_since_epoch()))},
+                     {"lasted", millis(problem.lasted)},
+                     {"failing", millis(episode.failing)},
+                     {"longest_gap", millis(episode.longest_gap)}};
+  return out;
+}
+
+/// What a packed problem and a real alert have in common. `added` names the labels that are not the
+/// problem's.
+health::Problem problem_from(const ActiveAlert& alert, const health::Code& code, Millis since,
+                             const Labels& added) {
+  health::Problem out;
+  out.code = &code;
+  out.target = {.system = alert.system, .name = alert.target};
+  for (const auto& [name, value] : alert.labels) {
+    if (name != "alertname" && added.get(name).empty()) out.labels.set(name, value);
+  }
+  out.text = alert.annotations.get("description");
+  out.first_step = alert.annotations.get("first_step");
+  out.impact = code.impact;
+  out.wait = code.wait;
+  out.since = WallTime(std::chrono::milliseconds(std::clamp<Millis>(since, 0, kLatestStart)));
+  return out;
+}
+
+health::Episode unpack_problem(const ActiveAlert& alert) {
+  const auto* const code = health::find_code(alert.labels.get("alertname"));
+  if (code == nullptr) return {};
+  const auto& fields = alert.annotations;
+  const auto millis = [&fields](std::string_view name) { return parse_int64(fields.get(name)).value_or(0); };
+  const auto duration = [&](std::string_view name) {
+    return static_cast<double>(std::max<Millis>(millis(name), 0)) / 1000;
+  };
+
+  auto problem = problem_from(alert, *code, millis("since"), {});
+  problem.subject = fields.get("subject");
+  problem.metric = fields.get("metric");
+  for (const auto witness : split(fields.get("witnesses"), '\n')) {
+    if (!witness.empty()) problem.witnesses.emplace(witness);
+  }
+  if (alert.value >= 0) problem.value = alert.value;
+  if (fields.get("impact") == name(health::Impact::blind)) problem.impact = health::Impact::blind;
+  if (!fields.get("reported").empty()) problem.stage = health::Stage::reported;
+  problem.is_headline = fields.get("reported") == "headline";
+  problem.lasted = duration("lasted");
+  return {.problems = {std::move(problem)},
+          .failing = duration("failing"),
+          .longest_gap = duration("longest_gap")};
+}
+
+health::Episode episode_of_alert(const ActiveAlert& alert, const health::Code& code, const Labels& added,
+                                 Millis now) {
+  auto problem = problem_from(alert, code, alert.active_at, added);
+  // The rule adds the name of the target again.
+  if (const auto colon = problem.text.find(": "); !alert.target.empty() && colon != std::string::npos)
+    problem.text.erase(0, colon + 2);
+  problem.lasted = static_cast<double>(std::max<Millis>(now - alert.active_at, 0)) / 1000;
+  problem.is_headline = alert.state == AlertState::firing;
+  if (problem.is_headline) problem.stage = health::Stage::reported;
+  return {.problems = {std::move(problem)}};
+}
+
+}  // namespace
+
+std::vector<const health::Code*> codes_of(const Rule& rule) {
+  std::vector<const health::Code*> out;
+  if (!rule.alerting || !rule.text.contains(metric::kProblem)) return out;
+  const auto selectors = selectors_of(*rule.expr);
+  for (const auto& code : health::codes()) {
+    if (code.alert != rule.name) continue;
+    const Labels series{{std::string(kNameLabel), std::string(metric::kProblem)},
+                        {"code", std::string(code.name)}};
+    if (std::ranges::any_of(selectors, [&series](const auto& selector) { return selector.matches(series); }))
+      out.push_back(&code);
+  }
+  return out;
+}
+
+void update_policy(RuleEngine& engine, const GroupSettings& settings) {
+  auto& policy = engine.verdict().policy();
+  policy.explain = settings.explain;
+  policy.keep_without_data = settings.keep_without_data;
+  policy.alerts.clear();
+  visit_verdict_rules(engine, [&policy](const Rule& rule, const auto& codes) {
+    const auto severity = std::ranges::find(rule.labels, "severity", &NamedTemplate::name);
+    health::Policy::Alert alert{
+        .severity = severity == rule.labels.end() ? "" : std::string(severity->text.text()),
+        .is_prompt =
+            rule.hold <= (codes.front()->severity == health::Severity::warning ? kHoldOfWarnings : 0)};
+    if (rule.verdict_wait) alert.wait = static_cast<double>(*rule.verdict_wait) / 1000;
+    for (const auto* code : codes) policy.alerts.emplace(code, alert);
+  });
+}
+
+void publish_verdict(RuleEngine& engine, store::Store& store, SteadyTime now) {
+  for (const auto& round : engine.verdict().take_series(now)) {
+    store.publish(round);
+    if (round->samples.empty() && round->number == 1) store.forget(round->target);
+  }
+}
+
+std::vector<std::size_t> groups_of_verdict(const RuleEngine& engine) {
+  return engine.groups_of({}, {std::string(metric::kProblem)});
+}
+
+SavedRule pack_problems(std::span<const std::shared_ptr<const health::Episodes>> state, Millis now) {
+  SavedRule out{.group = "", .rule = std::string(kProblemsRule), .labels = "", .alerts = {}};
+  for (const auto& episodes : state) {
+    for (const auto& [key, episode] : *episodes) {
+      for (const auto& problem : episode.problems) {
+        if (!problem.code->alert.empty()) out.alerts.push_back(pack_problem(episode, problem, now));
+      }
+    }
+  }
+  return out;
+}
+
+void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSettings& settings) {
+  std::vector<health::Episode> episodes;
+  if (const auto packed = std::ranges::find(state.rules, kProblemsRule, &SavedRule::rule);
+      packed != state.rules.end()) {
+    for (const auto& alert : packed->alerts) episodes.push_back(unpack_problem(alert));
+    engine.verdict().restore(std::move(episodes));
+    return;
+  }
+  visit_verdict_rules(engine, [&](const Rule& rule, const auto& codes) {
+    auto added = settings.scrape_labels ? *settings.scrape_labels : Labels();
+    for (const auto& label : rule.labels) added.set(label.name, label.text.text());
+    for (const auto& saved : state.rules) {
+      if (saved.rule != rule.name || saved.labels != print_labels_of(rule)) continue;
+      for (const auto& alert : saved.alerts) {
+        if (alert.state == AlertState::inactive) continue;
+        // An alert does not state its code. The first round ends those that do not apply.
+        for (const auto* code : codes) episodes.push_back(episode_of_alert(alert, *code, added, state.at));
+      }
+    }
+  });
+  engine.verdict().restore(std::move(episodes));
+}
+
+}  // namespace qw::rules
