@@ -20,7 +20,7 @@ inline constexpr MetricFamily kServiceUp{
      .text = "requests fail",
      .flickers = true}};
 inline constexpr MetricFamily kServiceChecked{
-    "quorumwatch_service_checked", MetricType::gauge,
+    metric::kServiceChecked, MetricType::gauge,
     "1 while the daemon verifies the operation with requests of its own. Absent if the check is disabled, "
     "paused or impossible.",
     "operation"};
@@ -28,13 +28,13 @@ inline constexpr MetricFamily kServiceDuration{"quorumwatch_service_duration_sec
                                                "Duration of the last read or write check, if it succeeded.",
                                                "member operation"};
 inline constexpr MetricFamily kServiceFailure{
-    "quorumwatch_service_failure_info", MetricType::gauge,
+    metric::kServiceFailureInfo, MetricType::gauge,
     "1 while quorumwatch_service_up is 0. reason is the server's explanation.", "member operation reason"};
 inline constexpr MetricFamily kMemberDiskFault{metric::kMemberDiskFault, MetricType::gauge,
                                                "1 while the member reports that writes to its disk fail or "
                                                "hang. kind is full, stalled or failed. Absent otherwise.",
                                                "kind member"};
-inline constexpr MetricFamily kServiceOutage{"quorumwatch_service_outage_seconds",
+inline constexpr MetricFamily kServiceOutage{metric::kServiceOutageSeconds,
                                              MetricType::gauge,
                                              "How long the operation has been failing on a primary, on most "
                                              "members or on all that were checked. Absent "
@@ -49,7 +49,7 @@ inline constexpr MetricFamily kServiceOutage{"quorumwatch_service_outage_seconds
                                               .text = "the cluster does not serve these requests",
                                               .flickers = true}};
 inline constexpr MetricFamily kServiceOutageLimit{
-    "quorumwatch_service_outage_limit_seconds", MetricType::gauge,
+    metric::kServiceOutageLimitSeconds, MetricType::gauge,
     "How long the outage may last before it pages. Includes the system's failover time if a failover can end "
     "it.",
     "operation"};
@@ -65,7 +65,7 @@ inline constexpr MetricFamily kMemberRestarts{"quorumwatch_member_restarts_total
                                                .what = "restarted",
                                                .text = "member has restarted"}};
 inline constexpr MetricFamily kClusterReset{
-    "quorumwatch_cluster_reset",
+    metric::kClusterReset,
     MetricType::gauge,
     "1 for 30 minutes after the cluster returned with a new identity or lost more than half of its log. "
     "reason is identity or log. Absent otherwise.",
@@ -78,7 +78,7 @@ inline constexpr MetricFamily kClusterReset{
      .label = "scope",
      .text = "the cluster has a new identity or has lost its log"}};
 inline constexpr MetricFamily kMemberDiverged{
-    "quorumwatch_member_diverged",
+    metric::kMemberDiverged,
     MetricType::gauge,
     "1 if the member holds different data than most other members at the same log position. Absent if the "
     "system offers no way to compare them.",
