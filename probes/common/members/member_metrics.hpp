@@ -23,7 +23,7 @@ inline constexpr MetricFamily kAlarmActive{
      .text = "the cluster has raised this alarm"}};
 
 inline constexpr MetricFamily kQuorumExpectedMembers{
-    "quorumwatch_quorum_expected_members", MetricType::gauge,
+    metric::kQuorumExpectedMembers, MetricType::gauge,
     "Number of voters that a cluster should have, if it removes voters by itself. For Consul, this is the "
     "higher of bootstrap_expect and the most voters seen since bootstrap_expect last changed. For "
     "Elasticsearch, it is the number of master-eligible members, and is absent without voting exclusions. "
