@@ -17,7 +17,7 @@ constexpr MetricFamily kMemberUp{
 constexpr MetricFamily kMemberProbes{"quorumwatch_member_probes_total", MetricType::counter,
                                      "Probes of the member, one per probe round.", "member host"};
 constexpr MetricFamily kMemberFailures{
-    "quorumwatch_member_probe_failures_total", MetricType::counter,
+    metric::kMemberProbeFailuresTotal, MetricType::counter,
     "Failed probes of the member. Absent until the first failure. reason is timeout, refused, unreachable, "
     "protocol, rejected, too_large, canceled, config, credentials or internal, or terminating for a Pod that "
     "responds after its grace period.",

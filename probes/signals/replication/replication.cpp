@@ -42,7 +42,7 @@ constexpr MetricFamily kLinkUp{
     metric::kReplicationLinkUp, gauge,
     "1 if the replica is connected to its leader. Absent if neither reports the link state.", "member scope"};
 constexpr MetricFamily kFurthest{
-    "quorumwatch_replication_furthest_ahead", gauge,
+    metric::kReplicationFurthestAhead, gauge,
     "1 if no other reachable replica has applied more than this one. Present only while no leader is "
     "reachable, a link is down and the positions are comparable.",
     "member scope"};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/core/model/metric_names.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -14,7 +15,7 @@ const MetricFamily kPostgresSlotStalled{
     "member is unreachable or disconnected.",
     "member slot"};
 const MetricFamily kPostgresSubscriptionStopped{
-    "quorumwatch_postgres_subscription_stopped",
+    metric::kPostgresSubscriptionStopped,
     MetricType::gauge,
     "1 if an enabled subscription has no worker, or has received nothing for wal_receiver_timeout. Absent "
     "until that first happens.",
