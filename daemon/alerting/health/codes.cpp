@@ -90,6 +90,30 @@ std::span<const Code> codes() {
     {.name = "member_diverged", .alert = "QuorumwatchMemberDiverged", .impact = data, .severity = critical,
      .wait = 60, .needs_history = true, .what = "diverged_data"},
 
+    // The rules of these warnings wait another 30 s, in which a restarted daemon finds the cause that folds
+    // them. In total, 5 minutes allow for a reboot.
+    {.name = "member_unanswered", .alert = "QuorumwatchMemberUnanswered",
+     .wait = 270, .calm = 15, .bridge = 75, .what = "member_silent"},
+    {.name = "member_writes_failing", .alert = "QuorumwatchWritesFailing",
+     .wait = 270, .calm = 15, .bridge = 75, .needs_history = true, .what = "requests_fail"},
+    {.name = "member_reads_failing", .alert = "QuorumwatchReadsFailing",
+     .wait = 270, .calm = 15, .bridge = 75, .needs_history = true, .what = "requests_fail"},
+    {.name = "member_not_serving", .alert = "QuorumwatchMemberNotServing",
+     .wait = 270, .inferred = true, .what = "not_serving"},
+    {.name = "member_without_quorum", .alert = "QuorumwatchPartitionWithoutQuorum",
+     .wait = 270, .inferred = true, .what = "inquorate"},
+    {.name = "quorum_at_risk", .alert = "QuorumwatchQuorumAtRisk",
+     .wait = 270, .needs_history = true, .what = "at_risk"},
+    {.name = "link_down", .alert = "QuorumwatchReplicationLinkDown",
+     .wait = 30, .needs_history = true, .what = "link_down"},
+    {.name = "monitoring_incomplete", .alert = "QuorumwatchMonitoringIncomplete",
+     .wait = 270, .calm = 15, .bridge = 60, .proof = any_response, .needs_history = true,
+     .what = "incomplete"},
+
+    // Only texts, for the annotations of other rules.
+    {.name = "backlog", .alert = "", .proof = any_response},
+    {.name = "missing_members", .alert = "", .proof = any_response},
+
     // Causes. Those that blind the daemon are reported before the symptoms that they replace.
     {.name = "monitor_isolated", .alert = "QuorumwatchMonitorIsolated", .impact = blind, .severity = critical,
      .group = cause, .wait = 30, .calm = 15, .bridge = 15, .proof = any_response},

@@ -12,14 +12,21 @@ namespace qw::health {
 /// What the finders remember of a target between rounds.
 struct Memory {
   std::map<std::string, std::string, std::less<>> last_leaders;  ///< by scope
+  std::uint64_t failed_rounds = 0;                               ///< in a row
 };
 
 void find_outages(Survey& survey, Memory& memory);
 void find_data_risks(Survey& survey);
+/// Problems that clients survive. Call it after find_outages().
+void find_member_problems(Survey& survey, Memory& memory);
+/// Texts for the alerts whose rule reads a measurement.
+void find_details(Survey& survey);
 
 inline void find_problems(Survey& survey, Memory& memory) {
   find_outages(survey, memory);
   find_data_risks(survey);
+  find_member_problems(survey, memory);
+  find_details(survey);
 }
 
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
@@ -30,7 +37,8 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
 /// "a, b and c"
 std::string join_names(const std::vector<std::string>& names);
 /// `duration` is " for 12 s", or empty.
-std::string describe_absence(const LeadershipRow& row, std::string_view duration, std::string_view last_leader);
+std::string describe_absence(const LeadershipRow& row, std::string_view duration,
+                             std::string_view last_leader);
 std::string describe_voters(const LeadershipRow& row);
 std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders);
 inline constexpr std::string_view kIsolatedText =

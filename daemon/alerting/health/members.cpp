@@ -1,0 +1,147 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::health {
+namespace {
+
+/// If all members fail for longer, the problem is the target's.
+constexpr std::uint64_t kBriefFailureRounds = 3;
+
+bool is_zero_for(Survey& survey, std::string_view name, const Sample* sample) {
+  return !survey.select(name, "member", label(sample, "member"), is_zero).empty();
+}
+
+void find_unanswered_members(Survey& survey, Memory& memory) {
+  memory.failed_rounds = survey.round().success ? 0 : memory.failed_rounds + 1;
+  if (memory.failed_rounds > kBriefFailureRounds) return;
+  for (const auto* sample : survey.select(metric::kMemberUp, is_zero)) {
+    const auto member = label(sample, "member");
+    auto error = survey.reason("Error:", metric::kMemberUp, member);
+    for (const auto* failures : survey.select(metric::kMemberProbeFailuresTotal, "member", member)) {
+      if (error.empty() && label(failures, "reason") == "terminating")
+        error = " Its Pod is still terminating.";
+    }
+    if (error.empty()) error = " The target's status page shows the error.";
+    survey.add("member_unanswered", sample,
+               fmt::format("probes of {} keep failing.{}", survey.with_host(member), error));
+  }
+}
+
+std::string_view advice_for_gap(std::string_view reason) {
+  if (reason == "permission")
+    return "The server denies access. Check the credentials and permissions of the monitoring account.";
+  if (reason == "timeout")
+    return "The server does not reply in time. Raise the target's timeout or reduce the server's load.";
+  if (reason == "limit")
+    return "A size limit was reached. Raise it, exclude what you do not need, or split the target.";
+  if (reason == "missing")
+    return "Something named in the configuration does not exist. Correct the name or remove it.";
+  if (reason == "unreadable")
+    return "The data cannot be read or parsed. Check its format and the target's configuration.";
+  if (reason == "unsupported") return "The server's settings hide the data. Change the setting.";
+  return "Requests for it fail. Check the server's health and logs.";
+}
+
+void find_monitoring_gaps(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kTargetIncomplete, is_positive)) {
+    std::string part(label(sample, "part"));
+    const auto details = survey.select(metric::kFaultInfo, "part", part);
+    std::ranges::replace(part, '_', ' ');
+    const auto text =
+        fmt::format("monitoring of {} is incomplete, so related alerts may not fire. {} Details: {}.", part,
+                    advice_for_gap(label(sample, "reason")),
+                    details.empty() ? "see the target's status page" : label(details.front(), "reason"));
+    survey.add("monitoring_incomplete", sample, text).subject = label(sample, "part");
+  }
+}
+
+void find_broken_links(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kReplicationLinkUp, is_zero)) {
+    const auto member = label(sample, "member");
+    const auto scope = label(sample, "scope");
+    auto text = fmt::format("{} is not replicating.", survey.with_host(member));
+    for (const auto name : {metric::kMysqlReplicationStopped, metric::kPostgresSubscriptionStopped})
+      text += survey.reason("Reason:", name, member);
+    text += survey.reason("Its probes fail:", metric::kMemberUp, member);
+
+    const auto leaders = survey.select(metric::kLeaderClaim, "scope", scope, is_positive);
+    if (leaders.size() == 1 && label(leaders.front(), "member") != member)
+      text += sentence("The current leader is", leaders);
+    text += sentence("No leader is reachable. No replica has applied more than",
+                     survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive));
+    survey.add("link_down", sample, std::move(text));
+  }
+}
+
+void find_quorums_at_risk(Survey& survey) {
+  // One or two voters tolerate no failure by design. Consul's autopilot removes a dead voter.
+  const auto is_redundant = [](double voters) { return voters > 2; };
+  for (const auto* sample : survey.select(metric::kQuorumFailuresTolerated, is_zero)) {
+    const auto scope = label(sample, "scope");
+    if (survey.select(metric::kQuorumMembers, "scope", scope, is_redundant).empty() &&
+        survey.select(metric::kQuorumExpectedMembers, "scope", scope, is_redundant).empty())
+      continue;
+    auto detached = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
+    std::erase_if(detached,
+                  [&survey](const Sample* link) { return is_zero_for(survey, metric::kMemberUp, link); });
+    survey.add(
+        "quorum_at_risk", sample,
+        fmt::format("{}; one more failure loses quorum.{}{}", describe_voters(survey.leadership(scope)),
+                    survey.unreachable(), sentence("Not replicating:", detached)));
+  }
+}
+
+void find_members_out_of_service(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kMemberServing, is_zero)) {
+    // A ZooKeeper server never serves without its leader.
+    if (survey.system() == "zookeeper" && is_zero_for(survey, metric::kReplicationLinkUp, sample)) continue;
+    const auto member = label(sample, "member");
+    survey.add("member_not_serving", sample,
+               fmt::format("{}: {}.{}", survey.with_host(member), sample->series->family->fault.text,
+                           survey.reason("Reason:", metric::kMemberServing, member)));
+  }
+  for (const auto* sample : survey.select(metric::kPacemakerQuorate, is_zero)) {
+    survey.add("member_without_quorum", sample,
+               fmt::format("{}: {} and will not start resources.", label(sample, "member"),
+                           sample->series->family->fault.text));
+  }
+}
+
+/// Only while other members serve the clients, and no other problem of the member explains the failure.
+void find_failing_member_requests(Survey& survey) {
+  const auto is_outage = [](const Problem& problem) {
+    return problem.impact == Impact::outage && problem.labels.get("scope").empty();
+  };
+  if (std::ranges::any_of(survey.found(), is_outage)) return;
+  for (const auto* sample : survey.select(metric::kServiceUp, is_zero)) {
+    const auto member = label(sample, "member");
+    const auto operation = label(sample, "operation");
+    const bool both_fail = survey.select(metric::kServiceUp, "member", member, is_zero).size() > 1;
+    if (is_zero_for(survey, metric::kMemberServing, sample)) continue;
+    if (operation == "read" && (both_fail || is_zero_for(survey, metric::kReplicationLinkUp, sample)))
+      continue;
+
+    auto text = fmt::format("{}s through {} keep failing", operation, survey.with_host(member));
+    for (const auto* failure : survey.select(metric::kServiceFailureInfo, "member", member)) {
+      if (label(failure, "operation") == operation) text += fmt::format(": {}", label(failure, "reason"));
+    }
+    survey.add(operation == "read" ? "member_reads_failing" : "member_writes_failing", sample, text + ".");
+  }
+}
+
+}  // namespace
+
+void find_member_problems(Survey& survey, Memory& memory) {
+  find_failing_member_requests(survey);
+  find_unanswered_members(survey, memory);
+  find_monitoring_gaps(survey);
+  find_broken_links(survey);
+  find_quorums_at_risk(survey);
+  find_members_out_of_service(survey);
+}
+
+}  // namespace qw::health
