@@ -3,27 +3,23 @@
 groups:
   - name: quorumwatch-clock
     rules:
-      # First in the group and without `for`, so that it fires before the critical alerts that it replaces (docs/causes.md). The cause
-      # itself takes two probe rounds.
       - alert: QuorumwatchHostClockSkewed
-        expr: max without (instance, node, pod) (quorumwatch_cause{cause="clock_skewed"})
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clock_skewed"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A host's clock disagrees with the majority of hosts.
           description: >-
-            {{ with printf "quorumwatch_cause_info{cause='clock_skewed',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-            Leases, timestamps and TLS on that host are unreliable. Affected targets:
-            {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='clock_skewed',host=%q})" $labels.host
-            | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
+            $labels.host | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Check the time service on {{ $labels.host }}, for example with `chronyc tracking`.
-            Do not step the clock under a running database.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
+            $labels.host | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
       # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
       - record: quorumwatch:folded:critical
         expr: >-
           quorumwatch_cause_symptom_seconds{kind="clock"}
-          and on (cause, host, peer) ALERTS{alertstate="firing", severity="critical", cause!="", target=""}
+          and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
         labels: {kind: clock}
       - alert: QuorumwatchClockSkewed
         expr: >-
@@ -53,10 +49,9 @@ groups:
           summary: Clock skew between two members exceeds the system's tolerance.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
-            {{- $offsets := printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,instance=%q,source='all'}" $labels.system $labels.target $labels.instance }}
-            {{- range $ahead := printf "topk(1, %s)" $offsets | query }}
-            {{- range printf "bottomk(1, %s < scalar(max(%[1]s)))" $offsets | query }}
-            By the measured offsets, {{ $ahead.Labels.member }} is furthest ahead and {{ .Labels.member }} is furthest behind.{{ end }}{{ end }}
+            {{- $ends := printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,instance=%q,source='all'}" $labels.system $labels.target $labels.instance
+            | printf "sort_desc(topk(1, %s) or bottomk(1, %[1]s))" | query }}{{ if eq (len $ends) 2 }}
+            By the measured offsets, {{ index $ends 0 | label "member" }} is furthest ahead and {{ index $ends 1 | label "member" }} is furthest behind.{{ end }}
           first_step: >-
             Compare the time sources of the members, for example with `chronyc sources`.
             Do not step the clock under a running database.

@@ -10,9 +10,11 @@ groups:
         annotations:
           summary: Consumer group has a backlog and no active members.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog
-            {{- if and (eq $labels.system "redis") (not $labels.consumer_group) }}, and no job is seen to leave it. Its workers are dead or stuck
-            {{- else }} and no active consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
           first_step: >-
             Check why the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} stopped,
             and start them. Do not purge the backlog.
@@ -33,20 +35,24 @@ groups:
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
           or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
-          unless on (system, target, consumer_group, topic)
-          (ALERTS{alertname="QuorumwatchConsumerStopped", alertstate="firing"} and on () quorumwatch_causes_explain))
+          unless on () quorumwatch_causes_explain)
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: Consumer group is not making progress.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has committed nothing
-            {{- else }}consumers have made no progress{{ end }} on {{ $labels.topic }} for several minutes, despite a backlog.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
             {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
             {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+          first_step: >-
+            Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       - alert: QuorumwatchConsumerBlocked
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
@@ -55,8 +61,13 @@ groups:
         annotations:
           summary: Consumer group is blocked by an open transaction.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} has consumed all committed messages of
-            {{ $labels.topic }}. An open transaction blocks the rest.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+          first_step: >-
+            Find the producer that has the open transaction, and read its log.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
       - alert: QuorumwatchConsumerSlow
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="slow"}) == 1
@@ -65,21 +76,25 @@ groups:
         annotations:
           summary: Consumer lag keeps growing.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: for 10 minutes, {{ or $labels.consumer_group "the consumer" }} has been consuming
-            {{ $labels.topic }} more slowly than messages are produced.
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+          first_step: >-
+            Check whether the producers have become faster or the consumers slower.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
       # With `causes.explain`, a queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
       - alert: QuorumwatchConsumerLagging
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
-          or (quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
-          unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
-          unless on (system, target, consumer_group, topic)
-          (ALERTS{system!="kafka", alertstate="firing",
-          alertname=~"Quorumwatch(ConsumerStopped|ConsumerStalled|ConsumerPoisoned|QueueUnattended|MessagesAbandoned)"}
-          and on () quorumwatch_causes_explain)))
+          or quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
+          unless quorumwatch_consumer_lag_seconds < quorumwatch_consumer_allowed_pause_seconds
+          unless ignoring (status) (quorumwatch_consumer_status{status="ok"} == 1
+          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0
+          or quorumwatch_consumer_status{status=~"stopped|stalled|poison|unattended|abandoned", system!="kafka"} == 1
+          and on () quorumwatch_causes_explain))
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -181,48 +196,35 @@ groups:
   - name: quorumwatch-kafka
     rules:
       - alert: QuorumwatchPartitionsLeaderless
-        expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_leaderless or quorumwatch_shards_leaderless) > 0
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Partitions or shards are offline (no leader).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }}
-            {{ if eq $labels.system "kafka" }}partition(s) have no live leader{{ else }}shard(s) have no active primary{{ end }}
-            and cannot be read or written.
-            {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='shards_leaderless'}"
-            $labels.system $labels.target | query | sortByLabel "reason" }} Affected indices: {{ . | first | label "reason" }}.{{ end }}
-            {{- if ne $labels.system "kafka" }}
-            {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-            | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-            {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            This affects {{ .Value }} partition(s) or shard(s).{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ if eq $labels.system "kafka" }}Start the brokers that are down, with their existing data. Do not force an unclean election, which loses
-            messages.
-            {{- else }}Start the nodes that are down, with their existing data. Do not allocate a stale or empty primary, which loses data.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
       - alert: QuorumwatchPartitionsUnderMinIsr
-        expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_min_isr) > 0
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_min_isr"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Kafka partitions are below min ISR and reject acks=all writes.
           description: >-
-            kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than min.insync.replicas. Writes with acks=all
-            fail.
-            {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            This affects {{ .Value }} partition(s).{{ end }}
           first_step: >-
-            Start the brokers that are down, or find out why their replicas are out of sync. Do not lower min.insync.replicas without the
-            data's owner.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
       - alert: QuorumwatchPartitionsUnderReplicated
         expr: >-

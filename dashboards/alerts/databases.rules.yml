@@ -2,24 +2,18 @@
 groups:
   - name: quorumwatch-databases
     rules:
-      # A starting node syncs within seconds. A Mnesia partition never heals by itself.
       - alert: QuorumwatchMetadataSplit
-        expr: >-
-          max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split
-          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
-          and on (instance) quorumwatch_causes_explain)) == 1
-        for: 2m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="metadata_split"}) == 2
         labels: {severity: critical}
         annotations:
           summary: RabbitMQ cluster is partitioned (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the nodes are running as separate partitions, each with its own classic queues and
-            bindings.
-            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-            $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Check which partition has the clients, and choose the one to keep. Drain the classic queues of the other partition
-            before you repair the network or restart its nodes.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
       # One alert per network partition, although both sides see it.
@@ -36,12 +30,9 @@ groups:
           summary: Running nodes report each other as down (possible network partition).
           description: >-
             {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node(s).
-            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-            $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}
-            {{- else }}
-            {{- with printf "count by (member) (quorumwatch_members_unseen{system=%q,target=%q} > 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Reported by
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}{{ end }}
+            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on () quorumwatch_members_unseen{%[1]s} > 0)"
+            (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
+            {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
 
       # All members must report the node as down, for longer than a restart takes. QuorumwatchMemberUnanswered covers a member whose probes
@@ -60,75 +51,47 @@ groups:
             $labels.system $labels.target | query | sortByLabel "reason" }} Down: {{ . | first | label "reason" }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
-      # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
       - alert: QuorumwatchMemberNotServing
         expr: >-
-          min without (instance, node, pod) (quorumwatch_member_serving
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}
-          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-          and on (instance) quorumwatch_causes_explain)) == 0
-          unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
-        for: 5m
+          max without (code, instance, node, pod) (quorumwatch_problem{code="member_not_serving"}
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: A member is reachable but not serving clients.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is not serving clients.
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_serving',member=%q}"
-            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Reason: {{ . | first | label "reason" }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
-      # Galera takes 5 s to detect a network partition, and a few more to form a new view.
       - alert: QuorumwatchNoMajority
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_mysql_primary_components
-          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-          and on (instance) quorumwatch_causes_explain)
-          unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) == 0
-          unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
-          and on (system, target) quorumwatch_service_checked{operation="write"})
-        # Longer than that of QuorumwatchQuorumLost, which must fire first.
-        for: 45s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="no_majority"}) == 2
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has lost quorum (no primary component).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no reachable node is in a partition with a majority, so writes to these
-            nodes fail. Unreachable nodes may still be serving.
-            {{- with printf "count by (member) (quorumwatch_member_serving{system=%q,target=%q} == 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Not serving clients:
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-            {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-            | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-            {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           first_step: >-
-            Start the nodes that are down, or repair the network between the nodes. Do not bootstrap a new primary component unless the
-            other nodes are definitely down.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
-      # Members briefly report different views at every membership change.
       - alert: QuorumwatchGroupSplit
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_mysql_primary_components
-          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
-          and on (instance) quorumwatch_causes_explain)) > 1
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="group_split"}) == 2
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has several primary components (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} partitions of the cluster each claim a majority. Writes accepted by one
-            of them will be lost.
-            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-            $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
-            {{- with printf "max by (member) (quorumwatch_mysql_group_size{system=%q,target=%q})" $labels.system $labels.target | query | sortByLabel
-            "member" }}
-            Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the
-            other partition before its nodes rejoin.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
       # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -171,6 +134,8 @@ groups:
           summary: Cassandra nodes disagree on the schema version.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
+            {{- range printf "topk(1, quorumwatch_fault_info{system=%q,target=%q,what='cassandra_schema_odd',member=%q})"
+            $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
       # A replacement node that is still streaming has a heartbeat and is not counted.
@@ -201,28 +166,19 @@ groups:
             {{ $value | humanizeDuration }} ago.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
-      # A lease moves within 10 s.
       - alert: QuorumwatchRangesUnavailable
-        expr: >-
-          max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges
-          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-          and on (instance) quorumwatch_causes_explain)
-          unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
-        for: 2m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="ranges_unavailable"}) == 2
         labels: {severity: critical}
         annotations:
           summary: CockroachDB ranges are unavailable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: at least {{ $value }} range(s) have no quorum or no leaseholder.
-            {{- with printf "count by (member) (quorumwatch_cockroachdb_unavailable_ranges{system=%q,target=%q} > 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Reported by
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-            {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-            | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-            {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            This affects at least {{ .Value }} range(s).{{ end }}
           first_step: >-
-            Bring back the nodes that are down, with their disks. Do not decommission any node in the meantime.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
       # A leftover replica of a merged range trips its breaker in a healthy cluster.

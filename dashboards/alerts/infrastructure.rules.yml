@@ -51,20 +51,19 @@ groups:
             Run `crm_mon --one-shot` on a node, and fix the error that the failed action of {{ $labels.scope }} reports.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
-      # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
+      # Only a warning, because a partition with quorum keeps running.
       - alert: QuorumwatchPartitionWithoutQuorum
         expr: >-
-          min without (instance, node, pod) (quorumwatch_pacemaker_quorate
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}
-          unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-          and on (instance) quorumwatch_causes_explain)) == 0
-        for: 5m
+          max without (code, instance, node, pod) (quorumwatch_problem{code="member_without_quorum"}
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: Pacemaker node is in a partition without quorum.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is in a partition without quorum and will not start resources.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
       # Without this alert, the problem goes unnoticed until the first node failure.
@@ -108,10 +107,9 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }}
             {{ if eq $value 0.0 }}has no usable server{{ else }}fails every request{{ end }}.
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_failure_ratio',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+            {{- range printf "topk by (what) (1, quorumwatch_fault_info{system=%q,target=%q,what=~'backend_(usable_servers|failure_ratio)',member=%q,backend=%q})"
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "what" }}
+            {{ if eq .Labels.what "backend_failure_ratio" }}Server{{ else }}Details:{{ end }} {{ .Labels.reason }}.{{ end }}
           first_step: >-
             Check whether the servers of backend {{ $labels.backend }} are running and respond to requests. If the failure began with a
             deployment, roll it back.

@@ -60,12 +60,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} cannot deliver
             messages{{ with $labels.consumer_group }} to {{ . }}{{ end }}, because a queue process, server or link is down.
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='members_down'}"
-            $labels.system $labels.target | query | sortByLabel "reason" }} Nodes that are down: {{ . | first | label "reason" }}.{{ end }}
-            {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-            | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-            {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
+            $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
           first_step: >-
             Start the node or server that hosts {{ $labels.topic }}, or restore its link. Do not delete and recreate it, because that loses
             its messages or its position.

@@ -16,10 +16,10 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
             ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
           effects: >-
-            {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
-            {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
-            $labels.instance .Labels.host | query | sortByLabel "target" -}}
-            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
+            {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
+            and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
+            $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
+            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
       # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
       - alert: QuorumwatchHeavyPacketLoss
@@ -34,10 +34,10 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} were lost
             ({{ $labels.method }}, at least 100 packets in the last minute).
           effects: >-
-            {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
-            {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
-            $labels.instance .Labels.host | query | sortByLabel "target" -}}
-            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
+            {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
+            and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
+            $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
+            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
           first_step: >-
             Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
             unless clients or other members are affected too.
@@ -56,6 +56,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the election timeout was only {{ $value | printf "%.1f" }} times the
             recommended minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
+            {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
+            $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
         expr: >-
@@ -69,6 +71,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the 99th percentile round-trip time to {{ $labels.member }} was
             longer than the heartbeat interval.
+            {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
+            $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
       - alert: QuorumwatchRoundTripSlow
@@ -87,6 +91,7 @@ groups:
       - alert: QuorumwatchMethodDegraded
         expr: >-
           quorumwatch_rtt_method_degraded == 1
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}
           unless on (instance, system, target, member) (quorumwatch_mesh_reflector_up == 0 and on (instance) quorumwatch_causes_explain)
         for: 15m
         labels: {severity: info}
@@ -97,13 +102,13 @@ groups:
             is available. The log shows which setting would enable a better one.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
       # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
-      # The third ends the alert soon after a repair. A peer is an address, so any reported link fault folds it.
+      # The third ends the alert soon after a repair. A peer is an address, so any reported link fault or dead host folds it.
       - alert: QuorumwatchTcpRetransmits
         expr: >-
           rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
           and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
           and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
-          unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault"}
+          unless on (instance) quorumwatch:folded:reported{cause=~"link_fault|host_unreachable"}
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -3,124 +3,75 @@
 groups:
   - name: quorumwatch-service
     rules:
-      # The seconds without a successful write check, in a cluster that regains its leader or its quorum only for moments. Each of those
-      # moments restarts the wait of the other alerts, and the check rarely gets a chance to fail.
+      # No shipped rule reads this series. It stays for users' rules and dashboards.
       - record: quorumwatch:writes:interrupted
         expr: >-
           60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
+          and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
           unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
-          and on (instance, system, target) (resets(quorumwatch_leader_absent_seconds{scope=""}[2m]) > 1
-          or changes(quorumwatch_quorum_failures_tolerated{scope="", system!="redis"}[2m]) > 2
-          and min_over_time(quorumwatch_quorum_failures_tolerated{scope=""}[2m]) < 0)
-          unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}
 
-      # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
-      # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
-      # keeps the page while a restarted daemon counts up to the limit again, and until QuorumwatchNoLeader takes over.
       - alert: QuorumwatchWritesFailing
-        expr: >-
-          max without (instance, node, pod) (
-          quorumwatch_service_outage_seconds{operation="write"} > quorumwatch_service_outage_limit_seconds
-          unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
-          or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
-          or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1
-          or (quorumwatch_quorum_failures_tolerated{scope="", system!="redis"} < 0 or quorumwatch_mysql_primary_components == 0
-          or quorumwatch_slots_unserved > 0 or quorumwatch_commits_hanging > 0 or quorumwatch_postgres_commits_hanging > 0
-          or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
-          unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
-          or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
-          or quorumwatch:writes:interrupted unless on (system, target) (
-          (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", scope="", system!="redis"}
-          or ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", scope=""})
-          unless on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
-          or (quorumwatch_service_outage_seconds{operation="write"} or last_over_time(quorumwatch_service_outage_seconds{operation="write"}[3m])
-          and on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0 <= quorumwatch_leader_absent_limit_seconds))
-          and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
-        keep_firing_for: 20s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="writes_failing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Writes to the cluster fail.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
-            {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
-            $labels.system $labels.target | query | sortByLabel "member" }} {{ with .Labels.member }}{{ . }}: {{ end }}{{ .Labels.reason }}.{{ end }}
-            {{- if printf "quorumwatch:writes:interrupted{system=%q,target=%q}" $labels.system $labels.target | query }}
-            The cluster keeps losing its leader or its quorum.{{ end }}
-            {{- with printf "{__name__=~'quorumwatch_(postgres_|mysql_)?commits_hanging',system=%q,target=%q} > 0" $labels.system $labels.target
-            | query }} Commits are waiting for replicas{{ if eq $labels.system "mysql" }} or for the binary log{{ end }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            Check the log, the free disk space and the limits of the failing member. Never delete a WAL or transaction log manually, and
-            stop the old primary before any failover.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
-      # Also for a check that fails anew twice in every 2 minutes. QuorumwatchMemberUnanswered reports a member whose probes do that too.
       - alert: QuorumwatchWritesFailing
         expr: >-
-          min without (instance, node, pod) ((quorumwatch_service_up{operation="write"} == 0
-          or changes(quorumwatch_service_up{operation="write"}[2m]) > 2
-          unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2)
-          unless on (instance, system, target) (quorumwatch_service_outage_seconds{operation="write"}
-          or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
-          or quorumwatch_alarm_active == 1)
-          unless on (instance, system, target, member) (quorumwatch_member_serving == 0 or quorumwatch:folded:warning{kind="redundancy"}))
-        for: 5m
+          max without (code, instance, node, pod) (quorumwatch_problem{code="member_writes_failing"}
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: A member cannot write, but other members serve the clients.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been unable to write, constantly or repeatedly, for more than 5 minutes
-            {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='write'}"
-            $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
-      # An outage of both operations is one page.
       - alert: QuorumwatchReadsFailing
-        expr: >-
-          max without (instance, node, pod) (
-          quorumwatch_service_outage_seconds{operation="read"} > quorumwatch_service_outage_limit_seconds
-          unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
-          or quorumwatch_quorum_failures_tolerated{scope=""} < 0 or quorumwatch_mysql_primary_components == 0
-          or quorumwatch_slots_unserved > 0 or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
-          or quorumwatch_alarm_active{alarm="CORRUPT"} == 1 or quorumwatch_service_outage_seconds{operation="write"})
-          or quorumwatch_service_outage_seconds{operation="read"}
-          and on (system, target) ALERTS{alertname="QuorumwatchReadsFailing", alertstate="firing", member=""})
-        keep_firing_for: 20s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="reads_failing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: The cluster responds, but reads fail.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: reads have been failing for at least {{ $value | humanizeDuration }}.
-            {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='read'}))"
-            $labels.system $labels.target | query | sortByLabel "member" }} {{ .Labels.member }}: {{ .Labels.reason }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            Check the log of the failing member and its connections to the others. Do not restart a server that is loading its data.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
-      # A member that has lost its leader is already reported as that.
       - alert: QuorumwatchReadsFailing
         expr: >-
-          min without (instance, node, pod) ((quorumwatch_service_up{operation="read"} == 0
-          or changes(quorumwatch_service_up{operation="read"}[2m]) > 2
-          unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2)
-          unless on (instance, system, target) (quorumwatch_service_outage_seconds
-          or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
-          or quorumwatch_slots_unserved > 0)
-          unless on (instance, system, target, member) (quorumwatch_member_serving == 0 or quorumwatch_replication_link_up == 0
-          or quorumwatch_service_up{operation="write"} == 0 or quorumwatch:folded:warning{kind="redundancy"}))
-        for: 5m
+          max without (code, instance, node, pod) (quorumwatch_problem{code="member_reads_failing"}
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: A member cannot serve reads, but other members can.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: reads through {{ $labels.member }} have been failing, constantly or repeatedly, for more than 5 minutes
-            {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='read'}"
-            $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -137,11 +88,10 @@ groups:
           summary: The cluster serves reads or writes slowly.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: for 4 minutes, at least a third of the checks have taken longer than 400 ms.
-            {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67,
-            quorumwatch_service_duration_seconds{system=%q,target=%q}[2m])) > 0.4)` $labels.system $labels.target | query | sortByLabel "member" }}
-            A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.{{ end }}
-            {{- with printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=''} == 1)" $labels.system $labels.target | query }}
-            {{- if eq (len .) 1 }} The leader is {{ . | first | label "member" }}.{{ end }}{{ end }}
+            {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67, quorumwatch_service_duration_seconds{%s}[2m])) > 0.4)
+            or count by (member) (quorumwatch_leader_claim{%[1]s,scope=""} == 1)` (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
+            {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.
+            {{- else }}The leader is {{ .Labels.member }}.{{ end }}{{ end }}
             Check the members' disk latency and CPU, and the network between them.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
@@ -182,36 +132,30 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
       - alert: QuorumwatchClusterReset
-        expr: max without (instance, node, pod) (quorumwatch_cluster_reset) == 1
-        for: 10s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="cluster_reset"}) == 2
         labels: {severity: critical}
         annotations:
           summary: The cluster has a new identity or has lost its log.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ if eq $labels.reason "identity" }}the members report a different cluster identity than before
-            {{- else }}the cluster's log is less than half as long as before{{ end }}. Unless the cluster was rebuilt or restored on purpose, its
-            data is missing.
-            {{- with printf "floor((time() - min(ALERTS_FOR_STATE{alertname='QuorumwatchClusterReset',system=%q,target=%q,scope=%q})) / 60) > 0"
-            $labels.system $labels.target $labels.scope | query }} This was detected {{ . | first | value }} min ago.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
+            $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.text }}
+            This was detected {{ .Value | humanizeDuration }} ago.{{ end }}
           first_step: >-
-            Unless the reset was intended, stop the applications that write to the cluster, and pause the jobs that overwrite or expire
-            backups. Copy the old data directories before you start a server on them.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
+            $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
-      # The signal needs three rounds, also after a restart of the daemon.
       - alert: QuorumwatchMemberDiverged
-        expr: max without (instance, node, pod) (quorumwatch_member_diverged) == 1
-        for: 1m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_diverged"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A member holds different data than its peers.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has applied the same log as its peers, but its revision differs
-            from theirs. Clients get different results depending on the member that they use.
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_diverged',member=%q}"
-            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Observed: {{ . | first | label "reason" }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Check that the other members agree with each other and form a quorum without {{ $labels.member }}. Save a snapshot from one of
-            them before you remove any member.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
