@@ -43,6 +43,7 @@ qw_tests(unit/peers LINK qw_peers)
 qw_tests(unit/alerting/causes LINK qw_causes)
 # The simulations use the mesh's choice of peers, and no other part of the probes.
 target_sources(unit_alerting_causes PRIVATE ${PROJECT_SOURCE_DIR}/probes/network/nodes/mesh.cpp)
+qw_tests(unit/alerting/health LINK qw_journal)
 qw_tests(unit/history/journal LINK qw_journal)
 qw_tests(unit/alerting/notify LINK qw_notify)
 qw_tests(unit/config LINK qw_config qw_probes)
