@@ -8,8 +8,8 @@ namespace qw {
 
 std::string shorten(std::string_view text, std::size_t max_bytes) {
   constexpr std::string_view kMark = "\xE2\x80\xA6";
-  if (text.size() <= max_bytes || max_bytes <= kMark.size()) return sanitize(text, max_bytes);
-  auto out = sanitize(text, max_bytes - kMark.size());
+  if (text.size() <= max_bytes) return sanitize(text, max_bytes);
+  auto out = sanitize(text, max_bytes - std::min(max_bytes, kMark.size()));
   // A name can fill the whole text.
   if (const auto space = out.rfind(' '); space != std::string::npos && space > max_bytes / 2)
     out.resize(space);

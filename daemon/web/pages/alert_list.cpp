@@ -31,8 +31,12 @@ void write_state(Html& html, const AlertView& alert, WallTime now) {
 }
 
 std::string evidence_of(const AlertView& alert) {
-  std::string out = "value " + number(alert.value);
-  for (const auto& [name, value] : alert.labels) out += fmt::format(", {} {}", name, value);
+  // The description of a built-in alert has the value with its unit.
+  std::string out = alert.name.starts_with("Quorumwatch") && !alert.description.empty()
+                        ? ""
+                        : "value " + number(alert.value);
+  for (const auto& [name, value] : alert.labels)
+    out += fmt::format("{}{} {}", out.empty() ? "" : ", ", name, value);
   return out;
 }
 

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -39,6 +41,9 @@ void read_roles(const Facts& facts, const RoleWords& words, MembersByName& membe
     if (!position.scope.empty() || position.role != Role::replica) continue;
     auto& member = member_in(members, position.member);
     member.holds_data = true;
+    // In a cascade, the upstream is not the leader.
+    if (!member.leads && !position.source.empty() && members.contains(position.source))
+      member.follows = position.source;
     if (member.leads || !member.role.empty() || position.reported_by == position.member) continue;
     member.role = words.follower;
     member.follows = position.reported_by;
@@ -85,8 +90,8 @@ std::string_view ClusterMember::problem() const {
 }
 
 const ClusterMember* Cluster::find(std::string_view name) const {
-  const auto found = std::ranges::lower_bound(members, name, {}, &ClusterMember::name);
-  return found != members.end() && found->name == name ? &*found : nullptr;
+  const auto found = std::ranges::find(members, name, &ClusterMember::name);
+  return found != members.end() ? &*found : nullptr;
 }
 
 Cluster cluster_of(const Round& round) {
@@ -119,6 +124,7 @@ Cluster cluster_of(const Round& round) {
     out.members.push_back(std::move(member));
   }
 
+  sort_stably(out.members, [](const ClusterMember& member) { return numeric_order(member.name); });
   for (auto& row : leaderships_of(round.samples)) {
     if (row.scope.empty()) {
       out.whole = std::move(row);

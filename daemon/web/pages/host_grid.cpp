@@ -41,7 +41,7 @@ Grid unhealthy_part(const std::vector<HostState>& hosts) {
     if (host.worst != Health::good) out.rows.push_back(&host);
   }
   std::ranges::sort(out.rows, {}, [](const HostState* host) {
-    return std::tuple(-static_cast<int>(host->state.health), -static_cast<int>(host->worst), host->name);
+    return std::tuple(-static_cast<int>(host->state.health), -static_cast<int>(host->worst), host);
   });
 
   // The hosts take turns, so that one host with many targets leaves columns for the others.

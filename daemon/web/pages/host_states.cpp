@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -162,6 +164,7 @@ std::vector<HostState> host_states(const View& view) {
     conclude(host, isolated);
     out.push_back(std::move(host));
   }
+  sort_stably(out, [](const HostState& host) { return numeric_order(host.name); });
   return out;
 }
 

@@ -3,13 +3,12 @@
 #include <algorithm>
 
 #include "daemon/core/base/escape.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/base/utf8.hpp"
 
 namespace qw::status {
 namespace {
-
-constexpr std::string_view kEllipsis = "\xE2\x80\xA6";
 
 bool is_plain(char c) {
   return c >= ' ' && c <= '~';
@@ -32,10 +31,7 @@ bool runs_left(std::string_view text) {
 /// Cut before it is cleaned: a text of megabytes costs no more than a short one.
 void append_text(std::string& out, std::string_view text, std::size_t max_bytes) {
   if (text.size() <= max_bytes && std::ranges::all_of(text, is_plain)) return append_html(out, text);
-  // A character of four bytes may be cut in two here, and is cut off as a whole by sanitize().
-  const bool cut = text.size() > max_bytes;
-  append_html(out, sanitize(text.substr(0, max_bytes + 4), max_bytes));
-  if (cut) out += kEllipsis;
+  append_html(out, shorten(text, max_bytes));
 }
 
 }  // namespace

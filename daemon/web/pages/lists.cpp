@@ -11,6 +11,7 @@
 
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -96,8 +97,7 @@ class ListWriter {
       });
     });
     if (hosts.empty()) return false;
-    std::ranges::sort(
-        hosts, {}, [](const HostState& host) { return std::pair(-static_cast<int>(host.worst), host.name); });
+    sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
     const auto section = begin_section(*html_, "hosts", "Hosts");
     write_rows(hosts, {"host", "state", "members of"}, kListRows, write_host_cells);
     return true;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/core/base/prose.hpp"
 #include "daemon/web/pages/heat.hpp"
 #include "daemon/web/pages/mesh_paths.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -88,7 +89,7 @@ void write_heat_map(Html& html, const MeshCells& cells, std::string_view noun) {
     rows.resize(kMaxMeshRows);
   }
 
-  std::set<std::string> sources, destinations;
+  std::set<std::string, NumericLess> sources, destinations;
   for (const auto& [ends, cell] : cells) {
     if (std::ranges::find(rows, ends.first) != rows.end()) sources.insert(ends.first);
     if (std::ranges::find(rows, ends.second) != rows.end()) destinations.insert(ends.second);

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <tuple>
 
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/web/pages/drawings.hpp"
@@ -39,9 +40,9 @@ Replicas find_replicas(const store::Snapshot& snapshot) {
     }
   }
   std::ranges::sort(out.behind, {}, [](const Replica& replica) {
-    return std::tuple<bool, double, const TargetId&, const std::string&>(
+    return std::tuple<bool, double, const TargetId&, std::string>(
         replica.row.link_up != 0.0, -replica.row.seconds.value_or(0), replica.round->target,
-        replica.row.member);
+        numeric_order(replica.row.member));
   });
   return out;
 }

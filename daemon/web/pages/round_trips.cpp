@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/wires.hpp"
 #include "daemon/web/pages/heat.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -25,8 +26,8 @@ std::vector<Way> find_ways(const View& view) {
     for (auto& row : wires_of(round->samples)) out.push_back({round.get(), std::move(row)});
   }
   std::ranges::sort(out, {}, [](const Way& way) {
-    return std::tuple<bool, const TargetId&, const std::string&, const std::string&>(
-        !in_trouble(way.row), way.round->target, way.row.member, way.row.method);
+    return std::tuple<bool, const TargetId&, std::string, const std::string&>(
+        !in_trouble(way.row), way.round->target, numeric_order(way.row.member), way.row.method);
   });
   return out;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -39,8 +40,7 @@ class Forest {
     for (const auto& member : cluster_->members) {
       if (!drawn_.contains(&member)) others.push_back(&member);
     }
-    std::ranges::sort(others, {},
-                      [](const auto* member) { return std::pair(!has_failed(*member), member->name); });
+    std::ranges::sort(others, {}, [](const auto* member) { return std::pair(!has_failed(*member), member); });
     // The active controller of Kafka reports all controllers, so the members without a role are brokers.
     const bool are_brokers =
         cluster_->system == "kafka" && std::ranges::any_of(drawn_, &ClusterMember::leads) &&
@@ -63,7 +63,7 @@ class Forest {
         out.push_back(&member);
     }
     std::ranges::sort(out, {}, [](const auto* member) {
-      return std::tuple(!member->leads && member->side == Side::unknown, member->side, member->name);
+      return std::tuple(!member->leads && member->side == Side::unknown, member->side, member);
     });
     return out;
   }
@@ -186,7 +186,7 @@ void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes) {
   shards.reserve(scopes.size());
   for (const auto& row : scopes) shards.emplace_back(describe(row), &row);
   std::ranges::sort(shards, {}, [](const auto& shard) {
-    return std::tuple<bool, const std::string&>(shard.first.empty(), shard.second->scope);
+    return std::pair(shard.first.empty(), numeric_order(shard.second->scope));
   });
 
   html.leaf("h3", std::ranges::all_of(scopes, [](const auto& row) { return row.held.has_value(); })

@@ -9,7 +9,7 @@ namespace {
 
 TEST(Lines, StayLinesAndAreCutAsAWhole) {
   EXPECT_EQ(escaped_lines("a <b>\n  c\x1b\n\nd", 100), "a &lt;b&gt;\n  c \n\nd");
-  EXPECT_EQ(escaped_lines("one\ntwo\nthree", 6), "one\ntw\xE2\x80\xA6\n");
+  EXPECT_EQ(escaped_lines("one\ntwo\nthree", 6), "one\n\xE2\x80\xA6\n");
   EXPECT_EQ(escaped_lines("", 6), "");
 }
 
