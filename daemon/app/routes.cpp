@@ -9,6 +9,7 @@
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/web/api/api_causes.hpp"
+#include "daemon/web/api/api_health.hpp"
 #include "daemon/web/api/api_incidents.hpp"
 #include "daemon/web/api/api_journal.hpp"
 #include "daemon/web/api/query_json.hpp"
@@ -72,11 +73,7 @@ std::string_view name_in(const ServerRequest& request, std::string_view prefix) 
 }
 
 Reply incident(Responders& by, ServerRequest request) {
-  status::View view;
-  view.alerts = by.alerts.alerts();
-  view.history = by.site.history();
-  view.wall = by.clock.wall();
-  view.now = by.clock.steady();
+  auto view = by.site.view();
   const std::string id(name_in(request, rules::kIncidentPages));
   auto reply = co_await exporting::incident_reply(by.chronicle.journal(), by.pool, id, std::move(view));
 
@@ -90,6 +87,26 @@ Reply incident(Responders& by, ServerRequest request) {
   reply.status = 200;
   reply.body = std::make_shared<const std::string>(std::move(page->body));
   co_return reply;
+}
+
+Reply current_causes(Responders& by, ServerRequest /*request*/) {
+  auto all = by.targets.causes();
+  const auto open = by.chronicle.journal().open_incidents();
+  for (auto& cause : all) {
+    if (const auto* record = journal::incident_of(*open, cause)) cause.incident = record->id;
+  }
+  return at_once(net::json_reply(200, exporting::causes_json(all)));
+}
+
+Reply current_health(Responders& by, ServerRequest request) {
+  auto write = [view = std::make_shared<const status::View>(by.site.view()),
+                probed = by.targets.asked_here(by.configuration.config()),
+                wanted = std::string(exporting::Form(request.query, "").get("target"))] {
+    return exporting::health_reply(*view, probed, wanted);
+  };
+  auto writing = async::run(&by.pool, std::move(write), {.lane = "lists"});
+  auto reply = co_await std::move(writing);
+  co_return reply ? std::move(*reply) : exporting::timeout_reply(reply.error());
 }
 
 Reply placed_alerts(Responders& by, ServerRequest request) {
@@ -158,9 +175,10 @@ constexpr Route kRoutes[] = {
      "The latest probe round of each target as JSON: facts, samples and failure reasons.",
      [](Responders& by, ServerRequest request) { return by.site.targets(std::move(request)); }},
     {"/api/v1/causes", kGet, "The current causes as JSON, with their evidence and the affected targets.",
-     [](Responders& by, ServerRequest) {
-       return at_once(net::json_reply(200, exporting::causes_json(by.targets.causes())));
-     }},
+     current_causes},
+    {"/api/v1/health", kGet,
+     "The verdict, the open incidents and the state of each target as JSON. Parameter: `target`.",
+     current_health},
     {"/api/v1/incidents", kGet, "The latest 200 incidents in the journal as JSON, newest first.",
      [](Responders& by, ServerRequest) {
        return exporting::incidents_reply(by.chronicle.journal(), by.pool);
@@ -317,8 +335,11 @@ Unknown numbers are `null` or absent. Epochs, positions and offsets are strings,
 observations), `suspects` (resources of which at least one is faulty), `incident`, `episodes` and `affected`: for each `system` and `target`, the `members` at
 fault and their `dependents`.
 
-**`/api/v1/incidents`**: `data.incidents`, each with `id`, `cause` (empty if none was identified), `severity`, `subject`, `summary`, `since`, `ended` (`null` while it
-lasts), `episodes`, `evidence` and `affected` (a list of `system` and `target`).
+**`/api/v1/health`**: `verdict` (`state` and `summary`), `incidents` (`id`, `severity`, `headline`, `targets`, `start`, `duration_seconds`, `notified`, `paged`, `cause`,
+`first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`). A state is `healthy`, `unknown`, `warning` or `critical`.
+
+**`/api/v1/incidents`**: `data.incidents`, each with `id`, `headline`, `summary`, `severity`, `impact`, `since`, `ended` (`null` while it lasts), `episodes`, `notified`, `paged`,
+`first_step`, `affected` (a list of `system` and `target`), and `cause` (empty if none was identified) with its `cause_summary`, `subject` and `evidence`.
 
 **`/api/v1/observations`** is text. The first line is `quorumwatch-observations 1`. Each further line has these fields, separated by tabs: the daemon that made the
 observation (empty for this one), the observing host, the reporting member, system, target, member, host, step, outcome, the ages of the first and the last

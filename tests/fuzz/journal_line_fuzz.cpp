@@ -20,7 +20,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   qw::journal::ReportOptions options;
   options.from = event->at;
   options.to = event->at + std::chrono::hours(1);
-  const auto report = qw::journal::write_report({*event}, options);
+  qw::journal::IncidentIndex incidents;
+  incidents.take(*event);
+  const auto report = qw::journal::write_report({*event}, incidents, options);
   if (!qw::is_valid_utf8(report)) std::abort();
   for (std::size_t at = report.find('<'); at != std::string::npos; at = report.find('<', at + 1)) {
     if (at == 0 || report[at - 1] != '\\') std::abort();

@@ -22,7 +22,7 @@ std::string_view subject_of_incident(std::string_view id);
 std::string make_incident_id(WallTime began, std::string_view subject);
 
 /// Follows causes over time. Causes with the same subject and gaps of less than 15 minutes are the episodes
-/// of one incident.
+/// of one fault, and share an ID. journal::IncidentIndex decides which incident they belong to.
 class Incidents {
  public:
   /// Adds the incident to each cause, and adds the causes of faults that come and go.

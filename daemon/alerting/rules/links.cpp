@@ -51,11 +51,15 @@ std::string incident_of_alert(std::string_view alert, std::string_view system, s
                      stable_hash(subject) & 0xffff'ffff'ffffU);
 }
 
+std::string incident_of_alert(const Labels& labels, WallTime fired) {
+  return incident_of_alert(labels.get("alertname"), labels.get("system"), labels.get("target"),
+                           labels.get("host"), fired);
+}
+
 Labels with_incident_url(Labels annotations, const Labels& labels, WallTime fired, std::string_view url) {
   if (url.empty() || !annotations.get("incident_url").empty()) return annotations;
-  const auto id = incident_of_alert(labels.get("alertname"), labels.get("system"), labels.get("target"),
-                                    labels.get("host"), fired);
-  annotations.set("incident_url", fmt::format("{}{}{}", url, kIncidentPages, id));
+  annotations.set("incident_url",
+                  fmt::format("{}{}{}", url, kIncidentPages, incident_of_alert(labels, fired)));
   return annotations;
 }
 

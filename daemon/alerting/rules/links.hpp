@@ -24,6 +24,8 @@ inline constexpr std::string_view kIncidentPages = "/incident/";
 /// an alert may fire before its cause is known. `host` counts only for an alert without a target.
 std::string incident_of_alert(std::string_view alert, std::string_view system, std::string_view target,
                               std::string_view host, WallTime fired);
+/// `fired` is on the rules' own time line, which a step of the clock does not move.
+std::string incident_of_alert(const Labels& labels, WallTime fired);
 /// Adds `incident_url` for an alert with these labels, unless the rule sets it or `url` is empty.
 Labels with_incident_url(Labels annotations, const Labels& labels, WallTime fired, std::string_view url);
 

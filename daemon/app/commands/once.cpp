@@ -7,9 +7,12 @@
 #include <ostream>
 #include <span>
 
+#include <iterator>
+#include <ranges>
 #include <string>
 #include <vector>
 #include "daemon/alerting/causes/finder.hpp"
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/app/commands/find_members.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/round_table.hpp"
@@ -20,34 +23,33 @@
 #include "daemon/history/journal/watch.hpp"
 #include "daemon/peers/peer_daemons.hpp"
 #include "daemon/targets/target_plan.hpp"
+#include "daemon/web/api/api_health.hpp"
 #include "daemon/web/server/site.hpp"
 
 namespace qw {
 namespace {
 
-/// The problems in one probe round that make `once --fail-on` fail: one line for each problem of at least
-/// this severity. Severities are those of the status page.
-std::vector<std::string> failing_conditions(const Round& round, journal::Severity least) {
-  std::vector<std::string> out;
-  const auto add = [&](journal::Severity severity, std::string_view subject, std::string_view text) {
-    if (severity < least) return;
-    out.push_back(fmt::format("{}: {} {}: {}{}{}", name(severity), round.target.system,
-                              sanitize(round.target.name), sanitize(subject), subject.empty() ? "" : ": ",
-                              sanitize(text, 500)));
-  };
-  // The daemon gives an election time to finish. One round cannot wait, so a missing leader is critical.
-  std::vector<std::string> leaderless;
-  for (const auto& row : leaderships_of(round.samples)) {
-    const bool is_lock = row.held.has_value();
-    if (is_lock || row.absent_seconds.value_or(0) <= 0 || row.in_use == 0.0) continue;
-    add(journal::Severity::critical, row.scope, "no leader");
-    leaderless.push_back(row.scope);
-  }
-  journal::Watch watch;
-  watch.on_round(round);
-  for (const auto& condition : watch.conditions()) {
-    if (condition.what == "no_leader" && std::ranges::count(leaderless, condition.subject) > 0) continue;
-    add(condition.severity, condition.subject, condition.text);
+using Conditions = std::vector<journal::Condition>;
+
+/// The problems of each round, as the status page would show them.
+std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const causes::Causes& causes) {
+  const auto problems = health::problems_in(rounds, causes);
+  std::vector<Conditions> out;
+  for (const auto& round : rounds) {
+    health::Problems own;
+    std::ranges::copy_if(problems, std::back_inserter(own),
+                         [&round](const auto& problem) { return problem.target == round.target; });
+    journal::Watch watch;
+    watch.on_round(round, own);
+    // The daemon gives an election time to finish. One round cannot wait, so a missing leader is critical.
+    const auto rows = leaderships_of(round.samples);
+    for (auto& condition : out.emplace_back(watch.conditions())) {
+      if (condition.what != "no_leader") continue;
+      const auto row = std::ranges::find(rows, condition.subject, &LeadershipRow::scope);
+      if (row != rows.end() && (row->held.has_value() || row->in_use == 0.0)) continue;
+      condition.severity = journal::Severity::critical;
+      condition.text = "no leader";
+    }
   }
   return out;
 }
@@ -121,15 +123,16 @@ void print_causes(const causes::Causes& all, std::ostream& out) {
 }
 
 /// Prints the problems that reach the severity of --fail-on, and returns whether there are any.
-bool report_failures(const std::vector<Round>& rounds, std::string_view fail_on, std::ostream& err) {
+bool report_failures(const std::vector<Conditions>& conditions, std::string_view fail_on, std::ostream& err) {
   const auto least = journal::severity(fail_on);
   if (!least) return false;
   bool any = false;
-  for (const auto& round : rounds) {
-    for (const auto& line : failing_conditions(round, *least)) {
-      err << "quorumwatch: " << line << '\n';
-      any = true;
-    }
+  for (const auto& condition : conditions | std::views::join) {
+    if (condition.severity < *least) continue;
+    err << fmt::format("quorumwatch: {}: {} {}: {}{}{}\n", name(condition.severity), condition.target.system,
+                       condition.target.name, condition.subject, condition.subject.empty() ? "" : ": ",
+                       condition.text);
+    any = true;
   }
   return any;
 }
@@ -150,20 +153,23 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
     return rounds.error().kind() == ErrorKind::config ? 2 : 1;
   }
   const auto silent = silent_ones(*rounds);
+  const auto causes = causes::find_in(*rounds);
+  const auto conditions = conditions_in(*rounds, causes);
   if (flags.json) {
-    for (const auto& round : *rounds) out << exporting::round_json(round) << '\n';
+    for (std::size_t i = 0; i < rounds->size(); ++i)
+      out << exporting::round_json((*rounds)[i], exporting::verdict_json(conditions[i])) << '\n';
   } else {
     std::vector<std::string> notes;
-    for (const auto& round : *rounds)
-      out << (&round == rounds->data() ? "" : "\n") << print_round(round, color, notes);
+    for (std::size_t i = 0; i < rounds->size(); ++i)
+      out << (i == 0 ? "" : "\n") << print_round((*rounds)[i], conditions[i], color, notes);
     const bool many = rounds->size() > 1;
     if (many && !notes.empty()) out << '\n';
     out << print_notes(notes, color);
     if (many && !silent.empty()) out << '\n' << silent << '\n';
-    print_causes(causes::find_in(*rounds), out);
+    print_causes(causes, out);
   }
   out.flush();
-  if (report_failures(*rounds, flags.fail_on, err)) return 3;
+  if (report_failures(conditions, flags.fail_on, err)) return 3;
   return silent.empty() && found.complete ? 0 : 1;
 }
 

@@ -14,6 +14,7 @@
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/journal_files.hpp"
 #include "daemon/history/journal/report.hpp"
+#include "daemon/web/api/api_incidents.hpp"
 
 namespace qw {
 namespace {
@@ -47,8 +48,10 @@ int report_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   options.target = flags.target;
   journal::Excerpt excerpt(options.from - journal::kBefore);
   std::set<TargetId> known;
+  journal::IncidentIndex incidents;
   const auto read = journal::read_journal(journal, [&](journal::Event event) {
     if (!event.target.name.empty()) known.insert(event.target);
+    incidents.take(event);
     excerpt.add(std::move(event));
   });
   if (!read) {
@@ -62,7 +65,11 @@ int report_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   if (!flags.target.empty()) say_what_is_meant(flags.target, known, err);
   options.skipped_lines = read->skipped;
   options.last_alive = read->last_alive;
-  const auto report = journal::write_report(excerpt.take(), options);
+  if (flags.json) {
+    out << exporting::report_json(excerpt.take(), incidents, options) << '\n';
+    return out.flush() ? 0 : 1;
+  }
+  const auto report = journal::write_report(excerpt.take(), incidents, options);
   const bool to_terminal = &out == &std::cout && ::isatty(STDOUT_FILENO) != 0;
   out << (to_terminal ? journal::without_markdown(report) : report);
   out.flush();

@@ -10,6 +10,8 @@
 
 #include "daemon/app/commands/scope_table.hpp"
 #include "daemon/app/commands/text_table.hpp"
+#include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/consumers.hpp"
@@ -20,7 +22,6 @@
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/model/wires.hpp"
 #include "daemon/history/journal/details.hpp"
-#include "daemon/history/journal/watch.hpp"
 
 namespace qw {
 namespace {
@@ -70,10 +71,12 @@ struct Member {
   bool many_scopes = false;  ///< it has a role in each of several
 };
 
+using MembersInOrder = std::map<std::string, Member, NumericLess>;
+
 /// By name; later looks replace earlier ones, and what a member says of itself goes before what others say of
 /// it.
-std::map<std::string, Member> members_of(const Facts& facts) {
-  std::map<std::string, Member> members;
+MembersInOrder members_of(const Facts& facts) {
+  MembersInOrder members;
   for (const auto& one : facts.unanswered) members[one.member].unanswered = &one;
   for (const auto& claim : facts.claims) {
     auto& member = members[claim.member];
@@ -127,16 +130,16 @@ class Printer {
   Printer(const Round& round, bool color, std::vector<std::string>& notes)
       : round_(round), color_(color), judged_(round), members_(members_of(*round.facts)), notes_(notes) {}
 
-  std::string print() {
+  std::string print(const std::vector<journal::Condition>& conditions) {
     std::string out =
         fmt::format("{} {}   {}, took {}\n", round_.target.system, shown(round_.target.name),
                     exact_time(round_.at), small_time(seconds(round_.finished - round_.started)));
     if (!round_.success) {
       out += fmt::format("  {}\n", paint("PROBE FAILED", Tone::bad, color_));
-      out += fmt::format("  {}\n", sanitize(round_.reason, 500));
+      out += fmt::format("  {}\n", shorten(round_.reason, 500));
     } else {
       out += leader_line();
-      out += findings();
+      out += findings(conditions);
       out += write_check_line();
     }
     if (!members_.empty()) out += member_table();
@@ -144,7 +147,7 @@ class Printer {
     out += wire_table();
     out += consumer_table();
     for (const auto& [subject, text] : journal::details_of(round_))
-      out += fmt::format("  {}: {}\n", subject, sanitize(text, 500));
+      out += fmt::format("  {}: {}\n", subject, shorten(text, 500));
     return out;
   }
 
@@ -174,11 +177,9 @@ class Printer {
   }
 
   /// What is wrong, in the words of the status page, but for what other lines and tables say.
-  std::string findings() {
+  std::string findings(const std::vector<journal::Condition>& conditions) {
     std::string out;
-    journal::Watch watch;
-    watch.on_round(round_);
-    for (const auto& condition : watch.conditions()) {
+    for (const auto& condition : conditions) {
       using journal::Kind;
       if (condition.kind == Kind::consumer || condition.kind == Kind::round_trip) continue;
       constexpr std::string_view kElsewhere[] = {"member_silent", "no_leader", "lost", "at_risk"};
@@ -237,7 +238,7 @@ class Printer {
     for (const auto& [name, member] : members_) {
       if (!member.unanswered) continue;
       out += fmt::format("  {}: probe {}failed: {}\n", paint(shown(name), Tone::bad, color_),
-                         member.answered ? "partly " : "", sanitize(member.unanswered->error.message()));
+                         member.answered ? "partly " : "", shorten(member.unanswered->error.message(), 500));
     }
     return out;
   }
@@ -359,7 +360,10 @@ class Printer {
     return member.answered || !member.unanswered ? Cell(kNone, Tone::faint) : Cell(kUnknown, Tone::bad);
   }
 
-  static Cell follows_cell(const Member& member) {
+  Cell follows_cell(const Member& member) const {
+    if (member.position && member.position->role == Role::replica &&
+        members_.contains(member.position->source))
+      return shown(member.position->source);
     if (!member.claim || !member.claim->follows) return missing(member);
     return shown(*member.claim->follows);
   }
@@ -377,7 +381,7 @@ class Printer {
     if (member.position && member.position->role == Role::leader) return {kNone, Tone::faint};
     std::string out;
     if (const auto bytes = judged_.find(metric::kReplicationLagBytes, "member", name))
-      out = count(*bytes) + " B";
+      out = print_bytes(*bytes);
     if (const auto entries = judged_.find(metric::kReplicationLagEntries, "member", name))
       out = count(*entries) + " entries";
     if (const auto lag = judged_.find(metric::kReplicationLagSeconds, "member", name); lag && !out.empty()) {
@@ -468,15 +472,16 @@ class Printer {
   const Round& round_;
   bool color_;
   Judged judged_;
-  std::map<std::string, Member> members_;
+  MembersInOrder members_;
   std::size_t claimants_ = 0;
   std::vector<std::string>& notes_;
 };
 
 }  // namespace
 
-std::string print_round(const Round& round, bool color, std::vector<std::string>& notes) {
-  return Printer(round, color, notes).print();
+std::string print_round(const Round& round, const std::vector<journal::Condition>& conditions, bool color,
+                        std::vector<std::string>& notes) {
+  return Printer(round, color, notes).print(conditions);
 }
 
 std::string print_notes(const std::vector<std::string>& notes, bool color) {

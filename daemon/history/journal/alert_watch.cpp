@@ -5,6 +5,8 @@
 #include <functional>
 #include <string_view>
 
+#include "daemon/alerting/rules/links.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/findings.hpp"
@@ -42,16 +44,19 @@ TargetId target_of(const ActiveAlert& alert) {
 Evidence evidence_of(const ActiveAlert& alert) {
   Evidence out{{"alertname", std::string(alert.labels.get("alertname"))},
                {"value", print_number(alert.value)}};
-  for (const auto* annotation : {"description", "first_step", "runbook_url"}) {
+  for (const auto* annotation : {"description", "first_step", "runbook_url", "cause"}) {
     const auto text = alert.annotations.get(annotation);
     if (!text.empty()) out.emplace_back(annotation, text);
   }
+  if (alert.fired_at)
+    out.emplace_back(
+        "link", rules::incident_of_alert(alert.labels, WallTime(std::chrono::milliseconds(*alert.fired_at))));
   return out;
 }
 
 std::string summary_of(const ActiveAlert& alert) {
   const auto text = alert.annotations.get("summary");
-  return text.empty() ? "" : ": " + sanitize(text, kMaxText / 2);
+  return text.empty() ? "" : ": " + shorten(text, kMaxText / 2);
 }
 
 /// The events of one look.
@@ -85,6 +90,12 @@ class Tell {
       if (entry.alert->state == AlertState::firing) follow_value(*entry.alert);
     }
   }
+  void repeat_firing(const rules::AlertStates& states) {
+    for (const auto& entry : states.all()) {
+      if (entry.alert->state == AlertState::firing && updates_.size() < AlertWatch::kMostEvents)
+        add_update(*entry.alert, "restored");
+    }
+  }
   bool has_deferred_update() const { return has_deferred_update_; }
   std::vector<Event> take() {
     events_.insert(events_.end(), updates_.begin(), updates_.end());
@@ -99,11 +110,7 @@ class Tell {
     const bool was_unknown = old && old->unknown_since && before != AlertState::inactive;
     const bool is_unknown = fresh && fresh->unknown_since && now != AlertState::inactive;
     const auto& alert = fresh ? *fresh : *old;
-    if (now == AlertState::firing) {
-      follow_value(alert);
-    } else if (before == AlertState::firing) {
-      journaled_.erase(hash_of(alert.labels));
-    }
+    if (now == AlertState::firing) follow_value(alert);
     if (before == now && was_unknown == is_unknown) return;
     const auto summary = events_.size() < AlertWatch::kMostEvents ? summary_of(alert) : "";
     if (was_unknown && !is_unknown)
@@ -127,7 +134,15 @@ class Tell {
 
   void tell(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,
             std::string text) {
-    if (events_.size() >= AlertWatch::kMostEvents) {
+    bool is_left_out = events_.size() >= AlertWatch::kMostEvents;
+    if (what == kFiring && change == Change::began) {
+      journaled_[hash_of(alert.labels)].is_left_out = is_left_out;
+    } else if (what == kFiring) {
+      // An incident stays open until the journal has the end of each of its alerts.
+      const auto began = journaled_.extract(hash_of(alert.labels));
+      is_left_out = is_left_out && began && began.mapped().is_left_out;
+    }
+    if (is_left_out) {
       ++left_out_;
       return;
     }
@@ -136,10 +151,11 @@ class Tell {
 
   /// The report quotes a firing alert's first step, and its description, which usually contains its value.
   void follow_value(const ActiveAlert& alert) {
+    constexpr std::hash<std::string_view> kHash;
     AlertWatch::Journaled now{
         .value = alert.value,
         .at = at_,
-        .first_step = std::hash<std::string_view>()(alert.annotations.get("first_step"))};
+        .first_step = kHash(alert.annotations.get("first_step")) + kHash(alert.annotations.get("cause"))};
     auto& last = journaled_.try_emplace(hash_of(alert.labels), now).first->second;
     const bool has_new_step = last.first_step != now.first_step;
     if (!has_new_step && !needs_update(last.value, now.value, Nanoseconds::max())) return;
@@ -151,10 +167,15 @@ class Tell {
       has_deferred_update_ = true;
       return;
     }
+    now.is_left_out = last.is_left_out;
     last = now;
+    add_update(alert, has_new_step ? "advice" : "grown");
+  }
+
+  void add_update(const ActiveAlert& alert, std::string_view reason) {
     updates_.push_back(as_update(
         event_of(alert, kFiring, Change::happened, severity_of(alert.labels), "firing" + summary_of(alert)),
-        has_new_step ? "advice" : "grown"));
+        reason));
   }
 
   Event event_of(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,
@@ -205,6 +226,12 @@ AlertWatch::All AlertWatch::read(const rules::RuleEngine& engine) {
     }
   }
   return out;
+}
+
+std::vector<Event> AlertWatch::repeat_firing(const rules::RuleEngine& engine, WallTime at) {
+  Tell tell(engine, at, left_out_, journaled_);
+  for (const auto& [key, states] : known_) tell.repeat_firing(*states);
+  return tell.take();
 }
 
 std::vector<Event> AlertWatch::on_cycle(const rules::RuleEngine& engine, WallTime at) {

@@ -24,6 +24,8 @@ class AlertWatch {
 
   /// The alerts of an earlier run, as the rules have restored them: no changes.
   void restored(const rules::RuleEngine& engine) { known_ = read(engine); }
+  /// An update for each restored alert. Its link has changed if the clock was stepped since it fired.
+  std::vector<Event> repeat_firing(const rules::RuleEngine& engine, WallTime at);
   std::vector<Event> on_cycle(const rules::RuleEngine& engine, WallTime at);
 
   /// An alert and a state that it is in: target, subject and "firing", "pending" or "unknown".
@@ -35,8 +37,9 @@ class AlertWatch {
   struct Journaled {
     double value = 0;
     WallTime at;
-    std::size_t first_step = 0;  ///< its hash
+    std::size_t first_step = 0;  ///< its hash, with that of the cause
     unsigned step_changes = 0;
+    bool is_left_out = false;  ///< the journal does not have its beginning
   };
   /// By a hash of the labels.
   using JournaledAlerts = std::unordered_map<std::uint64_t, Journaled>;

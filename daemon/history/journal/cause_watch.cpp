@@ -11,7 +11,6 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/open_events.hpp"
-#include "daemon/history/journal/overview.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/journal/updates.hpp"
 
@@ -21,7 +20,7 @@ namespace {
 /// A diagnosis that keeps changing must not fill the journal.
 constexpr unsigned kMaxCauseUpdates = 8;
 /// Limits on repeated evidence, so that all of it fits into kMaxEvidence.
-constexpr std::size_t kMaxTargetLines = 4, kMaxObserved = 6, kMaxAffected = 8;
+constexpr std::size_t kMaxTargetLines = 4, kMaxObserved = 5, kMaxAffected = 8;
 
 std::string subject_of_cause(const causes::Cause& cause) {
   if (!cause.member.empty()) return cause.member;
@@ -55,7 +54,9 @@ Event event_of_cause(const causes::Cause& cause, WallTime at) {
               .evidence = {{"since", print_timestamp(cause.since)}}};
   if (!cause.host.empty()) event.evidence.emplace_back("host", cause.host);
   if (!cause.peer.empty()) event.evidence.emplace_back("peer", cause.peer);
-  event.evidence.emplace_back("incident", cause.incident);
+  event.evidence.emplace_back(kFaultEvidence, cause.incident);
+  if (std::ranges::any_of(cause.affected, &causes::Affected::can_damage))
+    event.evidence.emplace_back("can_damage", "1");
   event.evidence.emplace_back("episode", std::to_string(cause.episodes));
   add_cause_targets(cause, event);
   for (const auto& observation : cause.evidence | std::views::take(kMaxObserved))
@@ -75,12 +76,43 @@ bool differs_in(const Event& event, const Event& other, std::string_view evidenc
 
 }  // namespace
 
+WallTime start_of(const Event& cause) {
+  return std::min(cause.at, parse_timestamp(evidence_named(cause, "since")).value_or(cause.at));
+}
+
+std::vector<TargetId> targets_of_cause(const Event& cause) {
+  std::vector<TargetId> out;
+  for (const auto& [fact, value] : cause.evidence) {
+    if (fact != "targets") continue;
+    for (const auto part : split(value, ',')) {
+      const auto target = trim(part);
+      if (const auto slash = target.find('/'); slash != std::string_view::npos)
+        out.push_back(
+            {.system = std::string(target.substr(0, slash)), .name = std::string(target.substr(slash + 1))});
+    }
+  }
+  return out;
+}
+
+std::string_view members_of_cause(const Event& cause, const TargetId& target) {
+  const auto prefix = fmt::format("{}/{}: ", target.system, target.name);
+  for (const auto& [fact, value] : cause.evidence) {
+    if (fact == "members" && value.starts_with(prefix)) return std::string_view(value).substr(prefix.size());
+  }
+  return {};
+}
+
+std::string_view fault_of(const Event& cause) {
+  const auto id = evidence_named(cause, kFaultEvidence);
+  return id.empty() ? evidence_named(cause, "incident") : id;
+}
+
 std::optional<Event> CauseWatch::Open::observe(Event now) {
   found = true;
   targets = targets_of_cause(now);
   now.severity = std::max(now.severity, journaled.severity);
   // The next run continues the incident from the journal, so these changes are always written.
-  const bool is_due = now.severity > journaled.severity || differs_in(now, journaled, "incident") ||
+  const bool is_due = now.severity > journaled.severity || fault_of(now) != fault_of(journaled) ||
                       differs_in(now, journaled, "episode");
   withheld.reset();
   if (!is_due && now.text == journaled.text && targets == targets_of_cause(journaled)) return std::nullopt;
@@ -155,7 +187,7 @@ std::vector<causes::PastEpisode> past_episodes(const std::vector<Event>& recent,
                                                const std::vector<Event>& open, WallTime started) {
   std::vector<causes::PastEpisode> out;
   const auto add = [&out](const Event& began, std::optional<WallTime> ended) {
-    const auto id = evidence_named(began, "incident");
+    const auto id = fault_of(began);
     constexpr std::uint64_t kMaxEpisodes = 1'000'000;
     const auto episodes = std::min(parse_uint64(evidence_named(began, "episode")).value_or(1), kMaxEpisodes);
     if (!id.empty())

@@ -39,6 +39,16 @@ class CauseWatch {
   std::map<std::pair<std::string, std::string>, Open> open_;  ///< by `what` and subject
 };
 
+/// When the evidence for an event of Kind::cause was first seen. For other events, their time.
+WallTime start_of(const Event& cause);
+/// The targets that an event of Kind::cause lists.
+std::vector<TargetId> targets_of_cause(const Event& cause);
+/// The members at fault as a list for people; empty if the event does not have them.
+std::string_view members_of_cause(const Event& cause, const TargetId& target);
+/// The ID that the episodes of a cause share. 0.3.0 stored it as "incident", and earlier releases had none.
+std::string_view fault_of(const Event& cause);
+inline constexpr std::string_view kFaultEvidence = "fault";
+
 /// The episodes that began before `started`, in order of time. `open` has those that have not ended.
 std::vector<causes::PastEpisode> past_episodes(const std::vector<Event>& recent,
                                                const std::vector<Event>& open, WallTime started);

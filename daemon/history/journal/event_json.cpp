@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -47,11 +48,12 @@ void make_safe(Event& event) {
   safe(event.target.name, kMaxName);
   safe(event.subject, kMaxSubject);
   safe(event.what, kMaxWhat);
-  safe(event.text, kMaxText);
+  event.text = shorten(event.text, kMaxText);
   if (event.evidence.size() > kMaxEvidence) event.evidence.resize(kMaxEvidence);
   for (auto& [fact, value] : event.evidence) {
     safe(fact, kMaxEvidenceText);
-    safe(value, kMaxEvidenceText);
+    const bool is_sentence = fact == "description" || fact == "first_step" || fact == "cause";
+    value = shorten(value, is_sentence ? kMaxText : kMaxEvidenceText);
   }
 }
 

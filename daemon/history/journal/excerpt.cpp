@@ -8,7 +8,8 @@ namespace qw::journal {
 
 bool is_redundant_evidence(std::string_view fact) {
   static constexpr std::string_view kFacts[] = {"lasted_seconds", "description", "runbook_url", "alertname",
-                                                "reason",         "first_step",  "members"};
+                                                "reason",         "first_step",  "members",     "link",
+                                                "fault",          "can_damage",  "cause"};
   return std::ranges::find(kFacts, fact) != std::end(kFacts);
 }
 

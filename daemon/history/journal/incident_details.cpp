@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <ranges>
+#include <set>
 #include <tuple>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
-#include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/journal_files.hpp"
 #include "daemon/history/journal/journal_search.hpp"
-#include "daemon/history/journal/overview.hpp"
 #include "daemon/history/journal/updates.hpp"
 
 namespace qw::journal {
@@ -38,7 +37,10 @@ Result<void> read_all_events(const std::string& folder, std::span<const Event> r
     });
     if (!read) return std::unexpected(read.error());
   }
-  for (auto entry = unwritten.lower_bound(from); entry != unwritten.end(); ++entry) take(*entry->second);
+  std::set<const Event*> rest;  // in the order of `recent`
+  for (auto entry = unwritten.lower_bound(from); entry != unwritten.end(); ++entry)
+    rest.insert(entry->second);
+  for (const auto* event : rest) take(*event);
   return {};
 }
 
@@ -48,11 +50,15 @@ class IncidentEvents {
   explicit IncidentEvents(IncidentDetails& details) : details_(details) {}
 
   void take(const Event& event) {
-    if (!is_related(event)) return;
+    const auto* incident = index_.take(event);
     const Key key{event.target, event.kind, event.what, event.subject};
     const auto open = open_.find(key);
     if (open != open_.end()) return follow(event, open);
-    if (event.change == Change::ended || is_update(event) || !is_in_period(event.at)) return;
+    if (event.change == Change::ended || is_update(event)) return;
+    const auto& record = details_.record;
+    if (incident == nullptr ? !is_context(event)
+                            : incident->id != record.id && !record.merged_ids.contains(incident->id))
+      return;
     if (selected_ == kMaxIncidentEvents) {
       details_.truncated = true;
       return;
@@ -81,33 +87,16 @@ class IncidentEvents {
     }
   }
 
-  bool is_in_period(WallTime at) const {
+  /// Hints, planned elections and events of the daemon belong to no incident, but help to understand one.
+  bool is_context(const Event& event) const {
     const auto& record = details_.record;
-    return at >= record.since - kBefore && at <= record.ended().value_or(at) + kBefore;
-  }
-
-  bool is_related(const Event& event) const {
-    const auto& record = details_.record;
-    const auto is_affected = [&record](const TargetId& target) {
-      return std::ranges::binary_search(record.targets, target);
-    };
-    if (!event.target.name.empty()) return event.what != "pending" && is_affected(event.target);
-    if (event.kind == Kind::daemon) return true;
-    if (event.kind == Kind::delivery) return event.what != "acknowledged";
-    // The end of a cause lists no targets. take() drops it unless the beginning was selected.
-    if (event.kind == Kind::cause)
-      return event.change == Change::ended || std::ranges::any_of(targets_of_cause(event), is_affected);
-    const auto& headline = record.headline;
-    if (event.what != "firing") return false;
-    if (!record.has_cause())
-      return evidence_named(event, "alertname") == evidence_named(headline, "alertname") &&
-             label_of_alert(event, "host") == label_of_alert(headline, "host");
-    const auto host = label_of_alert(event, "host");
-    if (host.empty()) return label_of_alert(event, "cause") == headline.what;
-    return host == evidence_named(headline, "host") || host == evidence_named(headline, "peer");
+    if (event.at < record.since - kToldLate || event.at > record.ended.value_or(event.at)) return false;
+    if (event.what == "pending" || event.what == "acknowledged" || event.what == "slow_self") return false;
+    return event.target.name.empty() || std::ranges::binary_search(record.targets, event.target);
   }
 
   IncidentDetails& details_;
+  IncidentIndex index_;
   Open open_;
   std::size_t selected_ = 0;
 };
@@ -120,17 +109,17 @@ Result<FoundIncidents> read_incidents(const std::string& folder, std::span<const
   auto read = read_all_events(folder, recent, [&index](const Event& event) { index.take(event); });
   if (!read) return std::unexpected(read.error());
   FoundIncidents out;
-  auto record = index.find(id);
-  if (!record) {
-    out.latest = index.list(kMaxIncidentsListed);
+  const auto* record = index.find(id);
+  if (record == nullptr) {
+    for (const auto* listed : index.list() | std::views::take(kMaxIncidentsListed))
+      out.latest.push_back(*listed);
     return out;
   }
   // A second pass keeps memory use independent of the size of the journal.
-  auto& details = out.wanted.emplace(IncidentDetails{.record = std::move(*record)});
+  auto& details = out.wanted.emplace(IncidentDetails{.record = *record});
   IncidentEvents selection(details);
   read = read_all_events(folder, recent, [&selection](const Event& event) { selection.take(event); });
   if (!read) return std::unexpected(read.error());
-  sort_stably(details.events, &Event::at);
   return out;
 }
 

@@ -12,7 +12,7 @@ namespace qw::journal {
 
 struct IncidentDetails {
   IncidentRecord record;
-  /// What began on the affected targets around the incident, with its updates and its end, in order of time.
+  /// Its problems, alerts and causes with their updates and ends, and hints from that time, in journal order.
   std::vector<Event> events = {};
   bool truncated = false;  ///< later events were left out
 };

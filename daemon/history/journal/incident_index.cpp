@@ -4,65 +4,85 @@
 
 #include <algorithm>
 #include <ranges>
-#include <utility>
+#include <set>
 
 #include "daemon/alerting/causes/incidents.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/open_events.hpp"
-#include "daemon/history/journal/overview.hpp"
 
 namespace qw::journal {
 namespace {
 
-constexpr std::size_t kMaxEpisodesKept = 100;
-/// Alerts name a cause for this long after it has ended.
-constexpr Nanoseconds kCauseLingers = std::chrono::minutes(2);
-/// The first symptom and the first evidence of its cause can come from different probe rounds.
-constexpr Nanoseconds kEvidenceLags = std::chrono::seconds(30);
-/// The time in an alert's ID differs from that of its event by an evaluation, or by a step of the clock.
-constexpr Nanoseconds kAlertTimeSlack = std::chrono::minutes(5);
+constexpr std::size_t kMaxEpisodesKept = 100, kMaxOngoing = 6, kMaxCauses = 4, kMaxLinks = 2000;
+/// One symptom follows another within a few probe rounds.
+constexpr Nanoseconds kNextSymptom = std::chrono::seconds(15);
+/// Most symptoms of a fault appear within this time from its start.
+constexpr Nanoseconds kOnset = std::chrono::minutes(1);
+/// A warning usually fires 5 minutes after its problem began.
+constexpr Nanoseconds kAlertWait = std::chrono::minutes(6);
+constexpr std::string_view kClusterTopic = "cluster", kClockTopic = "clock", kLatencyTopic = "latency";
 
-bool starts_problem(const Event& event) {
-  if (event.change == Change::ended) return false;
-  if (event.kind == Kind::alert) return event.what == "firing" && event.change == Change::began;
-  return event.kind != Kind::daemon && event.kind != Kind::delivery && event.severity > Severity::info;
+/// Problems in different topics rarely have the same cause, even on one target.
+std::string_view topic_of(const Event& event) {
+  const auto alert = evidence_named(event, "alertname");
+  if (event.severity == Severity::info || event.what == "incomplete") return "notice";
+  if (event.kind == Kind::consumer || !label_of_alert(event, "topic").empty() ||
+      !label_of_alert(event, "consumer_group").empty())
+    return "consumers";
+  if (event.kind == Kind::clock || event.what == "clock_skewed" || alert.contains("Clock"))
+    return kClockTopic;
+  return event.what.starts_with("slow_") || alert.contains("RoundTrip") ? kLatencyTopic : kClusterTopic;
 }
 
-/// Alerts without a target are kept apart by their host and cause, or else by their name.
-std::string subject_of_series(const Event& event) {
-  if (!event.target.name.empty()) return fmt::format("target {} {}", event.target.system, event.target.name);
-  return fmt::format("host {} {} {}", label_of_alert(event, "host"), label_of_alert(event, "peer"),
-                     evidence_named(event, "alertname"));
+std::string_view first_word(std::string_view text) {
+  return text.substr(0, text.find(' '));
 }
 
-std::string hash_of_alert(const Event& event) {
-  const auto id = rules::incident_of_alert(evidence_named(event, "alertname"), event.target.system,
-                                           event.target.name, label_of_alert(event, "host"), event.at);
-  return std::string(causes::subject_of_incident(id));
-}
-
-/// Releases up to 0.2.0 wrote no ID.
-std::string id_of_cause(const Event& event) {
-  const auto id = evidence_named(event, "incident");
-  return id.empty() ? causes::make_incident_id(start_of(event), event.what + " " + event.subject)
-                    : std::string(id);
-}
-
-void add_episode_of(const Event& cause, std::vector<Episode>& episodes) {
-  constexpr std::uint64_t kHighest = 1'000'000;
-  const auto number =
-      static_cast<unsigned>(std::min(parse_uint64(evidence_named(cause, "episode")).value_or(1), kHighest));
-  if (!episodes.empty() && episodes.back().number >= number) {
-    episodes.back().ended.reset();
-    return;
+/// The member, consumer group or scope that an event is about; empty for the whole target.
+std::string_view part_of(const Event& event) {
+  if (event.kind != Kind::alert) return first_word(event.subject);
+  for (const auto* label : {"member", "consumer_group", "topic", "scope"}) {
+    if (const auto value = label_of_alert(event, label); !value.empty()) return value;
   }
-  // The cause of a flapping fault lasts between its episodes.
-  if (!episodes.empty() && !episodes.back().ended) episodes.back().ended = start_of(cause);
-  if (episodes.size() == kMaxEpisodesKept) episodes.erase(episodes.begin());
-  episodes.push_back({.number = number, .since = start_of(cause)});
+  return {};
+}
+
+/// At equal severity and impact, a lasting condition says more than an alert, and an alert more than a cause.
+auto rank_of(const Event& event) {
+  // An outage that ended within the failover time says less than the dead member behind it.
+  const auto impact = event.severity == Severity::critical ? impact_of(event) : health::Impact::degraded;
+  return std::tuple(event.kind != Kind::cause, event.severity, impact, event.kind == Kind::split_brain,
+                    event.what == "member_silent", event.change == Change::began, event.kind != Kind::alert);
+}
+
+/// The ID of an incident that begins with this event. Links of 0.3.0 depend on it.
+std::string id_from(const Event& event, std::string_view suffix = "") {
+  auto subject = fmt::format("target {} {}", event.target.system, event.target.name);
+  if (event.kind == Kind::cause) {
+    subject = event.what + " " + event.subject;
+  } else if (event.target.name.empty()) {
+    subject = fmt::format("host {} {} {}", label_of_alert(event, "host"), label_of_alert(event, "peer"),
+                          evidence_named(event, "alertname"));
+  }
+  return causes::make_incident_id(start_of(event), subject.append(suffix));
+}
+
+/// The ID in the `incident_url` of an alert. Releases up to 0.3.0 did not store it.
+std::string link_of(const Event& alert) {
+  if (const auto link = evidence_named(alert, "link"); !link.empty()) return std::string(link);
+  return rules::incident_of_alert(evidence_named(alert, "alertname"), alert.target.system, alert.target.name,
+                                  label_of_alert(alert, "host"), alert.at);
+}
+
+std::optional<WallTime> time_in(std::string_view id) {
+  constexpr std::uint64_t kLatestSecond = 7'000'000'000;
+  const auto second = parse_uint64(id.substr(0, id.find('-')));
+  if (!second || *second > kLatestSecond) return std::nullopt;
+  return WallTime(std::chrono::seconds(static_cast<std::int64_t>(*second)));
 }
 
 /// Whether `alert`, which has no target, reports this cause.
@@ -74,205 +94,370 @@ bool reports_cause(const Event& alert, const Event& cause) {
   const auto is_end = [&cause](std::string_view end) {
     return end == evidence_named(cause, "host") || end == evidence_named(cause, "peer");
   };
-  return is_end(host) && is_end(label_of_alert(alert, "peer"));
+  return topic_of(alert) == topic_of(cause) && (kind == "disk_fault") == (cause.what == "disk_fault") &&
+         is_end(host) && is_end(label_of_alert(alert, "peer"));
 }
 
-/// Severity decides, and of equally severe problems a split brain says the most.
-auto rank_of_headline(const Event& event) {
-  return std::pair(event.severity, event.kind == Kind::split_brain);
+/// Whether a recent cause can account for a new problem. Another unreachable member is a fault of its own.
+bool accounts_for(const AttachedCause& cause, const Event& problem) {
+  if (cause.ended || problem.at - cause.since > kAlertWait || problem.what == "member_silent") return false;
+  return problem.severity < Severity::critical || !evidence_named(cause.diagnosis, "can_damage").empty();
 }
 
 }  // namespace
 
-std::string_view IncidentRecord::members_of(const TargetId& target) const {
-  const auto prefix = fmt::format("{}/{}: ", target.system, target.name);
-  for (const auto& [fact, value] : headline.evidence) {
-    if (fact == "members" && value.starts_with(prefix)) return std::string_view(value).substr(prefix.size());
-  }
-  return {};
-}
+struct IncidentIndex::Entry {
+  IncidentRecord record;
+  std::size_t number = 0;
+  std::size_t problems = 0, alerts = 0;  ///< that are open; causes count as problems
+  WallTime changed = {};
+  std::set<std::string, std::less<>> links = {};  ///< other IDs that lead to it
+  EntryPtr merged_into = nullptr;
 
-std::string_view label_of_alert(const Event& event, std::string_view label) {
-  const auto prefix = fmt::format(" {}=", label);
-  const auto at = event.subject.find(prefix);
-  if (at == std::string::npos) return {};
-  const auto rest = std::string_view(event.subject).substr(at + prefix.size());
-  return rest.substr(0, rest.find(' '));
-}
+  bool is_open() const { return problems + alerts > 0; }
 
-void IncidentIndex::take(const Event& event) {
-  first_event_ = std::min(first_event_, event.at);
-  if (event.change != Change::ended && event.kind != Kind::cause && !starts_problem(event)) return;
-  const Key key{event.target, event.kind, event.what, event.subject};
-  if (event.change == Change::ended) {
-    close(key, event.at);
-  } else if (event.kind == Kind::cause) {
-    take_cause(event, key);
-  } else {
-    take_problem(event, key);
-  }
-}
-
-std::size_t IncidentIndex::add(Entries& entries, IncidentRecord record) {
-  if (entries.size() >= kMaxEntries) {
-    const auto ended =
-        std::ranges::find_if(entries, [](const auto& entry) { return entry.second.open == 0; });
-    entries.erase(ended == entries.end() ? entries.begin() : ended);
-  }
-  if (latest_.size() >= 4 * kMaxEntries)
-    std::erase_if(latest_, [this](const auto& entry) {
-      return !causes_.contains(entry.second) && !series_.contains(entry.second);
-    });
-  entries.emplace(++added_, Entry{.record = std::move(record)});
-  return added_;
-}
-
-void IncidentIndex::close(const Key& key, WallTime at) {
-  const auto open = open_.extract(key);
-  if (!open) return;
-  auto& entries = std::get<Kind>(key) == Kind::cause ? causes_ : series_;
-  const auto found = entries.find(open.mapped());
-  if (found == entries.end()) return;
-  auto& entry = found->second;
-  entry.last_change = std::max(entry.last_change, at);
-  if (--entry.open == 0) entry.record.episodes.back().ended = entry.last_change;
-}
-
-void IncidentIndex::take_cause(const Event& event, const Key& key) {
-  const auto id = id_of_cause(event);
-  const auto known = latest_.find(id);
-  const auto number = known != latest_.end() && causes_.contains(known->second)
-                          ? known->second
-                          : add(causes_, {.id = id, .headline = event, .since = start_of(event)});
-  latest_[id] = number;
-  // An update changes the ID if the daemon found the cause before it had read its journal.
-  if (const auto open = open_.find(key); open != open_.end() && open->second != number) close(key, event.at);
-  auto& entry = causes_.at(number);
-  if (open_.emplace(key, number).second) ++entry.open;
-  auto& record = entry.record;
-  const auto severity = std::max(record.headline.severity, event.severity);
-  record.headline = event;
-  record.headline.severity = severity;
-  add_episode_of(event, record.episodes);
-  for (auto& target : targets_of_cause(event)) {
+  void add_target(const TargetId& target) {
     const auto place = std::ranges::lower_bound(record.targets, target);
-    if (place == record.targets.end() || *place != target) record.targets.insert(place, std::move(target));
-  }
-}
-
-void IncidentIndex::take_problem(const Event& event, const Key& key) {
-  const auto subject = subject_of_series(event);
-  const auto open = open_.find(key);
-  const auto latest = latest_.find(subject);
-  auto found = series_.find(open != open_.end()       ? open->second
-                            : latest != latest_.end() ? latest->second
-                                                      : 0);
-  const bool is_new = open == open_.end();
-  if (is_new && is_update(event)) return;
-
-  // A standing warning must not join everything that follows it into one incident.
-  if (found == series_.end() || (is_new && event.at - found->second.last_change > kBefore)) {
-    IncidentRecord record{.id = causes::make_incident_id(event.at, subject),
-                          .headline = event,
-                          .episodes = {{.since = event.at, .ended = event.at}},
-                          .since = event.at};
-    if (!event.target.name.empty()) record.targets.push_back(event.target);
-    found = series_.find(add(series_, std::move(record)));
-    latest_[subject] = found->first;
+    if (place == record.targets.end() || *place != target) record.targets.insert(place, target);
   }
 
-  auto& entry = found->second;
-  auto& headline = entry.record.headline;
-  if (rank_of_headline(event) > rank_of_headline(headline) ||
-      (about(event) == about(headline) && event.severity == headline.severity))
-    headline = event;
-  if (!is_new) return;
-
-  entry.last_began = std::max(entry.last_began, event.at);
-  entry.last_change = std::max(entry.last_change, event.at);
-  if (event.change == Change::began && open_.size() < OpenEvents::kMost) {
-    open_.emplace(key, found->first);
-    ++entry.open;
+  void add_alert(const Event& alert) {
+    if (!record.alert || rank_of(alert) > rank_of(*record.alert)) record.alert = alert;
   }
-  entry.record.episodes.back().ended = entry.open > 0 ? std::nullopt : std::optional(entry.last_change);
-  if (event.kind == Kind::alert)
-    entry.alerts.try_emplace(hash_of_alert(event), Period{.first = event.at, .last = event.at})
-        .first->second.last = event.at;
-}
 
-/// The latest cause that affected the target at `at`. A cause that is much older than the problems does not
-/// count.
-const IncidentIndex::Entry* IncidentIndex::cause_of(const Entry& series, WallTime at) const {
-  const auto& problem = series.record.headline;
-  const bool has_target = !problem.target.name.empty();
-  const auto earliest = has_target ? series.record.since - kBefore : WallTime::min();
-  const Entry* best = nullptr;
-  std::pair<bool, WallTime> best_rank;
-  for (const auto& [number, cause] : causes_) {
-    for (const auto& episode : cause.record.episodes) {
-      if (episode.since < earliest || episode.since > at + kEvidenceLags ||
-          episode.ended.value_or(at) < at - kCauseLingers)
-        continue;
-      const bool is_related = has_target ? std::ranges::binary_search(cause.record.targets, problem.target)
-                                         : reports_cause(problem, cause.record.headline);
-      const std::pair rank(cause.record.headline.what == label_of_alert(problem, "cause"), episode.since);
-      if (!is_related || (best != nullptr && rank < best_rank)) continue;
-      best = &cause;
-      best_rank = rank;
+  /// Problems and alerts have separate limits, because the alerts have the first steps.
+  void add_ongoing(Event event) {
+    auto& all = record.ongoing;
+    const bool is_alert = event.kind == Kind::alert;
+    const bool is_headline = about(event) == about(is_alert && record.alert ? *record.alert : record.worst);
+    const auto rank = rank_of(event);
+    const auto place = std::ranges::find_if(all, [&](const Event& other) {
+      return is_headline ? rank_of(other) <= rank : rank_of(other) < rank;
+    });
+    all.insert(place, std::move(event));
+    std::size_t kept = 0;
+    std::erase_if(all, [&](const Event& other) {
+      return (other.kind == Kind::alert) == is_alert && ++kept > kMaxOngoing;
+    });
+  }
+
+  void add_episode(WallTime start) {
+    auto& starts = record.episode_starts;
+    if (start - starts.back() < kNextSymptom) return;
+    if (starts.size() == kMaxEpisodesKept) starts.erase(starts.begin());
+    starts.push_back(start);
+    ++record.episodes;
+  }
+
+  /// Takes the latest words and figures of a problem or an alert.
+  void observe_problem(Event event, bool lasts) {
+    if (lasts) event.change = Change::began;
+    auto& worst = record.worst;
+    if (rank_of(event) > rank_of(worst) || (about(event) == about(worst) && rank_of(event) == rank_of(worst)))
+      worst = event;
+    if (!event.target.name.empty()) add_target(event.target);
+    if (links.size() < kMaxLinks / 10 && !is_update(event)) links.insert(id_from(event));
+    if (event.kind == Kind::alert) {
+      add_alert(event);
+      if (links.size() < kMaxLinks) links.insert(link_of(event));
+      if (const auto cause = trim(evidence_named(event, "cause")); !cause.empty())
+        record.cause_in_alert = cause;
+    }
+    if (!lasts) return;
+    const auto known = std::ranges::find(record.ongoing, about(event), about);
+    if (known != record.ongoing.end()) record.ongoing.erase(known);
+    add_ongoing(std::move(event));
+  }
+
+  void observe_cause(const Event& event) {
+    const auto known = std::ranges::find(record.causes, about(event),
+                                         [](const AttachedCause& cause) { return about(cause.diagnosis); });
+    if (known == record.causes.end()) {
+      record.causes.push_back({.diagnosis = event, .since = start_of(event)});
+    } else {
+      if (evidence_named(event, "episode") != evidence_named(known->diagnosis, "episode"))
+        add_episode(start_of(event));
+      *known = {.diagnosis = event, .since = known->since};
+    }
+    for (const auto& target : targets_of_cause(event)) add_target(target);
+    const auto fault = fault_of(event).empty() ? id_from(event) : std::string(fault_of(event));
+    const bool is_first = links.insert(fault).second && record.causes.size() == 1;
+    // Up to 0.3.0, an incident had the ID and the start of its cause.
+    if (is_first && evidence_named(event, kFaultEvidence).empty()) {
+      record.merged_ids.insert(std::exchange(record.id, fault));
+      record.since = start_of(event);
     }
   }
-  return best;
+
+  void observe_end(const Event& end) {
+    std::erase_if(record.ongoing, [&end](const Event& event) { return about(event) == about(end); });
+    for (auto& cause : record.causes) {
+      if (about(cause.diagnosis) == about(end)) cause.ended = end.at;
+    }
+  }
+
+  /// Restores the order and the limits of the record after a change.
+  const IncidentRecord* settle(WallTime at) {
+    changed = std::max(changed, at);
+    record.ended = is_open() ? std::nullopt : std::optional(changed);
+    if (record.ended) record.ongoing.shrink_to_fit();
+    sort_stably(record.causes, [](const AttachedCause& cause) {
+      return cause.ended ? cause.since - *cause.ended : Nanoseconds::min();
+    });
+    record.causes.resize(std::min(record.causes.size(), kMaxCauses));
+    return &record;
+  }
+};
+
+IncidentIndex::EntryPtr IncidentIndex::current(EntryPtr entry) {
+  while (entry && entry->merged_into) entry = EntryPtr(entry->merged_into);
+  return entry;
 }
 
-std::vector<IncidentRecord> IncidentIndex::list(std::size_t most) const {
-  std::vector<const Entry*> all;
-  for (const auto* entries : {&series_, &causes_}) {
-    for (const auto& [number, entry] : *entries) all.push_back(&entry);
+const IncidentRecord* IncidentIndex::take(const Event& event) {
+  first_event_ = std::min(first_event_, event.at);
+  const bool is_alert = event.kind == Kind::alert;
+  // The daemon's own CPU load is no fault of the target.
+  if (event.kind == Kind::daemon || event.kind == Kind::delivery || event.what == "slow_self" ||
+      (is_alert && event.what != "firing"))
+    return nullptr;
+  auto& target = targets_[event.target];
+  auto& all_open = is_alert ? target.alerts : target.problems;
+  const Key key{event.kind, event.what, event.subject};
+  auto open = all_open.find(key);
+  if (open == all_open.end()) {
+    if (event.change == Change::ended || is_update(event) || open_ >= OpenEvents::kMost) return nullptr;
+    if (event.change == Change::began) {
+      open = all_open.try_emplace(key).first;
+      ++open_;
+    }
   }
-  sort_stably(all, [](const Entry* entry) { return entry->record.since; });
-  std::vector<IncidentRecord> out;
-  for (const auto* entry : all | std::views::reverse) {
-    if (out.size() == most) break;
+  const bool lasts = open != all_open.end();
+  auto entry = lasts ? current(open->second.incident) : nullptr;
+
+  if (event.change == Change::ended) {
+    if (entry && !is_alert) target.latest[open->second.topic] = {.incident = entry, .changed = event.at};
+    all_open.erase(open);
+    --open_;
+    if (!entry) return nullptr;
+    --(is_alert ? entry->alerts : entry->problems);
+    entry->observe_end(event);
+    return entry->settle(event.at);
+  }
+  if (event.severity == Severity::info && !is_alert && event.kind != Kind::cause) return nullptr;
+
+  const bool is_new = entry == nullptr;
+  if (event.kind == Kind::cause) {
+    entry = choose_for_cause(event, entry);
+    entry->observe_cause(event);
+  } else {
+    if (is_new) entry = event.target.name.empty() ? choose_without_target(event) : choose(target, event);
+    const bool is_first = entry == nullptr;
+    if (is_first) entry = create(event);
+    if (is_first || (is_new && !is_alert))
+      target.latest[topic_of(event)] = {.incident = entry, .changed = event.at};
+    if (!entry->is_open() && event.at - entry->changed > kNextSymptom) entry->add_episode(event.at);
+    entry->observe_problem(event, lasts);
+  }
+  if (lasts) {
+    if (is_new) ++(is_alert ? entry->alerts : entry->problems);
+    open->second = {
+        .incident = entry, .topic = topic_of(event), .is_outage = impact_of(event) == health::Impact::outage};
+  }
+  return entry->settle(event.at);
+}
+
+/// Whether something that began at `at` is close enough in time to be part of the latest incident.
+bool IncidentIndex::continues(const Latest& latest, WallTime at) {
+  const auto entry = current(latest.incident);
+  // A change that lies far ahead was made before the clock was set back.
+  if (!entry || latest.changed - at > kAlertWait) return false;
+  return at - latest.changed <= kNextSymptom ||
+         (entry->problems > 0 && at - entry->record.episode_starts.back() <= kOnset);
+}
+
+IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const Event& event) {
+  const auto topic = topic_of(event), part = part_of(event), alert = evidence_named(event, "alertname");
+  std::set<std::string_view> reported;
+  for (const auto& code : health::codes()) {
+    if (!alert.empty() && code.alert == alert) reported.insert(code.what.empty() ? code.name : code.what);
+  }
+  EntryPtr same_alert, same_part, outage;
+  for (const auto& [key, open] : target.problems) {
+    if (!open.incident) continue;
+    const auto& [kind, what, subject] = key;
+    const bool is_same_part = first_word(subject) == part;
+    if (reported.contains(what) && (is_same_part || !same_alert)) same_alert = open.incident;
+    if (is_same_part && open.topic == topic && !part.empty()) same_part = open.incident;
+    if (open.is_outage && open.topic == kClusterTopic) outage = open.incident;
+  }
+  if (same_alert) return current(same_alert);
+  // A member can fail long after a minor problem of that member began.
+  if (same_part && event.what != "member_silent") return current(same_part);
+
+  if (const auto latest = target.latest.find(topic);
+      latest != target.latest.end() && latest->second.incident) {
+    auto entry = current(latest->second.incident);
     const auto& record = entry->record;
-    // A worse problem that joins the series after its cause has ended must not be hidden by that cause.
-    if (record.has_cause() || cause_of(*entry, record.since) == nullptr ||
-        (entry->open > 0 && cause_of(*entry, record.headline.at) == nullptr))
-      out.push_back(record);
+    const auto quiet = std::chrono::abs(event.at - latest->second.changed);
+    const bool is_its_alert = event.kind == Kind::alert && entry->is_open() && quiet <= kAlertWait;
+    const bool recurs = record.causes.empty() && quiet <= kBefore && about(record.worst) == about(event);
+    const auto explains = [&event](const AttachedCause& cause) { return accounts_for(cause, event); };
+    if (continues(latest->second, event.at) || is_its_alert || recurs ||
+        std::ranges::any_of(record.causes, explains))
+      return entry;
   }
+  return topic == kClockTopic || event.severity == Severity::info ? nullptr : current(outage);
+}
+
+IncidentIndex::EntryPtr IncidentIndex::choose_without_target(const Event& alert) const {
+  for (const auto& entry : entries_ | std::views::reverse) {
+    if (!entry->is_open() && std::chrono::abs(alert.at - entry->changed) > kBefore) continue;
+    const auto is_reported = [&alert](const AttachedCause& cause) {
+      return alert.at - cause.ended.value_or(alert.at) <= kOnset && reports_cause(alert, cause.diagnosis);
+    };
+    const auto& record = entry->record;
+    if (record.causes.empty() ? about(record.worst) == about(alert)
+                              : std::ranges::any_of(record.causes, is_reported))
+      return entry;
+  }
+  return nullptr;
+}
+
+/// The diagnosis of an unreachable member can change long after the member failed.
+IncidentIndex::EntryPtr IncidentIndex::of_unreachable_member(const Event& cause) {
+  for (const auto& id : targets_of_cause(cause)) {
+    const auto& problems = targets_[id].problems;
+    for (const auto member : split(members_of_cause(cause, id), ',')) {
+      const auto open = problems.find({Kind::target, "member_silent", std::string(trim(member))});
+      if (open != problems.end()) return current(open->second.incident);
+    }
+  }
+  return nullptr;
+}
+
+/// A cause joins its earlier episodes, and the incidents that began with it on the targets that it affects.
+IncidentIndex::EntryPtr IncidentIndex::choose_for_cause(const Event& cause, EntryPtr known) {
+  const auto is_earlier_episode = [&cause](const AttachedCause& earlier) {
+    return !fault_of(cause).empty() && fault_of(earlier.diagnosis) == fault_of(cause) &&
+           (earlier.diagnosis.what == cause.what ||
+            cause.at - earlier.ended.value_or(cause.at) <= kNextSymptom);
+  };
+  for (const auto& entry : entries_ | std::views::reverse) {
+    if (!known && std::ranges::any_of(entry->record.causes, is_earlier_episode)) known = entry;
+  }
+  // The diagnosis of an old fault can change at any time, and must not claim the problems of that time.
+  const auto start = start_of(cause);
+  if (known && cause.at - start > kAlertWait) return known;
+
+  std::vector<Latest*> affected;
+  for (const auto& id : targets_of_cause(cause)) {
+    auto& latest = targets_[id].latest;
+    affected.push_back(&latest[topic_of(cause)]);
+    if (cause.what == "bad_path") affected.push_back(&latest[kLatencyTopic]);
+  }
+  const auto is_later_fault = [start](const Latest* latest) {
+    const auto entry = current(latest->incident);
+    return entry && entry->record.episode_starts.back() - start > kOnset;
+  };
+  std::erase_if(affected, is_later_fault);
+  for (const auto* latest : affected) {
+    if (continues(*latest, start)) known = merge(known, current(latest->incident));
+  }
+  if (!known) known = of_unreachable_member(cause);
+  if (!known) known = create(cause);
+  for (auto* latest : affected) *latest = {.incident = known, .changed = std::max(latest->changed, start)};
+  return known;
+}
+
+void IncidentIndex::forget_oldest() {
+  const auto oldest = std::ranges::find(entries_, false, &Entry::is_open);
+  if (oldest == entries_.end()) return;
+  for (const auto& target : (*oldest)->record.targets) {
+    for (auto& [topic, latest] : targets_[target].latest) {
+      if (current(latest.incident) == *oldest) latest.incident = nullptr;
+    }
+  }
+  entries_.erase(oldest);
+}
+
+IncidentIndex::EntryPtr IncidentIndex::create(const Event& event) {
+  if (entries_.size() >= capacity_ + open_) forget_oldest();
+  const auto start = start_of(event);
+  IncidentRecord record{.id = id_from(event), .worst = event, .since = start, .episode_starts = {start}};
+  // The alert of a cause decides whether it is critical, because an override can lower its severity.
+  if (event.kind == Kind::cause) record.worst.severity = Severity::warning;
+  if (std::ranges::any_of(entries_,
+                          [&record](const EntryPtr& other) { return other->record.id == record.id; }))
+    record.id = id_from(event, event.what + event.subject);
+  return entries_.emplace_back(
+      std::make_shared<Entry>(Entry{.record = std::move(record), .number = ++created_, .changed = start}));
+}
+
+/// The older incident keeps its ID, and the ID of the other leads to it.
+IncidentIndex::EntryPtr IncidentIndex::merge(EntryPtr first, EntryPtr second) {
+  if (!first || first == second) return second;
+  if (second->number < first->number) std::swap(first, second);
+  auto& kept = first->record;
+  auto other = std::exchange(second->record, {});
+  if (rank_of(other.worst) > rank_of(kept.worst)) kept.worst = other.worst;
+  if (kept.cause_in_alert.empty()) kept.cause_in_alert = other.cause_in_alert;
+  // The start of an incident from 0.3.0 is that of its cause.
+  if (kept.causes.empty()) kept.since = std::min(kept.since, other.since);
+  if (other.alert) first->add_alert(*other.alert);
+  for (const auto& target : other.targets) first->add_target(target);
+  kept.causes.insert(kept.causes.end(), other.causes.begin(), other.causes.end());
+  for (auto& event : other.ongoing) first->add_ongoing(std::move(event));
+  kept.merged_ids.merge(other.merged_ids);
+  kept.merged_ids.insert(other.id);
+  first->links.merge(second->links);
+  first->problems += second->problems;
+  first->alerts += second->alerts;
+  second->merged_into = first;
+  std::erase(entries_, second);
+  return first;
+}
+
+std::vector<const IncidentRecord*> IncidentIndex::list() const {
+  std::vector<const IncidentRecord*> out;
+  out.reserve(entries_.size());
+  for (const auto& entry : entries_ | std::views::reverse) out.push_back(&entry->record);
   return out;
 }
 
-std::optional<IncidentRecord> IncidentIndex::find(std::string_view id) const {
-  for (const auto* entries : {&causes_, &series_}) {
-    for (const auto& [number, entry] : *entries) {
-      if (entry.record.id == id) return entry.record;
+OpenIncidents IncidentIndex::open() const {
+  std::vector<IncidentRecord> out;
+  for (const auto severity : {Severity::critical, Severity::warning}) {
+    for (const auto& entry : entries_) {
+      if (entry->is_open() && entry->record.worst.severity == severity) out.push_back(entry->record);
     }
   }
+  return std::make_shared<const std::vector<IncidentRecord>>(std::move(out));
+}
 
-  constexpr std::uint64_t kLatestSecond = 7'000'000'000;
-  const auto second = parse_uint64(id.substr(0, id.find('-')));
-  if (!second || *second > kLatestSecond || series_.empty()) return std::nullopt;
-
-  // An alert that was taken over from a peer has fired before this journal began.
-  const auto fired =
-      std::max(WallTime(std::chrono::seconds(static_cast<std::int64_t>(*second))), first_event_);
-  const Entry* nearest = nullptr;
-  auto least = kAlertTimeSlack;
-  for (const auto& [number, entry] : series_) {
-    const auto alert = entry.alerts.find(causes::subject_of_incident(id));
-    if (alert == entry.alerts.end()) continue;
-    const Nanoseconds distance =
-        std::max<Nanoseconds>(alert->second.first - fired, fired - alert->second.last);
-    if (distance > least) continue;
-    least = distance;
-    nearest = &entry;
+const IncidentRecord* IncidentIndex::find(std::string_view id) const {
+  const IncidentRecord* found = nullptr;
+  for (const auto& entry : entries_) {
+    if (entry->record.id == id || entry->record.merged_ids.contains(id)) return &entry->record;
+    if (entry->links.contains(id)) found = &entry->record;
   }
-  if (nearest == nullptr) return std::nullopt;
+  const auto time = time_in(id);
+  if (found != nullptr || !time) return found;
 
-  // An alert can fire minutes after its cause has ended, as when a split brain follows a partition.
-  const auto* cause = cause_of(*nearest, fired);
-  if (cause == nullptr) cause = cause_of(*nearest, nearest->record.since);
-  return (cause != nullptr ? cause : nearest)->record;
+  // The link is from another daemon or from 0.3.0, so its time differs a little from that in the journal. An
+  // alert that was taken over from a peer has fired before this journal began.
+  const auto fired = std::max(*time, first_event_);
+  auto nearest = kBefore;
+  for (const auto& entry : entries_) {
+    for (const auto& link : entry->links) {
+      if (causes::subject_of_incident(link) != causes::subject_of_incident(id)) continue;
+      const auto distance = std::chrono::abs(time_in(link).value_or(WallTime()) - fired);
+      if (distance > nearest) continue;
+      nearest = distance;
+      found = &entry->record;
+    }
+  }
+  return found;
 }
 
 }  // namespace qw::journal

@@ -1,78 +1,67 @@
 #pragma once
 #include <cstddef>
 #include <map>
-#include <optional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
-#include "daemon/history/journal/event.hpp"
+#include "daemon/history/journal/incident_record.hpp"
 
 namespace qw::journal {
 
-struct Episode {
-  unsigned number = 1;
-  WallTime since;
-  std::optional<WallTime> ended = std::nullopt;
-};
-
-/// One cause over time, or a series of problems of one target for which no cause was identified.
-struct IncidentRecord {
-  std::string id;
-  /// The latest diagnosis, or else the most severe problem. Its severity is the highest of the incident.
-  Event headline;
-  std::vector<TargetId> targets = {};  ///< sorted
-  std::vector<Episode> episodes = {};  ///< in order of time; never empty, but only the latest are kept
-  WallTime since;
-
-  bool has_cause() const { return headline.kind == Kind::cause; }
-  /// Nothing while the incident lasts.
-  std::optional<WallTime> ended() const { return episodes.back().ended; }
-  /// The members at fault as a list for people; empty if the journal does not have them.
-  std::string_view members_of(const TargetId& target) const;
-};
-
-/// The value of a label other than alertname, severity, system and target in an event of Kind::alert.
-std::string_view label_of_alert(const Event& event, std::string_view label);
-
-/// Finds the incidents in a stream of events. It keeps only the latest kMaxEntries causes and series of
-/// problems.
+/// Groups a stream of events into incidents. README.md has the rules. Pointers to records are valid until the
+/// next call of take().
 class IncidentIndex {
  public:
-  static constexpr std::size_t kMaxEntries = 2000;
+  /// Beyond `capacity`, the oldest incidents that have ended are forgotten.
+  explicit IncidentIndex(std::size_t capacity = 2000) : capacity_(capacity) {}
 
-  /// In journal order.
-  void take(const Event& event);
-  /// Newest first. Problems that began with a cause of the same target belong to the cause's incident.
-  std::vector<IncidentRecord> list(std::size_t most) const;
-  /// By its own ID, or by that of an alert (rules::incident_of_alert).
-  std::optional<IncidentRecord> find(std::string_view id) const;
+  /// In journal order. Returns the incident that the event belongs to, or null.
+  const IncidentRecord* take(const Event& event);
+  /// Newest first.
+  std::vector<const IncidentRecord*> list() const;
+  /// Warnings and worse that have not ended: worst first, and then oldest first.
+  OpenIncidents open() const;
+  /// By its own ID, by that of an alert's link or of a cause, or by one that an earlier release gave it.
+  const IncidentRecord* find(std::string_view id) const;
 
  private:
-  struct Period {
-    WallTime first, last;
+  struct Entry;
+  using EntryPtr = std::shared_ptr<Entry>;
+  using Key = std::tuple<Kind, std::string, std::string>;
+  struct Open {
+    EntryPtr incident;  ///< null while the condition is only a hint
+    std::string_view topic = {};
+    bool is_outage = false;
   };
-  struct Entry {
-    IncidentRecord record;
-    std::size_t open = 0;  ///< events that began and have not ended
-    WallTime last_began = {}, last_change = {};
-    std::map<std::string, Period, std::less<>> alerts = {};  ///< when each fired, by the hash in its ID
+  /// The incident of the last change in one topic of one target.
+  struct Latest {
+    EntryPtr incident;
+    WallTime changed;
   };
-  using Entries = std::map<std::size_t, Entry>;  ///< by a number that grows
-  using Key = std::tuple<TargetId, Kind, std::string, std::string>;
+  struct TargetState {
+    std::map<Key, Open> problems, alerts;
+    std::map<std::string_view, Latest> latest;  ///< by topic
+  };
 
-  void take_cause(const Event& event, const Key& key);
-  void take_problem(const Event& event, const Key& key);
-  void close(const Key& key, WallTime at);
-  std::size_t add(Entries& entries, IncidentRecord record);
-  const Entry* cause_of(const Entry& series, WallTime at) const;
+  static EntryPtr current(EntryPtr entry);
+  static bool continues(const Latest& latest, WallTime at);
+  static EntryPtr choose(const TargetState& target, const Event& event);
+  EntryPtr choose_without_target(const Event& alert) const;
+  EntryPtr choose_for_cause(const Event& cause, EntryPtr known);
+  EntryPtr of_unreachable_member(const Event& cause);
+  void forget_oldest();
+  EntryPtr create(const Event& event);
+  EntryPtr merge(EntryPtr first, EntryPtr second);
 
-  Entries causes_, series_;
-  std::size_t added_ = 0;
+  std::size_t capacity_;
+  std::vector<EntryPtr> entries_;  ///< in order of creation
+  std::map<TargetId, TargetState> targets_;
+  std::size_t open_ = 0, created_ = 0;
   WallTime first_event_ = WallTime::max();
-  std::map<Key, std::size_t> open_;
-  std::map<std::string, std::size_t, std::less<>> latest_;  ///< causes by ID, and series by subject
 };
 
 }  // namespace qw::journal

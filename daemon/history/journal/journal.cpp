@@ -4,6 +4,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <deque>
+#include <ranges>
 #include <utility>
 
 #include "daemon/core/async/condition_variable.hpp"
@@ -29,6 +30,9 @@ constexpr std::size_t kMostSearched = 16U << 20U;
 /// For jobs that read many files.
 constexpr Nanoseconds kReadTimeout = std::chrono::minutes(2);
 constexpr Nanoseconds kIncidentsTimeout = std::chrono::seconds(10);
+
+/// Older incidents are found in the files.
+constexpr std::size_t kIncidentsInMemory = 200;
 
 /// What is written at once. A job that timed out may still use it, until a later job in its lane has ended.
 struct Batch {
@@ -68,6 +72,7 @@ struct Loaded {
   std::deque<Event> recent;
   std::vector<Event> open;
   Result<ReadOutcome> outcome;
+  IncidentIndex incidents{kIncidentsInMemory};
 };
 
 }  // namespace
@@ -94,6 +99,9 @@ struct Journal::Impl {
   std::deque<Event> newest;
   mutable EventsPtr published = std::make_shared<const std::vector<Event>>();
   mutable bool changed = false;
+  IncidentIndex incidents{kIncidentsInMemory};
+  bool has_past = !keeps();              ///< `incidents` includes those of earlier runs
+  mutable OpenIncidents open_incidents;  ///< null after a change
   std::deque<Event> waiting;
   std::shared_ptr<Batch> in_flight;  ///< given to a worker
   async::ConditionVariable added;
@@ -124,8 +132,11 @@ void Journal::Impl::remember(std::deque<Event> events, bool in_front) {
 
 void Journal::add(std::vector<Event> events) {
   if (events.empty()) return;
-  for (auto& event : events) make_safe(event);
   auto& self = *impl_;
+  for (auto& event : events) {
+    make_safe(event);
+    if (self.incidents.take(event) != nullptr) self.open_incidents = nullptr;
+  }
   if (self.keeps()) {
     for (const auto& event : events) {
       if (self.waiting.size() < kMostWaiting) {
@@ -176,8 +187,25 @@ Task<Result<Found>> Journal::search(Search wanted) const {
 }
 
 Task<FoundIncidents> Journal::incidents(std::string id) const {
+  const auto& self = *impl_;
+  FoundIncidents found;
+  if (!id.empty() || !self.has_past) found = co_await stored_incidents(id);
+  if (!self.has_past) co_return found;
+  // The first events of a long incident may have expired, but the index in memory has seen them.
+  if (const auto* record = self.incidents.find(found.wanted ? found.wanted->record.id : id)) {
+    if (!found.wanted) found.wanted = IncidentDetails();
+    found.wanted->record = *record;
+  }
+  if (found.wanted) co_return found;
+  found.latest.clear();
+  const auto all = self.incidents.list();
+  for (const auto* record : all | std::views::take(kIncidentsInMemory)) found.latest.push_back(*record);
+  co_return found;
+}
+
+Task<FoundIncidents> Journal::stored_incidents(std::string id) const {
   auto& self = *impl_;
-  const auto in_memory = recent();
+  const auto in_memory = std::make_shared<const std::vector<Event>>(self.newest.begin(), self.newest.end());
   const auto find_in = [&](std::string folder) {
     return [folder = std::move(folder), in_memory, id] { return read_incidents(folder, *in_memory, id); };
   };
@@ -193,6 +221,11 @@ Task<FoundIncidents> Journal::incidents(std::string id) const {
   co_return out;
 }
 
+OpenIncidents Journal::open_incidents() const {
+  if (!impl_->open_incidents) impl_->open_incidents = impl_->incidents.open();
+  return impl_->open_incidents;
+}
+
 Journal::Stats Journal::stats() const {
   return impl_->stats;
 }
@@ -203,6 +236,7 @@ Task<void> Journal::Impl::load() {
     OpenEvents open;
     out.outcome = read_journal(folder, [&](Event event) {
       open.take(event);
+      out.incidents.take(event);
       if (is_only_for_files(event)) return;
       out.recent.push_back(std::move(event));
       if (out.recent.size() > most) out.recent.pop_front();
@@ -213,6 +247,10 @@ Task<void> Journal::Impl::load() {
   auto finished = co_await async::run(&pool, std::move(job), reading());
   auto loaded = finished ? std::move(*finished)
                          : Loaded{.recent = {}, .open = {}, .outcome = std::unexpected(finished.error())};
+  incidents = std::move(loaded.incidents);
+  for (const auto& event : waiting) incidents.take(event);
+  open_incidents = nullptr;
+  has_past = loaded.outcome.has_value();
   Past past;
   past.open = std::move(loaded.open);
   remember(std::move(loaded.recent), true);

@@ -60,9 +60,13 @@ class Journal {
   Task<Result<Found>> search(Search wanted) const;
   /// As read_incidents(), on a worker. If the files cannot be read, it uses the events in memory and warns.
   Task<FoundIncidents> incidents(std::string id) const;
+  /// Worst first, and then oldest first. The same object until an incident changes.
+  OpenIncidents open_incidents() const;
   Stats stats() const;
 
  private:
+  Task<FoundIncidents> stored_incidents(std::string id) const;
+
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };

@@ -15,11 +15,11 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/excerpt.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/open_events.hpp"
-#include "daemon/history/journal/overview.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 
 namespace qw::journal {
@@ -30,7 +30,7 @@ namespace {
 constexpr std::size_t kMostLines = 2000;
 /// What flaps would bury all else.
 constexpr std::size_t kMostRepeats = 3;
-/// Causes, and items of data at risk, in the opening lines.
+/// Items of data at risk, in the opening lines.
 constexpr std::size_t kMostNamed = 3;
 constexpr std::string_view kAskForLess = "select a shorter time range or a single target";
 
@@ -65,10 +65,11 @@ std::string whom(const Event& event) {
   if (!event.subject.empty()) out += (out.empty() ? "" : " ") + escape_markdown(event.subject);
   return out.empty() ? "quorumwatch" : out;
 }
-std::string sentence(const Event& event) {
+std::string sentence(const Event& event, bool has_ended = false) {
+  auto text = timeline_entry(event).text;
+  if (has_ended) text = in_past_tense(text);
   if (event.kind == Kind::cause && event.change != Change::ended)
-    return "**cause**: " + escape_markdown(event.text);
-  const auto text = timeline_entry(event).text;
+    return "**cause**: " + escape_markdown(text);
   return text.empty() ? whom(event) : whom(event) + ": " + escape_markdown(text);
 }
 
@@ -94,22 +95,35 @@ bool is_routine(const Event& event) {
          (event.kind == Kind::delivery && event.what == "acknowledged");
 }
 
-std::string describe_causes(const Overview& overview) {
-  if (overview.causes.empty()) return "cause not identified";
-  std::string out;
-  for (const auto* cause : overview.causes | std::views::take(kMostNamed)) {
-    out += (out.empty() ? "" : " ") + escape_markdown(cause->text);
-    if (const auto observed = evidence_named(*cause, "observed"); !observed.empty())
-      out += fmt::format(" Evidence: {}.", escape_markdown(observed));
-    // It cannot explain what came before it.
-    if (const auto since = start_of(*cause); since - overview.start > std::chrono::seconds(10))
-      out += fmt::format(" The cause appeared {} into the incident.", spoken(since - overview.start));
-  }
-  if (overview.causes.size() > kMostNamed)
-    out += fmt::format(" The summary lists {} more.", overview.causes.size() - kMostNamed);
-  if (!overview.unexplained.empty())
-    out += fmt::format(" No cause was identified for {}.", name_targets(overview.unexplained));
+std::string describe_cause(const IncidentRecord& record) {
+  auto out = escape_markdown(record.cause());
+  if (record.causes.empty()) return out.empty() ? "cause not identified" : out;
+  const auto& cause = record.causes.front();
+  if (const auto observed = evidence_named(cause.diagnosis, "observed"); !observed.empty())
+    out += fmt::format(" Evidence: {}.", escape_markdown(cause.ended ? in_past_tense(observed) : observed));
+  // It cannot explain what came before it.
+  if (cause.since - record.since > std::chrono::seconds(10))
+    out += fmt::format(" The cause appeared {} into the incident.", spoken(cause.since - record.since));
+  for (const auto& other : record.causes | std::views::drop(1))
+    out += " " + escape_markdown(describe(other.diagnosis, other.ended.has_value()));
   return out;
+}
+
+bool endangers_data(const Event& event) {
+  // Threshold rules report these, so the verdict gives them no impact.
+  constexpr std::string_view kDamage[] = {
+      "messages_lost",    "canary_lost",    "slot_lost",          "errant",
+      "epoch_regression", "events_missing", "events_out_of_order"};
+  return event.kind != Kind::alert &&
+         (impact_of(event) == health::Impact::data || std::ranges::count(kDamage, event.what) > 0);
+}
+
+/// The other targets measure the machines and the network.
+std::string name_clusters(std::vector<TargetId> targets) {
+  std::erase_if(targets, [](const TargetId& id) {
+    return id.system == "nodes" || id.system == "clocks" || id.system == "host";
+  });
+  return targets.empty() ? "none" : name_targets(targets);
 }
 
 /// One line of the timeline, with the repeats that follow it and are not listed.
@@ -139,6 +153,8 @@ std::vector<TimelineLine> join_repeats(const std::vector<const Event*>& events) 
   return out;
 }
 
+using Records = std::vector<const IncidentRecord*>;
+
 class Report {
  public:
   Report(std::vector<Event> events, const ReportOptions& options)
@@ -158,9 +174,10 @@ class Report {
     problems_ = find_problems(incidents_, shown_);
   }
 
-  std::string write() {
-    head();
+  std::string write(const Records& records) {
+    head(records);
     first_steps();
+    incident_table(records);
     summary();
     sequences();
     timeline();
@@ -177,23 +194,32 @@ class Report {
     out_ += '\n';
   }
 
-  void head() {
+  void head(const Records& records) {
     line("# Incident report\n");
-    const auto overview = find_overview(problems_, events_, options_.from);
-    if (overview) {
-      line("* **Cause:** {}", describe_causes(*overview));
-      line("* **Start:** {} UTC", date_time(overview->start));
-      line("* **Duration:** {}", describe_duration(*overview));
-      line("* **Affected clusters:** {}",
-           overview->affected.empty() ? "none" : name_targets(overview->affected));
-      line("* **Data at risk:** {}\n", describe_risk(*overview));
+    if (!records.empty()) {
+      // A fault that continues matters most, but a standing warning must not hide a past outage.
+      const auto& record = *std::ranges::max(records, {}, [this](const IncidentRecord* incident) {
+        const bool is_new_fault = !incident->causes.empty() && incident->since >= options_.from;
+        return std::tuple(
+            !incident->ended && (incident->worst.severity == Severity::critical || is_new_fault),
+            incident->worst.severity, impact_of(incident->worst), incident->since);
+      });
+      line("* **Incident:** {} ({}, {})", escape_markdown(record.headline()), name(record.worst.severity),
+           record.notification());
+      line("* **Cause:** {}", describe_cause(record));
+      line("* **Start:** {} UTC", date_time(record.since));
+      line("* **Duration:** {}", describe_duration(record));
+      line("* **Affected clusters:** {}", name_clusters(record.targets));
+      line("* **Data at risk:** {}\n", describe_risk());
     } else {
       line("No incident was observed.\n");
     }
     line("This report covers {} to {} UTC ({}), {}.{}\n", date_time(options_.from), date_time(options_.to),
          spoken(options_.to - options_.from),
          options_.target.empty() ? "all targets" : "target " + escape_markdown(options_.target),
-         overview && overview->others ? " The summary also lists earlier incidents." : "");
+         records.size() > 1
+             ? fmt::format(" It has {} incidents; the data at risk is that of all of them.", records.size())
+             : "");
     if (options_.skipped_lines > 0) {
       line("Corrupt journal lines skipped: {}.\n", options_.skipped_lines);
     }
@@ -205,32 +231,52 @@ class Report {
     return fmt::format(" (as of {})", format_time_of_day(event.at));
   }
 
-  std::string describe_risk(const Overview& overview) const {
-    if (overview.at_risk.empty())
-      return overview.incomplete ? "none observed, but some members could not be probed" : "none observed";
-    std::string out;
-    for (const auto* event : overview.at_risk | std::views::take(kMostNamed)) {
-      const bool ongoing = std::ranges::any_of(
-          problems_, [event](const Incident& one) { return one.worst == event && one.ended == nullptr; });
-      out += (out.empty() ? "" : " ") + sentence(*event) + (ongoing ? date_if_old(*event) : "") + ".";
+  std::string describe_risk() const {
+    std::vector<const Incident*> at_risk;
+    std::set<About> seen;
+    bool is_incomplete = false;
+    for (const auto& problem : problems_ | std::views::reverse) {
+      if (endangers_data(*problem.worst) && seen.insert(about(*problem.worst)).second)
+        at_risk.push_back(&problem);
+      is_incomplete = is_incomplete || problem.began->what.ends_with("silent");
     }
-    if (overview.at_risk.size() > kMostNamed)
-      out += fmt::format(" The summary lists {} more.", overview.at_risk.size() - kMostNamed);
+    if (at_risk.empty())
+      return is_incomplete ? "none observed, but some members could not be probed" : "none observed";
+    sort_stably(at_risk, [](const Incident* problem) {
+      return std::pair(-static_cast<int>(problem->worst->severity), problem->worst->what != "unfenced");
+    });
+    std::string out;
+    for (const auto* problem : at_risk | std::views::take(kMostNamed)) {
+      out += (out.empty() ? "" : " ") + sentence(*problem->worst, problem->ended != nullptr);
+      out += problem->ended == nullptr ? date_if_old(*problem->worst) : "";
+      if (!out.ends_with('.')) out += '.';
+    }
+    if (at_risk.size() > kMostNamed)
+      out += fmt::format(" The summary lists {} more.", at_risk.size() - kMostNamed);
     return out;
   }
 
   bool is_running() const { return gaps_.empty() || gaps_.back().to < options_.to; }
 
-  std::string describe_duration(const Overview& overview) const {
-    if (!overview.end && !is_running())
-      return fmt::format("at least {}; quorumwatch is not running",
-                         spoken(std::max(gaps_.back().from, overview.start) - overview.start));
-    if (!overview.end) return spoken(options_.to - overview.start) + " so far, **ongoing**";
-    const bool firing = std::ranges::any_of(problems_, [](const Incident& one) {
-      return one.began->kind == Kind::alert && one.ended == nullptr;
-    });
-    return fmt::format("{}, until {} UTC{}", spoken(*overview.end - overview.start), date_time(*overview.end),
-                       firing ? "; some alerts are still firing" : "");
+  std::string describe_duration(const IncidentRecord& record) const {
+    const auto duration = spoken(record.duration(is_running() ? options_.to : gaps_.back().from));
+    if (record.ended) return fmt::format("{}, until {} UTC", duration, date_time(*record.ended));
+    return is_running() ? duration + " so far, **ongoing**"
+                        : fmt::format("at least {}; quorumwatch is not running", duration);
+  }
+
+  void incident_table(const Records& records) {
+    if (records.empty()) return;
+    line(
+        "## Incidents\n\n| ID | severity | incident | cause | start (UTC) | duration "
+        "|\n|---|---|---|---|---|---|");
+    for (const auto* record : records | std::views::take(kMostLines)) {
+      const auto cause = escape_markdown(record->cause());
+      line("| {} | {} | {} | {} | {} | {} |", escape_markdown(record->id), name(record->worst.severity),
+           escape_markdown(record->headline()), cause.empty() ? "not identified" : cause,
+           date_time(record->since), describe_duration(*record));
+    }
+    out_ += '\n';
   }
 
   /// Whether it is open, over, or over as far as anybody knows.
@@ -266,7 +312,8 @@ class Report {
     if (one.times > 1) duration = fmt::format("{} times in {}", one.times, duration);
     // The figures of an open condition are those of its last update.
     const bool dated = one.ended == nullptr && one.worst != one.began;
-    line("| {} | {}{} | {} | {} | {} |", name(one.worst->severity), sentence(*one.worst),
+    line("| {} | {}{} | {} | {} | {} |", name(one.worst->severity),
+         sentence(*one.worst, one.ended != nullptr),
          dated ? fmt::format(" (as of {})", date_time(one.worst->at).substr(11)) : "",
          date_time(one.began->at), duration, state_of(one));
   }
@@ -495,8 +542,18 @@ bool is_about(const TargetId& target, std::string_view wanted) {
   return wanted == target.system + "/" + target.name;
 }
 
-std::string write_report(std::vector<Event> events, const ReportOptions& options) {
-  return Report(std::move(events), options).write();
+std::vector<const IncidentRecord*> incidents_in(const IncidentIndex& index, const ReportOptions& options) {
+  auto out = index.list();
+  std::erase_if(out, [&options](const IncidentRecord* record) {
+    return record->since > options.to || record->ended.value_or(options.to) < options.from ||
+           !record->affects(options.target);
+  });
+  return out;
+}
+
+std::string write_report(std::vector<Event> events, const IncidentIndex& index,
+                         const ReportOptions& options) {
+  return Report(std::move(events), options).write(incidents_in(index, options));
 }
 
 }  // namespace qw::journal

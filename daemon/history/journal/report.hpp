@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/history/journal/event.hpp"
+#include "daemon/history/journal/incident_index.hpp"
 
 namespace qw::journal {
 
@@ -17,10 +18,13 @@ struct ReportOptions {
   std::optional<WallTime> last_alive;
 };
 
+/// The incidents of the report's period and target, newest first.
+std::vector<const IncidentRecord*> incidents_in(const IncidentIndex& index, const ReportOptions& options);
+
 /// The incident report as Markdown: what was wrong, what came before what, and what nobody knew. `events`:
 /// all of the journal, in the order in which they were written, or an Excerpt of it. Everything that a target
 /// said is escaped.
-std::string write_report(std::vector<Event> events, const ReportOptions& options);
+std::string write_report(std::vector<Event> events, const IncidentIndex& index, const ReportOptions& options);
 
 /// `text` as it stands in Markdown, in tables too: no character of it means anything.
 std::string escape_markdown(std::string_view text);

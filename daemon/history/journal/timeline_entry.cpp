@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::journal {
 namespace {
@@ -24,6 +25,7 @@ constexpr auto kConditionNames = std::to_array<std::pair<std::string_view, std::
     {"errant", "errant transactions"},
     {"fenced", "fenced split brain"},
     {"identity", "different clusters"},
+    {"incomplete", "monitoring incomplete"},
     {"inquorate", "no quorum"},
     {"io_waits", "I/O blocked"},
     {"isolated", "isolated leader"},
@@ -43,6 +45,7 @@ constexpr auto kConditionNames = std::to_array<std::pair<std::string_view, std::
     {"sees_dead", "nodes reported down"},
     {"silent", "target unreachable"},
     {"skewed", "clock skew"},
+    {"slow_peer", "CPU starvation"},
     {"slow_self", "local CPU starvation"},
     {"slow_wire", "high latency"},
     {"takeover", "unfenced takeover"},
@@ -51,6 +54,63 @@ constexpr auto kConditionNames = std::to_array<std::pair<std::string_view, std::
     {"unfenced", "split brain"},
     {"warned", "warning"},
 });
+
+/// The verbs in the descriptions of problems and causes.
+constexpr auto kPastTenses =
+    std::to_array<std::pair<std::string_view, std::string_view>>({{"accept", "accepted"},
+                                                                  {"accepts", "accepted"},
+                                                                  {"allows", "allowed"},
+                                                                  {"are", "were"},
+                                                                  {"belong", "belonged"},
+                                                                  {"blocks", "blocked"},
+                                                                  {"can", "could"},
+                                                                  {"cannot", "could not"},
+                                                                  {"claim", "claimed"},
+                                                                  {"comes", "came"},
+                                                                  {"differs", "differed"},
+                                                                  {"disagree", "disagreed"},
+                                                                  {"disagrees", "disagreed"},
+                                                                  {"do", "did"},
+                                                                  {"does", "did"},
+                                                                  {"drops", "dropped"},
+                                                                  {"exceeds", "exceeded"},
+                                                                  {"fail", "failed"},
+                                                                  {"fails", "failed"},
+                                                                  {"flaps", "flapped"},
+                                                                  {"gets", "got"},
+                                                                  {"goes", "went"},
+                                                                  {"hang", "hung"},
+                                                                  {"hangs", "hung"},
+                                                                  {"has", "had"},
+                                                                  {"have", "had"},
+                                                                  {"holds", "held"},
+                                                                  {"is", "was"},
+                                                                  {"keeps", "kept"},
+                                                                  {"loses", "lost"},
+                                                                  {"may", "might"},
+                                                                  {"needs", "needed"},
+                                                                  {"pass", "passed"},
+                                                                  {"passes", "passed"},
+                                                                  {"reach", "reached"},
+                                                                  {"reaches", "reached"},
+                                                                  {"receives", "received"},
+                                                                  {"refuse", "refused"},
+                                                                  {"refuses", "refused"},
+                                                                  {"reject", "rejected"},
+                                                                  {"rejects", "rejected"},
+                                                                  {"replicates", "replicated"},
+                                                                  {"report", "reported"},
+                                                                  {"reports", "reported"},
+                                                                  {"respond", "responded"},
+                                                                  {"responds", "responded"},
+                                                                  {"runs", "ran"},
+                                                                  {"serves", "served"},
+                                                                  {"stall", "stalled"},
+                                                                  {"stalls", "stalled"},
+                                                                  {"will", "would"}});
+/// The word after these is no finite verb.
+constexpr std::string_view kBeforeOtherForms[] = {"can", "cannot", "could", "may",  "must",
+                                                  "not", "the",    "to",    "will", "would"};
 
 /// Letters and digits only, so that a label needs no escaping in Markdown.
 std::string spaced(std::string identifier) {
@@ -95,6 +155,45 @@ TimelineEntry timeline_entry(const Event& event) {
   auto label = entry_label(event);
   if (label.empty()) return {.label = "", .text = event.text.empty() ? event.what : event.text};
   return {.label = std::move(label), .text = std::string(without_redundant_prefix(event.text))};
+}
+
+std::string title_of(const Event& event) {
+  if (event.kind == Kind::alert) {
+    auto summary = without_redundant_prefix(event.text);
+    if (summary.ends_with('.')) summary.remove_suffix(1);
+    return std::string(summary.empty() ? evidence_named(event, "alertname") : summary);
+  }
+  if (event.what == "lag") return "replication lag";
+  if (event.what.contains('_')) return condition_name(event);
+  if (event.kind == Kind::election && event.change == Change::happened)
+    return event.what == "unknown" ? "election" : event.what + " election";
+  return (event.kind == Kind::consumer ? "consumer " : "") + condition_name(event);
+}
+
+std::string describe(const Event& event, bool has_ended) {
+  if (event.kind == Kind::alert) {
+    const auto description = evidence_named(event, "description");
+    return description.empty() ? title_of(event) : std::string(description);
+  }
+  auto text = has_ended ? in_past_tense(event.text) : event.text;
+  if (event.kind == Kind::cause) return text;
+  if (!event.subject.empty()) return event.subject + ": " + text;
+  if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');
+  return text;
+}
+
+std::string in_past_tense(std::string_view text) {
+  std::string out;
+  std::string_view previous;
+  for (const auto token : split(text, ' ')) {
+    const auto word = token.substr(0, token.find_last_not_of(".,;:)") + 1);
+    const auto* verb = std::ranges::find(kPastTenses, word, [](const auto& forms) { return forms.first; });
+    const bool is_verb = verb != kPastTenses.end() && std::ranges::count(kBeforeOtherForms, previous) == 0;
+    out.append(is_verb ? verb->second : word).append(token.substr(word.size())).append(" ");
+    previous = token;
+  }
+  if (!out.empty()) out.pop_back();
+  return out;
 }
 
 bool is_superseded(const Event& event, const Event& next) {

@@ -24,6 +24,13 @@ struct TimelineEntry {
 
 TimelineEntry timeline_entry(const Event& event);
 
+/// A few words for a problem, an alert or a cause: "no leader".
+std::string title_of(const Event& event);
+/// The same in full, with its subject.
+std::string describe(const Event& event, bool has_ended);
+/// Rewrites one of the daemon's own statements: "Host a is down." becomes "Host a was down."
+std::string in_past_tense(std::string_view text);
+
 /// The journal stores an alert transition as the end of one state and the start of the next. True if `event`
 /// is such an end and `next`, the event after it, already shows the transition.
 bool is_superseded(const Event& event, const Event& next);

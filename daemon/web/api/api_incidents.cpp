@@ -3,30 +3,36 @@
 #include <utility>
 
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/incidents.hpp"
 #include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/api/query_json.hpp"
 #include "daemon/web/pages/incident_page.hpp"
-#include "daemon/web/pages/page.hpp"
 #include "daemon/web/server/site.hpp"
 
 namespace qw::exporting {
 namespace {
 
 void write_incident(const journal::IncidentRecord& record, JsonStream& out) {
-  const auto& headline = record.headline;
-  const auto ended = record.ended();
+  const auto& ended = record.ended;
+  const auto& diagnosis = record.causes.empty() ? record.worst : record.causes.front().diagnosis;
   out.key("id").text(record.id);
-  out.key("cause").text(record.has_cause() ? headline.what : "");
-  out.key("severity").text(journal::name(headline.severity));
-  out.key("subject").text(headline.subject);
-  out.key("summary").text(journal::timeline_entry(headline).text);
+  out.key("cause").text(record.causes.empty() ? "" : diagnosis.what);
+  out.key("severity").text(journal::name(record.worst.severity));
+  out.key("subject").text(diagnosis.subject);
+  out.key("summary").text(record.summary());
+  out.key("headline").text(record.headline());
+  out.key("impact").text(name(impact_of(record.worst)));
+  out.key("cause_summary").text(record.cause());
+  out.key("first_step").text(record.first_step());
+  out.key("notified").value(record.alert.has_value());
+  out.key("paged").value(record.has_paged());
   out.key("since").text(print_timestamp(record.since));
   out.key("ended").value(ended ? boost::json::value(print_timestamp(*ended)) : nullptr);
-  out.key("episodes").value(record.episodes.back().number);
+  out.key("episodes").value(record.episodes);
 
   out.key("evidence").array([&] {
-    for (const auto& [fact, value] : headline.evidence) {
+    for (const auto& [fact, value] : diagnosis.evidence) {
       if (fact == "observed") out.text(value);
     }
   });
@@ -45,6 +51,30 @@ std::string incidents_json(const journal::FoundIncidents& found) {
 
 }  // namespace
 
+std::string report_json(const std::vector<journal::Event>& events, const journal::IncidentIndex& index,
+                        const journal::ReportOptions& options) {
+  journal::Search wanted;
+  wanted.since = options.from;
+  wanted.target = options.target;
+  return json_object([&](JsonStream& out) {
+    out.key("from").text(print_timestamp(options.from));
+    out.key("to").text(print_timestamp(options.to));
+    out.key("incidents").objects(incidents_in(index, options), [](const auto* record, JsonStream& entry) {
+      write_incident(*record, entry);
+    });
+    out.key("downtime").objects(find_gaps(events, options), [](const journal::Gap& gap, JsonStream& entry) {
+      entry.key("from").text(print_timestamp(gap.from));
+      entry.key("to").text(print_timestamp(gap.to));
+    });
+    out.key("events").array([&] {
+      for (const auto& event : events) {
+        if (matches(event, wanted)) out.encoded(encode_event(event));
+      }
+    });
+    out.key("skipped_lines").value(options.skipped_lines);
+  });
+}
+
 Task<net::ServerReply> incidents_reply(const journal::Journal& journal, async::WorkerPool& pool) {
   auto found = co_await journal.incidents("");
   auto writing = async::run(&pool, [all = std::move(found)] { return incidents_json(all); });
@@ -61,11 +91,7 @@ Task<net::ServerReply> incident_reply(const journal::Journal& journal, async::Wo
     return status::incident_page(shown, id, all);
   });
   auto html = co_await std::move(writing);
-  if (!html) co_return timeout_reply(html.error());
-  auto reply = net::reply(code, "text/html; charset=utf-8", std::move(*html));
-  reply.headers.emplace_back("Cache-Control", "no-store");
-  reply.headers.emplace_back("Content-Security-Policy", status::kPolicy);
-  co_return reply;
+  co_return html ? page_reply(code, std::move(*html)) : timeout_reply(html.error());
 }
 
 }  // namespace qw::exporting

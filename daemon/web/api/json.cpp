@@ -296,8 +296,11 @@ void write_members(const Round& round, JsonStream& out) {
 
 }  // namespace
 
-std::string round_json(const Round& round) {
-  return json_object([&](JsonStream& out) { write_members(round, out); });
+std::string round_json(const Round& round, std::string_view verdict) {
+  return json_object([&](JsonStream& out) {
+    write_members(round, out);
+    if (!verdict.empty()) out.key("verdict").encoded(verdict);
+  });
 }
 
 void write_targets_json(const store::Snapshot& snapshot, WallTime now_wall, SteadyTime now,

@@ -26,6 +26,7 @@ struct AlertView {
   std::optional<WallTime> active_since;   ///< of a firing alert that was pending first
   std::optional<WallTime> unknown_since;  ///< since when its target does not answer
   std::string summary, description, first_step, runbook_url;
+  std::string cause = {};
 };
 
 struct AlertViews {

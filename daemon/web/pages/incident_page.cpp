@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <ranges>
 #include <set>
 #include <tuple>
@@ -31,18 +30,6 @@ constexpr RowList::Limits kIncidentRows{.rows = 60, .bytes = 40'000};
 constexpr RowList::Limits kIncidentEvents{.rows = 300, .bytes = 120'000};
 constexpr std::size_t kMaxIncidentSteps = 6;
 
-std::string incident_path(std::string_view id) {
-  return std::string(rules::kIncidentPages) + percent_encode(id);
-}
-
-std::string text_of_problem(const journal::Event& event) {
-  if (event.kind == journal::Kind::cause) return event.text;
-  auto text = std::string(evidence_named(event, "description"));
-  if (text.empty()) text = journal::timeline_entry(event).text;
-  if (event.subject.empty()) return sentence(std::move(text));
-  return brief_subject(event) + (text.empty() ? "" : ": " + text);
-}
-
 void write_incident_period(Html& html, WallTime since, std::optional<WallTime> ended, WallTime now) {
   write_time(html, since, now);
   if (!ended) {
@@ -53,36 +40,35 @@ void write_incident_period(Html& html, WallTime since, std::optional<WallTime> e
   }
 }
 
-void write_diagnosis(Html& html, const IncidentRecord& record, const IncidentProblems& problems,
-                     WallTime now) {
-  const auto open =
-      static_cast<std::size_t>(std::ranges::count(problems, nullptr, &journal::Incident::ended));
-  auto severity = record.headline.severity;
-  for (const auto& problem : problems) severity = std::max(severity, problem.worst->severity);
-  const bool is_over = record.ended() && open == 0;
-
-  const auto section = html.in("section", {{"id", "wrong"},
-                                           {"class", is_over ? "ended" : journal::name(severity)},
-                                           {"aria-labelledby", "wrong-title"}});
-  html.leaf("h2", {{"id", "wrong-title"}}, text_of_problem(record.headline));
+void write_diagnosis(Html& html, const IncidentRecord& record, WallTime now) {
+  const auto section =
+      html.in("section", {{"id", "wrong"},
+                          {"class", record.ended ? "ended" : journal::name(record.worst.severity)},
+                          {"aria-labelledby", "wrong-title"}});
+  html.leaf("h2", {{"id", "wrong-title"}}, record.headline());
   {
     const auto line = html.in("p");
-    write_severity(html, severity);
+    write_severity(html, record.worst.severity);
     html.text(" Began ");
-    write_incident_period(html, record.since, record.ended(), now);
-    html.text(".");
-    if (record.episodes.back().number > 1)
-      html.text(" " + count(record.episodes.back().number, "episode") + ".");
-    if (record.ended() && open > 0)
-      html.leaf("b", fmt::format(" Still ongoing: {}.", count(open, "problem")));
-    if (!record.has_cause()) html.text(" No cause was identified.");
+    write_incident_period(html, record.since, record.ended, now);
+    html.text(fmt::format(". The incident {}.", record.notification()));
+    if (record.episodes > 1) html.text(" " + count(record.episodes, "episode") + ".");
   }
-
-  if (!evidence_named(record.headline, "observed").empty()) html.leaf("h3", "Evidence");
-  for (const auto& [fact, value] : record.headline.evidence) {
-    if (fact == "observed") html.leaf("p", sentence(value) + ".");
+  if (record.worst.kind != journal::Kind::cause) html.leaf("p", record.summary());
+  if (!record.ongoing.empty() && record.ongoing.front().severity < record.worst.severity)
+    html.leaf("p", {{"class", "behind"}},
+              "Still ongoing: " + describe(record.ongoing.front(), /*has_ended=*/false));
+  html.leaf("h3", "Cause");
+  if (record.causes.empty())
+    html.leaf("p", record.cause().empty() ? "No cause was identified." : record.cause());
+  for (const auto& [diagnosis, since, ended] : record.causes) {
+    html.leaf("p", describe(diagnosis, ended.has_value()));
+    const auto line = html.in("p", {{"class", "soft"}});
+    if (!evidence_named(diagnosis, "observed").empty()) html.text("Evidence:");
+    for (const auto& [fact, value] : diagnosis.evidence) {
+      if (fact == "observed") html.text(" " + sentence(ended ? journal::in_past_tense(value) : value) + ".");
+    }
   }
-
   if (!record.targets.empty()) html.leaf("h3", "Affected");
   for (const auto& target : record.targets) {
     const auto line = html.in("p");
@@ -114,7 +100,7 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
   for (const auto& problem : problems) {
     const auto alert = evidence_named(*problem.worst, "alertname");
     // The step for a resolved alert may now do harm. After the incident, only its runbook is listed.
-    const bool is_outdated = problem.ended != nullptr && !record.ended();
+    const bool is_outdated = problem.ended != nullptr && !record.ended;
     if (alert.empty() || is_outdated || !seen.insert(alert).second) continue;
 
     // The reader may reach the daemon at another address than the one in the alert.
@@ -128,11 +114,13 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
                    .runbook = is_own ? path + std::string(query) : std::string(url)});
   }
 
-  const auto alert = record.has_cause() ? runbook_of_cause(record.headline.what) : "";
+  if (record.causes.empty()) return out;
+  const auto& cause = record.causes.front().diagnosis.what;
+  const auto alert = runbook_of_cause(cause);
   if (alert.empty() || seen.contains(alert)) return out;
   auto path = fmt::format("/runbooks/{}", alert);
   // The other causes are about hosts, and their runbooks are the same for all systems.
-  if (record.headline.what == "process_unresponsive" && !record.targets.empty()) {
+  if (cause == "process_unresponsive" && !record.targets.empty()) {
     const auto& target = record.targets.front();
     path += fmt::format("?system={}&target={}", percent_encode(target.system), percent_encode(target.name));
   }
@@ -147,16 +135,17 @@ void write_step_text(Html& html, std::string_view text) {
     if (is_code) {
       html.leaf("code", std::string_view(part));
     } else {
-      html.text(std::string_view(part));
+      html.verbatim(std::string_view(part));
     }
     is_code = !is_code;
   }
   html.text(" ");
 }
 
-void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps) {
+void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bool has_ended) {
   if (steps.empty()) return;
-  const auto section = begin_section(html, "steps", "Steps to take");
+  const auto section =
+      has_ended ? begin_section(html, "steps", "Runbooks") : begin_section(html, "steps", "Steps to take");
   const auto list = html.in("ol", {{"class", "steps"}});
   for (const auto& step : steps | std::views::take(kMaxIncidentSteps)) {
     const auto item = html.in("li");
@@ -171,8 +160,9 @@ void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps) {
   }
 }
 
-void write_problem_row(Html& html, const journal::Event& event, std::string_view link,
-                       const std::function<void()>& write_when) {
+void write_problem_row(Html& html, const journal::Incident& problem, WallTime now) {
+  const auto& event = *problem.worst;
+  const bool has_ended = problem.ended != nullptr;
   const auto row = html.in("tr");
   {
     const auto cell = html.in("th", {{"scope", "row"}});
@@ -180,16 +170,15 @@ void write_problem_row(Html& html, const journal::Event& event, std::string_view
     html.text(" ");
     if (!event.target.name.empty()) write_target(html, event.target);
   }
-  {
-    const auto cell = html.in("td", {{"data-n", "problem"}});
-    if (link.empty()) {
-      html.text(text_of_problem(event));
-    } else {
-      html.leaf("a", {{"href", link}}, text_of_problem(event));
-    }
-  }
+  const auto alert = event.kind == journal::Kind::alert ? brief_subject(event) + ": " : "";
+  html.leaf("td", {{"data-n", "problem"}}, alert + describe(event, has_ended));
   const auto cell = html.in("td", {{"data-n", "began"}});
-  write_when();
+  write_incident_period(html, problem.began->at, has_ended ? std::optional(problem.ended->at) : std::nullopt,
+                        now);
+  if (problem.times > 1) html.text(fmt::format(", {} times", problem.times));
+  // The journal has only some of the values of a growing figure.
+  if (!has_ended || !alert.empty())
+    html.leaf("p", {{"class", "soft"}}, "described as of " + format_time_of_day(event.at));
 }
 
 void write_problem_table(Html& html, const IncidentProblems& problems, bool alerts, WallTime now) {
@@ -202,35 +191,24 @@ void write_problem_table(Html& html, const IncidentProblems& problems, bool aler
   if (total == 0)
     return html.leaf("p", {{"class", "soft"}}, alerts ? "No alert fired." : "None were observed.");
 
-  html.leaf("p", {{"class", "soft"}}, "From the same period and targets, so some may have another cause.");
   RowList rows(html, kIncidentRows);
   {
     const auto table = html.in("table");
     const auto body = html.in("tbody");
-    for (const auto& problem : problems | std::views::filter(is_wanted)) {
-      rows.add([&](Html& row) {
-        write_problem_row(row, *problem.worst, "", [&] {
-          write_incident_period(row, problem.began->at,
-                                problem.ended != nullptr ? std::optional(problem.ended->at) : std::nullopt,
-                                now);
-          if (problem.times > 1) row.text(fmt::format(", {} times", problem.times));
-          // The journal has only some of the values of a growing figure.
-          if (problem.ended == nullptr || alerts)
-            row.leaf("p", {{"class", "soft"}}, "described as of " + format_time_of_day(problem.worst->at));
-        });
-      });
-    }
+    for (const auto& problem : problems | std::views::filter(is_wanted))
+      rows.add([&](Html& row) { write_problem_row(row, problem, now); });
   }
   rows.finish(html, total);
 }
 
 void write_episodes(Html& html, const IncidentRecord& record, WallTime now) {
-  if (record.episodes.size() < 2) return;
+  if (record.episodes < 2) return;
   const auto section = begin_section(html, "episodes", "Episodes");
-  for (const auto& episode : record.episodes) {
+  auto number = record.episodes - record.episode_starts.size();
+  for (const auto start : record.episode_starts) {
     const auto line = html.in("p");
-    html.text(fmt::format("Episode {} began ", episode.number));
-    write_time(html, episode.since, now);
+    html.text(fmt::format("Episode {} began ", ++number));
+    write_time(html, start, now);
   }
 }
 
@@ -239,7 +217,7 @@ void write_incident_plots(Html& html, const View& view, const IncidentRecord& re
   if (!view.history) return;
   const auto covered =
       std::min<Nanoseconds>(view.now - view.history->began, History::kSlot * History::kSlots);
-  if (record.ended().value_or(view.wall) < view.wall - covered) return;
+  if (record.ended.value_or(view.wall) < view.wall - covered) return;
   auto history = std::make_shared<History>(*view.history);
   std::erase_if(history->targets, [&record](const auto& entry) {
     return !std::ranges::binary_search(record.targets, entry.first);
@@ -257,7 +235,9 @@ void write_incident_timeline(Html& html, const IncidentDetails& details, WallTim
   std::size_t total = 0;
   {
     const auto list = html.in("ol", {{"class", "events"}});
-    for (const auto& event : details.events) {
+    auto events = details.events;
+    sort_stably(events, &journal::Event::at);
+    for (const auto& event : events) {
       if (journal::is_update(event)) continue;
       ++total;
       rows.add([&](Html& row) { write_event(row, event, true, now); });
@@ -277,14 +257,10 @@ IncidentProblems problems_of_incident(const IncidentDetails& details) {
   }
   auto out = journal::find_problems(journal::find_incidents(details.events, WallTime::min(), WallTime::max()),
                                     events);
-  const auto& record = details.record;
-  std::erase_if(out, [&record](const journal::Incident& problem) {
-    if (problem.began->kind == journal::Kind::cause)
-      return evidence_named(*problem.worst, "incident") == record.id ||
-             problem.worst->text == record.headline.text;
-    const bool is_hint =
-        problem.worst->severity == journal::Severity::info && problem.began->kind != journal::Kind::alert;
-    return is_hint || (problem.ended != nullptr && problem.ended->at < record.since);
+  std::erase_if(out, [](const journal::Incident& problem) {
+    const auto kind = problem.began->kind;
+    return kind == journal::Kind::cause ||
+           (problem.worst->severity == journal::Severity::info && kind != journal::Kind::alert);
   });
   sort_stably(out, [](const journal::Incident& problem) {
     return std::tuple(problem.ended != nullptr, -static_cast<int>(problem.worst->severity),
@@ -301,8 +277,8 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
     html.text("Incident ");
     html.leaf("span", {{"class", "soft"}}, record.id);
   }
-  write_diagnosis(html, record, problems, view.wall);
-  write_incident_steps(html, find_incident_steps(record, problems));
+  write_diagnosis(html, record, view.wall);
+  write_incident_steps(html, find_incident_steps(record, problems), record.ended.has_value());
   write_problem_table(html, problems, false, view.wall);
   write_problem_table(html, problems, true, view.wall);
   write_episodes(html, record, view.wall);
@@ -316,8 +292,20 @@ void write_incident_list(Html& html, const std::vector<IncidentRecord>& records,
   const auto table = html.in("table");
   const auto body = html.in("tbody");
   for (const auto& record : records) {
-    write_problem_row(html, record.headline, incident_path(record.id),
-                      [&] { write_incident_period(html, record.since, record.ended(), now); });
+    const auto row = html.in("tr");
+    {
+      const auto cell = html.in("th", {{"scope", "row"}});
+      write_severity(html, record.worst.severity);
+      html.leaf("p", {{"class", "soft"}}, record.notification());
+    }
+    {
+      const auto cell = html.in("td", {{"data-n", "problem"}});
+      html.leaf("a", {{"href", path_of(record)}}, record.headline());
+      const auto cause = record.cause();
+      html.leaf("p", {{"class", "soft"}}, cause.empty() ? record.summary() : "Cause: " + cause);
+    }
+    const auto cell = html.in("td", {{"data-n", "began"}});
+    write_incident_period(html, record.since, record.ended, now);
   }
 }
 

@@ -16,41 +16,11 @@ using journal::Condition;
 using journal::Kind;
 using journal::Severity;
 
-/// Symptom alerts fire unless `causes.explain` is set. Each is folded like the condition that it reports.
-struct SymptomAlert {
-  std::string_view name;
-  Kind kind;
-  std::string_view what;
-};
-constexpr SymptomAlert kSymptomAlerts[] = {
-    {"QuorumwatchClockOutlier", Kind::clock, "outlier"},
-    {"QuorumwatchClockSkewed", Kind::clock, "skewed"},
-    {"QuorumwatchClockStepped", Kind::clock, "step"},
-    {"QuorumwatchClockUnproved", Kind::target, "member_silent"},
-    {"QuorumwatchClocksApart", Kind::clock, "apart"},
-    {"QuorumwatchHeavyPacketLoss", Kind::round_trip, "loss"},
-    {"QuorumwatchLeaderViewsDisagree", Kind::election, "views_disagree"},
-    {"QuorumwatchMemberUnanswered", Kind::target, "member_silent"},
-    {"QuorumwatchNoLeader", Kind::election, "no_leader"},
-    {"QuorumwatchPacketLoss", Kind::round_trip, "loss"},
-    {"QuorumwatchQuorumAtRisk", Kind::quorum, "at_risk"},
-    {"QuorumwatchQuorumLost", Kind::quorum, "lost"},
-    {"QuorumwatchReplicationLag", Kind::replication, "lag"},
-    {"QuorumwatchReplicationLagLong", Kind::replication, "lag"},
-    {"QuorumwatchReplicationLinkDown", Kind::replication, "link_down"},
-    {"QuorumwatchRoundTripSlow", Kind::round_trip, "slow_wire"},
-    {"QuorumwatchTargetDown", Kind::target, "silent"},
-};
-
+/// The cause that a warning names. A page is never hidden below a cause.
 const causes::Cause* cause_of_symptom(const causes::Causes& all, const AlertView& alert) {
-  const auto* symptom = std::ranges::find(kSymptomAlerts, alert.name, &SymptomAlert::name);
-  if (symptom == std::end(kSymptomAlerts)) return nullptr;
-  Condition condition;
-  condition.kind = symptom->kind;
-  condition.what = symptom->what;
-  condition.target = alert.target;
-  condition.subject = alert.labels.get("member");
-  return journal::explained_by(all, condition);
+  const auto named = std::ranges::find_if(
+      all, [&alert](const causes::Cause& cause) { return alert.cause.contains(cause.summary); });
+  return named == all.end() || alert.severity == Severity::critical ? nullptr : &*named;
 }
 
 const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertView& alert) {
@@ -116,6 +86,20 @@ class Grouping {
   std::map<std::pair<TargetId, std::string_view>, Problem> problems_;
 };
 
+/// The incident with the worst problem that the target has now.
+const journal::IncidentRecord* incident_of(const View& view, const Problem& problem) {
+  const journal::IncidentRecord* found = nullptr;
+  for (const auto& incident : *view.incidents) {
+    const auto is_worst = [&problem](const journal::Event& event) {
+      return event.target == problem.target && event.severity >= problem.severity &&
+             (problem.host.empty() || label_of_alert(event, "host") == problem.host);
+    };
+    if (std::ranges::any_of(incident.ongoing, is_worst)) return &incident;
+    if (found == nullptr && std::ranges::binary_search(incident.targets, problem.target)) found = &incident;
+  }
+  return found;
+}
+
 Problems group(const View& view, const causes::Causes& all) {
   // The key is null for what no cause explains.
   std::map<const causes::Cause*, Grouping> groups;
@@ -136,15 +120,17 @@ Problems group(const View& view, const causes::Causes& all) {
   }
 
   Problems out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
+  for (auto& problem : out.unexplained) problem.incident = incident_of(view, problem);
   for (const auto& cause : all) {
     Fault fault{.cause = &cause,
-                .severity = cause.critical ? Severity::critical : Severity::warning,
+                .incident = journal::incident_of(*view.incidents, cause),
                 .alerts = std::move(own_alerts[&cause]),
                 .symptoms = std::move(groups[&cause]).sorted()};
     for (const auto* alert : fault.alerts) fault.severity = std::max(fault.severity, alert->severity);
     for (const auto& problem : fault.symptoms) fault.severity = std::max(fault.severity, problem.severity);
     for (const auto& problem : out.unexplained) {
-      if (cause.find(problem.target) != nullptr) fault.severity = std::max(fault.severity, problem.severity);
+      if (fault.incident != nullptr && fault.incident == problem.incident)
+        fault.severity = std::max(fault.severity, problem.severity);
     }
     out.faults.push_back(std::move(fault));
   }

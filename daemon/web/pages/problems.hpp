@@ -15,12 +15,14 @@ struct Problem {
   WallTime newest;
   std::vector<const journal::Condition*> conditions;  ///< the most important first
   std::vector<const AlertView*> alerts;
+  const journal::IncidentRecord* incident = nullptr;
 };
 
 /// A cause with everything that it explains.
 struct Fault {
   const causes::Cause* cause = nullptr;
-  /// The worst of the cause, its symptoms and the unexplained problems of the targets that it affects.
+  const journal::IncidentRecord* incident = nullptr;
+  /// The worst of its alerts, its symptoms and the other current problems of its incident.
   journal::Severity severity = journal::Severity::warning;
   std::vector<const AlertView*> alerts = {};  ///< the alerts of the cause itself
   std::vector<Problem> symptoms = {};

@@ -9,7 +9,7 @@
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/core/base/time.hpp"
 #include "daemon/core/series/store.hpp"
-#include "daemon/history/journal/event.hpp"
+#include "daemon/history/journal/incident_record.hpp"
 #include "daemon/peers/placement/placement.hpp"
 #include "daemon/web/pages/alert_view.hpp"
 
@@ -36,6 +36,7 @@ struct View {
   causes::Causes causes = {};  ///< the current ones; journal::explained_by() finds the cause of a condition
   std::shared_ptr<const History> history = nullptr;  ///< null until the first sample
   std::shared_ptr<const Week> week = nullptr;
+  journal::OpenIncidents incidents = std::make_shared<const std::vector<journal::IncidentRecord>>();
 };
 
 }  // namespace qw::status

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/rfc3339.hpp"
@@ -55,6 +56,10 @@ void write_time(Html& html, WallTime at, WallTime now) {
 
 std::string path_of(const TargetId& target) {
   return "/target/" + percent_encode(target.system) + "/" + percent_encode(target.name);
+}
+
+std::string path_of(const journal::IncidentRecord& incident) {
+  return std::string(rules::kIncidentPages) + percent_encode(incident.id);
 }
 
 void write_target(Html& html, const TargetId& target) {

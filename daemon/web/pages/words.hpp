@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "daemon/core/base/time.hpp"
-#include "daemon/history/journal/event.hpp"
+#include "daemon/history/journal/incident_record.hpp"
 #include "daemon/web/pages/html.hpp"
 
 /// What the sections have in common: how ages, targets and severities are said.
@@ -16,6 +16,7 @@ std::string age(Nanoseconds duration);
 void write_time(Html& html, WallTime at, WallTime now);
 /// "/target/redis/sessions", percent-encoded.
 std::string path_of(const TargetId& target);
+std::string path_of(const journal::IncidentRecord& incident);
 /// The target's name as a link to its page, with the system before it.
 void write_target(Html& html, const TargetId& target);
 /// Whether a link from an annotation is an HTTP URL or a path of the daemon, and so safe to offer.

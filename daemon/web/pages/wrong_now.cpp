@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <utility>
 
-#include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -36,9 +36,12 @@ void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime no
   write_time(html, *since, now);
 }
 
-void write_incident_link(Html& html, const std::string& id) {
+void write_incident_link(Html& html, const journal::IncidentRecord* incident) {
+  if (incident == nullptr) return;
+  const auto note = html.in("span", {{"class", "since"}});
   html.text(" ");
-  html.leaf("a", {{"href", std::string(rules::kIncidentPages) + id}}, "View incident");
+  html.leaf("a", {{"href", path_of(*incident)}}, "View incident");
+  html.text(fmt::format(" ({})", incident->notification()));
 }
 
 void write_condition(Html& html, const Condition& condition, WallTime now) {
@@ -105,12 +108,7 @@ void write_card(Html& html, const Problem& trouble, WallTime now) {
     } else {
       write_target(html, trouble.target);
     }
-    if (!alerts.empty()) {
-      const auto& alert = *alerts.front().newest;
-      const auto link = html.in("span", {{"class", "since"}});
-      write_incident_link(html, rules::incident_of_alert(alert.name, alert.target.system, alert.target.name,
-                                                         alert.labels.get("host"), alert.since));
-    }
+    write_incident_link(html, trouble.incident);
   }
   std::size_t lines = 0;
   const auto write_alerts = [&](bool alone) {
@@ -166,10 +164,11 @@ void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, W
   write_cards(html, minor, now);
 }
 
-void write_affected(Html& html, const causes::Cause& cause, WallTime now) {
+void write_affected(Html& html, const Fault& fault, WallTime now) {
+  const auto& cause = *fault.cause;
   const auto line = html.in("p", {{"class", "soft"}});
   html.text("Since ");
-  write_time(html, cause.since, now);
+  write_time(html, fault.incident != nullptr ? fault.incident->since : cause.since, now);
   const auto named = std::min(cause.affected.size(), kMostTargetsNamed);
   for (std::size_t i = 0; i < named; ++i) {
     html.text(i == 0 ? ". Affects " : ", ");
@@ -177,7 +176,7 @@ void write_affected(Html& html, const causes::Cause& cause, WallTime now) {
   }
   if (named < cause.affected.size()) html.text(fmt::format(" and {} more", cause.affected.size() - named));
   html.text(".");
-  if (!cause.incident.empty()) write_incident_link(html, cause.incident);
+  write_incident_link(html, fault.incident);
 }
 
 void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, WallTime now) {
@@ -222,7 +221,7 @@ void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t s
     write_severity(html, fault.severity);
     html.text(" " + fault.cause->summary);
   }
-  write_affected(html, *fault.cause, now);
+  write_affected(html, fault, now);
   for (const auto& same : by_name(fault.alerts)) write_alert(html, *same.newest, false, now, same.count - 1);
   write_symptoms(html, fault, symptom_bytes, now);
 }
@@ -338,9 +337,20 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
     html.text(fine ? all_clear(view, &target) : "This target is unhealthy.");
   }
   RowList summaries(html, kFaults);
-  for (const auto& cause : view.causes) {
-    if (cause.find(target) != nullptr)
-      summaries.add([&](Html& row) { row.leaf("p", {{"class", "behind"}}, cause.summary); });
+  for (const auto& incident : *view.incidents) {
+    if (!std::ranges::binary_search(incident.targets, target)) continue;
+    summaries.add([&](Html& row) {
+      const auto line = row.in("p");
+      write_severity(row, incident.worst.severity);
+      row.leaf("b", " " + incident.headline());
+      row.text(", began ");
+      write_time(row, incident.since, view.wall);
+      row.text(". " + incident.cause());
+      for (const auto& other : incident.causes | std::views::drop(1)) {
+        if (!other.ended) row.text(" " + other.diagnosis.text);
+      }
+      write_incident_link(row, &incident);
+    });
   }
   // These are no problems, but they explain lag: a paused replay, for example.
   for (const auto& condition : view.conditions) {

@@ -269,6 +269,10 @@ void LivePage::close_streams() {
   impl_->hub->close_all();
 }
 
+status::View LivePage::view() {
+  return impl_->view();
+}
+
 status::HistoryPtr LivePage::history() const {
   return impl_->history;
 }

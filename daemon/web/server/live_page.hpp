@@ -46,6 +46,7 @@ class LivePage {
   /// Ends all streams: who may look has changed.
   void close_streams();
   std::size_t streams() const;
+  status::View view();
   /// Null until the first sample.
   std::shared_ptr<const status::History> history() const;
 

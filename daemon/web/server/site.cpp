@@ -251,6 +251,10 @@ Task<ServerReply> Site::list_page(status::List list, ServerRequest request) {
   co_return body ? html_reply(std::move(*body), compressed) : timeout_reply(body.error());
 }
 
+status::View Site::view() {
+  return impl_->live.view();
+}
+
 std::shared_ptr<const status::History> Site::history() const {
   return impl_->live.history();
 }

@@ -54,6 +54,8 @@ class Site {
   Task<net::ServerReply> target_page(net::ServerRequest request);
   /// /clusters, /hosts, /alerts and /search
   Task<net::ServerReply> list_page(status::List list, net::ServerRequest request);
+  /// Everything that the pages show now.
+  status::View view();
   /// The data of the status page's plots; null until the first sample.
   std::shared_ptr<const status::History> history() const;
   /// What changes on the status page, as a stream.
@@ -83,7 +85,7 @@ using TextSink = std::function<void(std::string_view)>;
 /// and identifiers are strings, since a double could not carry them.
 void write_targets_json(const store::Snapshot& snapshot, WallTime now_wall, SteadyTime now,
                         const TextSink& sink);
-/// The same for one round; what `quorumwatch once --output=json` prints.
-std::string round_json(const Round& round);
+/// The same for one round; what `quorumwatch once --output=json` prints. `verdict` is JSON, or empty.
+std::string round_json(const Round& round, std::string_view verdict = {});
 
 }  // namespace qw::exporting

@@ -78,6 +78,13 @@ TEST_F(DaemonWithIncident, TheLinkInAnAlertOpensItsIncidentAlsoAfterARestart) {
   EXPECT_TRUE(before.at(0).at("ended").is_null());
   EXPECT_EQ(before.at(0).at("affected"), boost::json::parse(R"([{"system":"redis","target":"cache"}])"));
 
+  const auto now = boost::json::parse(test::http(address, "GET", "/api/v1/health?target=cache").body);
+  EXPECT_EQ(now.at("verdict").at("state"), "critical");
+  EXPECT_EQ(now.at("incidents").at(0).at("id"), before.at(0).at("id"));
+  EXPECT_EQ(now.at("incidents").at(0).at("first_step"), "Start it.");
+  EXPECT_THAT(test::http(address, "GET", "/api/v1/health?target=cahce").body,
+              HasSubstr("did you mean 'cache'?"));
+
   daemon->signal(SIGTERM);
   ASSERT_EQ(daemon->wait_exit(), 0) << daemon->output();
   start("quorumwatch_probe_success == 2");

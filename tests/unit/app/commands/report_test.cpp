@@ -2,7 +2,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <boost/json.hpp>
+#include <sstream>
+
 #include "daemon/app/commands/flags.hpp"
+#include "daemon/app/commands/report.hpp"
 #include "tests/unit/app/support.hpp"
 
 namespace qw {
@@ -50,6 +54,15 @@ TEST(Report, TellsWhatTheDaemonSawAfterItHasEnded) {
   EXPECT_THAT(report.output(), HasSubstr("**redis nobody**: all probes failed"));
   EXPECT_THAT(report.output(), HasSubstr(": clean shutdown"));
   EXPECT_THAT(report.output(), HasSubstr("unknown: quorumwatch is not running"));
+  Child as_json({"report", "--storage.path=" + state, "--output=json"});
+  ASSERT_EQ(as_json.wait_exit(), 0) << as_json.output();
+  const auto json = boost::json::parse(as_json.output());
+  ASSERT_EQ(json.at("incidents").as_array().size(), 1U) << json;
+  EXPECT_EQ(json.at("incidents").at(0).at("headline"), "redis nobody: target unreachable");
+  EXPECT_EQ(json.at("downtime").as_array().size(), 2U);
+  Child once({"once", "--config.file=" + config, "--output=json"});
+  EXPECT_EQ(once.wait_exit(), 1);
+  EXPECT_THAT(once.output(), HasSubstr(R"("verdict":{"state":"critical","impact":"outage")"));
   Child other({"report", "--storage.path=" + state, "nobdy", "--since=2h"});
   EXPECT_EQ(other.wait_exit(), 0);
   EXPECT_THAT(other.output(), HasSubstr("did you mean 'nobody'?"));
@@ -58,10 +71,10 @@ TEST(Report, TellsWhatTheDaemonSawAfterItHasEnded) {
 TEST(Report, NeedsAJournal) {
   const test::TempFolder folder;
   const auto file = folder.write("x", "");
-  Child nowhere({"report"});
-  EXPECT_EQ(nowhere.wait_exit(), 2);
-  EXPECT_THAT(nowhere.output(), HasSubstr("report needs the daemon's --storage.path"));
-  EXPECT_THAT(nowhere.output(), HasSubstr("/var/lib/quorumwatch for the systemd service"));
+  std::ostringstream nowhere;
+  EXPECT_EQ(report_command(Flags(), nowhere, nowhere), 2);
+  EXPECT_THAT(nowhere.str(), HasSubstr("report needs the daemon's --storage.path"));
+  EXPECT_THAT(nowhere.str(), HasSubstr("/var/lib/quorumwatch for the systemd service"));
   Child empty({"report", "--storage.path=" + file.substr(0, file.rfind('/'))});
   EXPECT_EQ(empty.wait_exit(), 1);
   EXPECT_THAT(empty.output(), HasSubstr("no journal found in"));

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/app/commands/text_table.hpp"
+#include "daemon/history/journal/watch.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/signals/judgement.hpp"
 #include "tests/support/cpp/in_order.hpp"
@@ -73,7 +74,9 @@ class TableTest : public testing::Test {
     round.facts = facts;
     if (round.success) round.samples = samples.take();
     std::vector<std::string> notes;
-    const auto text = print_round(round, color, notes);
+    journal::Watch watch;
+    watch.on_round(round);
+    const auto text = print_round(round, watch.conditions(), color, notes);
     return text + print_notes(notes, color);
   }
 
@@ -97,7 +100,7 @@ TEST_F(TableTest, AHealthyClusterSaysWhoLeadsInWhichEpochAndWhoIsBehind) {
   EXPECT_THAT(text, HasSubstr("etcd plane   2023-11-14T22:13:20Z"));
   EXPECT_THAT(text, HasSubstr("leader: a:1, epoch 7, since ?"));
   EXPECT_THAT(text, HasSubstr("18446744073709550900")) << "positions are exact";
-  EXPECT_THAT(text, HasSubstr("100 B")) << text;
+  EXPECT_THAT(text, HasSubstr("100B")) << text;
   EXPECT_THAT(text, HasSubstr("2.0 ms"));
   EXPECT_THAT(text, HasSubstr("up"));
   EXPECT_THAT(text, HasSubstr("? since:")) << "what is unknown has a note";

@@ -152,6 +152,16 @@ TEST_F(AlertWatchTest, ChangesOfOneLookAreBounded) {
   EXPECT_EQ(watch.left_out(), 1000U - AlertWatch::kMostEvents);
 }
 
+TEST_F(AlertWatchTest, EveryJournaledAlertGetsItsEnd) {
+  std::map<std::string, double> many;
+  for (int i = 0; i < 300; ++i) {
+    many["m" + std::to_string(i)] = 9;
+    if (i % 50 == 49) look(i, many);
+  }
+  look(320, many);
+  EXPECT_EQ(look(321, {{"a", 1}}).size(), 300U);
+}
+
 TEST_F(AlertWatchTest, AnAlertThatIsHandedOverHasNotEnded) {
   look(0, {{"a", 9}});
   look(10, {{"a", 9}});

@@ -7,7 +7,6 @@
 #include "daemon/history/journal/explained.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/open_events.hpp"
-#include "daemon/history/journal/overview.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "tests/unit/history/journal/rounds.hpp"
 

@@ -32,9 +32,22 @@ class IncidentsInJournal : public testing::Test {
                       .evidence = {{"alertname", name}}});
     return rules::incident_of_alert(name, system, target, host, wall(second - 1));
   }
+  Event begin(int second, const std::string& what, const std::string& subject = "",
+              Severity severity = Severity::warning, Kind kind = Kind::target) {
+    return events.emplace_back(Event{.at = wall(second),
+                                     .kind = kind,
+                                     .change = Change::began,
+                                     .severity = severity,
+                                     .target = {"redis", "cache"},
+                                     .subject = subject,
+                                     .what = what,
+                                     .text = "the server is down",
+                                     .evidence = {}});
+  }
+  void end(int second, const Event& began) { events.push_back(end_of(began, wall(second), "")); }
   void resolve_last(int second) { events.push_back(end_of(events.back(), wall(second), "resolved")); }
 
-  /// Host `host`, which runs a member of "cache", is unreachable. The ID of the incident is the host's name.
+  /// Host `host`, which runs a member of "cache", is unreachable. The ID of the fault is the host's name.
   void diagnose(int second, int since, const std::string& host, unsigned episodes = 1) {
     const causes::Cause cause{.host = host,
                               .since = wall(since),
@@ -64,12 +77,13 @@ TEST_F(IncidentsInJournal, AnAlertLeadsToACauseThatWasFoundAfterIt) {
   const auto of_host = fire(900, "HostUnreachable", "", "a");
   repair(1000);
 
-  EXPECT_EQ(details(of_host).record.id, "a");
-  EXPECT_FALSE(details(unrelated).record.has_cause());
+  EXPECT_EQ(details(of_host).record.id, details("a").record.id);
+  EXPECT_EQ(details(unrelated).record.cause(), "");
   const auto found = details(page);
-  ASSERT_EQ(found.record.id, "a");
-  EXPECT_EQ(found.record.since, wall(2));
-  EXPECT_EQ(found.record.ended(), wall(1000));
+  ASSERT_EQ(found.record.id, details("a").record.id);
+  EXPECT_EQ(found.record.cause(), "Host a was unreachable.");
+  EXPECT_EQ(found.record.since, wall(10));
+  EXPECT_EQ(found.record.ended, std::nullopt) << "its alerts still fire";
   EXPECT_EQ(found.record.members_of({"redis", "cache"}), "a:1");
   std::vector<std::string> subjects;
   subjects.reserve(found.events.size());
@@ -79,12 +93,74 @@ TEST_F(IncidentsInJournal, AnAlertLeadsToACauseThatWasFoundAfterIt) {
   EXPECT_EQ(latest().size(), 2U);
 }
 
+TEST_F(IncidentsInJournal, ACauseChangesNeitherTheIdNorTheSeverityNorTheEnd) {
+  const auto dead = begin(0, "member_silent", "a:1");
+  const auto id = latest().at(0).id;
+  diagnose(5, 0, "a");
+  const auto outage = begin(10, "no_leader", "", Severity::critical);
+  EXPECT_EQ(latest().at(0).notification(), "has not paged yet");
+  repair(50);
+  end(60, outage);
+  ASSERT_EQ(latest().size(), 1U);
+  const auto record = latest()[0];
+  EXPECT_EQ(record.id, id);
+  EXPECT_EQ(record.headline(), "redis cache: no leader");
+  EXPECT_EQ(record.summary(), "The server was down");
+  EXPECT_EQ(record.worst.severity, Severity::critical);
+  EXPECT_EQ(record.ended, std::nullopt);
+  end(900, dead);
+  EXPECT_EQ(latest()[0].ended, wall(900));
+}
+
+TEST_F(IncidentsInJournal, ALateWarningBelongsToItsMember) {
+  begin(0, "member_silent", "a:1");
+  diagnose(5, 0, "a");
+  begin(3000, "member_silent", "b:1");
+  const auto link = fire(3001, "LagLong", "cache");
+  events.back().subject += " member=a:1";
+  EXPECT_EQ(details(link).record.cause(), "Host a is unreachable.");
+  EXPECT_EQ(latest().size(), 2U);
+}
+
+TEST_F(IncidentsInJournal, TheLinkOfAConsumerNeverOpensASplitBrain) {
+  begin(0, "stopped", "mailer on jobs", Severity::critical, Kind::consumer);
+  const auto consumer = fire(10, "Stopped", "cache");
+  events.back().subject += " consumer_group=mailer";
+  begin(12, "unfenced", "", Severity::critical, Kind::split_brain);
+  const auto split = fire(13, "QuorumwatchSplitBrain", "cache");
+  EXPECT_EQ(details(consumer).record.headline(), "redis cache: Stopped");
+  EXPECT_EQ(details(consumer).events.size(), 2U);
+  EXPECT_EQ(details(split).record.since, wall(12));
+}
+
+TEST_F(IncidentsInJournal, AStepOfTheClockChangesNoLinkAndJoinsNothing) {
+  const auto link = fire(0, "Down", "cache");
+  events.back().evidence.emplace_back("link", link);
+  events.back().at = wall(3600);
+  resolve_last(30);
+  begin(100, "member_silent", "b:1");
+  EXPECT_EQ(details(link).record.headline(), "redis cache: Down");
+  EXPECT_EQ(details(link).record.duration(wall(100)), Nanoseconds(0));
+  EXPECT_EQ(latest().size(), 2U);
+}
+
+TEST_F(IncidentsInJournal, AnIncidentOfAnEarlierReleaseKeepsTheIdOfItsCause) {
+  begin(0, "member_silent", "a:1");
+  diagnose(5, 1, "a");
+  for (auto& [fact, value] : events.back().evidence) {
+    if (fact == kFaultEvidence) fact = "incident";
+  }
+  EXPECT_EQ(latest().at(0).id, "a");
+  EXPECT_EQ(latest().at(0).since, wall(1));
+  EXPECT_EQ(details("a").events.size(), 2U);
+}
+
 TEST_F(IncidentsInJournal, AnOldCauseDoesNotClaimANewProblem) {
   diagnose(0, 0, "a");
   const auto page = fire(7200, "ConsumerStalled", "cache");
   const auto found = details(page);
   ASSERT_NE(found.record.id, "");
-  EXPECT_FALSE(found.record.has_cause());
+  EXPECT_EQ(found.record.cause(), "");
   EXPECT_EQ(details(found.record.id).record.since, wall(7200));
 }
 
@@ -97,7 +173,7 @@ TEST_F(IncidentsInJournal, ACauseThatHasEndedDoesNotHideALaterPage) {
   EXPECT_EQ(latest().size(), 1U);
   fire(200, "ConsumerStopped", "cache");
   ASSERT_EQ(latest().size(), 2U);
-  EXPECT_EQ(latest().front().headline.subject, "ConsumerStopped");
+  EXPECT_EQ(latest().front().worst.subject, "ConsumerStopped");
 }
 
 TEST_F(IncidentsInJournal, ALinkKeepsItsIncidentWhenTheAlertFiresAgain) {
@@ -105,9 +181,9 @@ TEST_F(IncidentsInJournal, ALinkKeepsItsIncidentWhenTheAlertFiresAgain) {
   const auto first = fire(0, "NoLeader", "cache");
   resolve_last(30);
   const auto second = fire(400, "NoLeader", "cache");
-  EXPECT_EQ(details(first).record.ended(), wall(30));
+  EXPECT_EQ(details(first).record.ended, wall(30));
   EXPECT_EQ(details(second).record.since, wall(400));
-  EXPECT_EQ(details(second).record.ended(), std::nullopt);
+  EXPECT_EQ(details(second).record.ended, std::nullopt);
   EXPECT_EQ(latest().size(), 3U);
   for (const auto* id : {"x", "-", "99999999999999999999-0", "18446744073709551615-0", "1795000000-"})
     EXPECT_EQ(details(id).record.id, "") << id;
@@ -121,10 +197,9 @@ TEST_F(IncidentsInJournal, EpisodesAreOneIncident) {
   diagnose(120, 120, "a", 3);
   const auto all = latest();
   ASSERT_EQ(all.size(), 1U);
-  ASSERT_EQ(all[0].episodes.size(), 3U);
-  EXPECT_EQ(all[0].episodes[0].ended, wall(20));
-  EXPECT_EQ(all[0].episodes[2].since, wall(120));
-  EXPECT_EQ(all[0].ended(), std::nullopt);
+  EXPECT_EQ(all[0].episodes, 3U);
+  EXPECT_THAT(all[0].episode_starts, testing::ElementsAre(wall(0), wall(60), wall(120)));
+  EXPECT_EQ(all[0].ended, std::nullopt);
 }
 
 TEST_F(IncidentsInJournal, AnEventInAFileAndInMemoryCountsOnce) {

@@ -54,8 +54,12 @@ class Overviews : public testing::Test {
     options.to = wall(to);
     options.target = target;
     Excerpt excerpt(options.from - std::chrono::minutes(5));
-    for (const auto& event : journal) excerpt.add(event);
-    return write_report(excerpt.take(), options);
+    IncidentIndex index;
+    for (const auto& event : journal) {
+      excerpt.add(event);
+      index.take(event);
+    }
+    return write_report(excerpt.take(), index, options);
   }
 
   Rounds rounds{"redis", "sessions"};
@@ -76,12 +80,13 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
   EXPECT_LT(journal.size(), 16U);
   EXPECT_THAT(report(0, 400),
               StartsWith("# Incident report\n\n"
+                         "* **Incident:** redis sessions: split brain (critical, ended before it paged)\n"
                          "* **Cause:** cause not identified\n"
                          "* **Start:** 2026-11-18 11:06:45 UTC\n"
                          "* **Duration:** 5 min 20 s, until 2026-11-18 11:12:05 UTC\n"
                          "* **Affected clusters:** redis sessions\n"
-                         "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 are leaders at "
-                         "the same time and accept writes, for at least 5 min 20 s, start not observed; "
+                         "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
+                         "the same time and accepted writes, for at least 5 min 20 s, start not observed; "
                          "32kB were written only to the old leader.\n\n"));
   EXPECT_THAT(report(0, 400), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
   EXPECT_EQ(newest_of(journal, Search()).events.size(), 2U) << "nor does the API";
@@ -133,11 +138,10 @@ TEST_F(Overviews, ACauseIsNamedOnlyForTheClustersThatItAffects) {
       "no leader");
   add_cause(102, "etcd/control, nodes/mesh, postgres/orders");
   add(120, Kind::consumer, Change::began, Severity::warning, {"kafka", "events"}, "stalled", "stalled");
-  EXPECT_THAT(report(0, 200),
-              HasSubstr("* **Cause:** Host a is down. No cause was identified for kafka events.\n"
-                        "* **Start:** 2026-11-18 11:08:17 UTC\n"));
-  EXPECT_THAT(report(0, 200),
-              HasSubstr("* **Affected clusters:** etcd control, kafka events, postgres orders\n"));
+  EXPECT_THAT(report(0, 200), HasSubstr("* **Cause:** Host a is down.\n"
+                                        "* **Start:** 2026-11-18 11:08:17 UTC\n"));
+  EXPECT_THAT(report(0, 200), HasSubstr("* **Affected clusters:** etcd control, postgres orders\n"));
+  EXPECT_THAT(report(0, 200), HasSubstr("| kafka events: consumer stalled | not identified |"));
   EXPECT_THAT(report(0, 200, "orders"), HasSubstr("* **Cause:** Host a is down.\n"));
   EXPECT_THAT(report(0, 200, "events"), HasSubstr("* **Cause:** cause not identified\n"));
 }
@@ -152,9 +156,9 @@ TEST_F(Overviews, StandingWarningsAndOtherIncidentsDoNotMoveTheStart) {
   add(1'995, Kind::round_trip, Change::began, Severity::warning, {"nodes", "mesh"}, "loss", "packet loss");
   add(2'000, Kind::election, Change::began, Severity::critical, {"consul", "dc"}, "no_leader", "no leader");
   const auto text = report(0, 2'100);
-  EXPECT_THAT(text, HasSubstr("* **Cause:** cause not identified\n* **Start:** 2026-11-18 11:39:55 UTC\n"));
+  EXPECT_THAT(text, HasSubstr("* **Cause:** cause not identified\n* **Start:** 2026-11-18 11:40:00 UTC\n"));
   EXPECT_THAT(text, HasSubstr("* **Affected clusters:** consul dc\n"));
-  EXPECT_THAT(text, HasSubstr("The summary also lists earlier incidents."));
+  EXPECT_THAT(text, HasSubstr("| critical | etcd control: quorum lost |"));
   const auto from = text.find("## Events before");
   const auto precursors = text.substr(from, text.find("## Timeline") - from);
   EXPECT_THAT(precursors, HasSubstr("5 s earlier: **nodes mesh**: packet loss"));

@@ -100,6 +100,16 @@ ReportOptions options(int from, int to, std::string target = "") {
   return out;
 }
 
+IncidentIndex index_of(const std::vector<Event>& events) {
+  IncidentIndex index;
+  for (const auto& event : events) index.take(event);
+  return index;
+}
+
+std::string report_of(const std::vector<Event>& events, const ReportOptions& asked) {
+  return write_report(events, index_of(events), asked);
+}
+
 void hold_against(const std::string& name, const std::string& printed) {
   const auto path = qw::test::source_dir() + "/tests/unit/history/journal/golden/" + name;
   if (std::getenv("QW_UPDATE_GOLDEN")) {
@@ -112,14 +122,14 @@ void hold_against(const std::string& name, const std::string& printed) {
 }
 
 TEST(Report, TellsAnIncidentFromItsBeginningToItsEnd) {
-  hold_against("incident.md", write_report(incident().events, options(0, 600)));
+  hold_against("incident.md", report_of(incident().events, options(0, 600)));
 }
 TEST(Report, TellsOfOneTargetWithWhatCameBeforeElsewhere) {
   hold_against("incident_of_one_target.md",
-               write_report(incident().events, options(0, 600, "etcd/control-plane")));
+               report_of(incident().events, options(0, 600, "etcd/control-plane")));
 }
 TEST(Report, OfAQuietHourSaysSo) {
-  hold_against("quiet.md", write_report(incident().events, options(-60'000, -50'000, "mesh")));
+  hold_against("quiet.md", report_of(incident().events, options(-60'000, -50'000, "mesh")));
 }
 
 TEST(Report, WhatATargetSaysIsTextAndNothingElse) {
@@ -128,7 +138,7 @@ TEST(Report, WhatATargetSaysIsTextAndNothingElse) {
       "<script>alert(1)</script> | `x` [a](http://evil) ![b](c) www.evil.org\n# no heading & *b*";
   story.add(1, Kind::target, Change::began, Severity::critical, {.system = "etcd", .name = hostile}, hostile,
             "member_silent", hostile, {{hostile, hostile}});
-  const auto report = write_report(story.events, options(0, 10));
+  const auto report = report_of(story.events, options(0, 10));
   for (const auto* live : {"](http", "\n# no", "http://evil", "www.evil", " `x`", " *b*"})
     EXPECT_THAT(report, Not(HasSubstr(live))) << live;
   for (auto at = report.find('<'); at != std::string::npos; at = report.find('<', at + 1))
@@ -142,11 +152,11 @@ TEST(Report, OneThatIsKilledIsNotRunningWhenNobodyTouchesTheJournal) {
   story.add(5, Kind::target, Change::began, Severity::critical, kEtcd, "", "silent", "nobody answers");
   auto asked = options(0, 600);
   asked.last_alive = wall(60);
-  const auto report = write_report(story.events, asked);
+  const auto report = report_of(story.events, asked);
   EXPECT_THAT(report, HasSubstr("unknown: quorumwatch is not running"));
   EXPECT_THAT(report, HasSubstr("unclean shutdown"));
   asked.last_alive = wall(598);
-  EXPECT_THAT(write_report(story.events, asked), HasSubstr("**ongoing**"));
+  EXPECT_THAT(report_of(story.events, asked), HasSubstr("**ongoing**"));
 }
 
 /// So many alerts one after the other, each with a member that falls silent, an election and an
@@ -181,7 +191,7 @@ std::string part(const std::string& report, const std::string& heading) {
 /// minutes.
 TEST(Report, OfALongTroubleTellsWhatIsStillSoAndTheNewestAndHowMuchElse) {
   constexpr int kAlerts = 10'000;
-  const auto report = write_report(long_trouble(kAlerts).events, options(0, 10 * kAlerts));
+  const auto report = report_of(long_trouble(kAlerts).events, options(0, 10 * kAlerts));
   const auto summary = part(report, "Summary");
   EXPECT_THAT(summary, HasSubstr("\n18001 earlier problems are omitted; select a shorter time range"));
   EXPECT_THAT(summary, HasSubstr("|---|---|---|---|---|\n| warning | **etcd control-plane** dead:1"));
@@ -209,7 +219,7 @@ TEST(Excerpt, TellsTheSameOfItsTimeAsTheWholeJournal) {
   for (const auto& event : whole.events) excerpt.add(event);
   const auto picked = excerpt.take();
   EXPECT_LT(picked.size(), 450U);
-  EXPECT_EQ(write_report(picked, asked), write_report(whole.events, asked));
+  EXPECT_EQ(write_report(picked, index_of(whole.events), asked), report_of(whole.events, asked));
 }
 
 TEST(OpenEvents, KnowWhatBeganAndDidNotEnd) {
@@ -228,7 +238,7 @@ TEST(Report, DatesOldFiguresAndListsEachStepOnce) {
   }
   story.add(60, Kind::split_brain, Change::began, Severity::critical, kEtcd, "", "unfenced",
             "68 kB are lost");
-  const auto report = write_report(story.events, options(0, 200));
+  const auto report = report_of(story.events, options(0, 200));
   EXPECT_THAT(report, HasSubstr("68 kB are lost (as of 11:07:40).\n"));
   EXPECT_THAT(part(report, "What to do first"),
               HasSubstr("5 kB are lost. (as of 11:06:40)\n   First step: Stop a.\n"));
@@ -253,7 +263,7 @@ TEST(Report, BeginsWithTwoLeadersAndDoesNotBuryThemUnderWhatFlaps) {
   story.add(30, Kind::split_brain, Change::began, Severity::critical, kEtcd, "", "unfenced", "two lead");
   story.add(31, Kind::alert, Change::began, Severity::critical, kEtcd, "Split", "firing", "it fires",
             {{"alertname", "Split"}, {"description", "Stop one."}});
-  const auto report = write_report(story.events, options(0, 40));
+  const auto report = report_of(story.events, options(0, 40));
   EXPECT_THAT(part(report, "What to do first"),
               HasSubstr("1. **Split** (critical): Stop one.\n2. **Storm**"));
   EXPECT_THAT(part(report, "Summary"), HasSubstr("| 10 times in 19 s |"));

@@ -63,5 +63,13 @@ TEST(TimelineEntry, NamesTheConditionThatEnded) {
   EXPECT_EQ(timeline_entry(event).label, "ended (no leader)");
 }
 
+TEST(PastTense, ChangesOnlyFiniteVerbs) {
+  EXPECT_EQ(in_past_tense("The process at is:1 is not running, but its host responds."),
+            "The process at is:1 was not running, but its host responded.");
+  EXPECT_EQ(in_past_tense("a does not respond, and cannot reach b"),
+            "a did not respond, and could not reach b");
+  EXPECT_EQ(in_past_tense(""), "");
+}
+
 }  // namespace
 }  // namespace qw::journal

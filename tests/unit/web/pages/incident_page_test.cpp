@@ -59,7 +59,7 @@ TEST(IncidentPage, HasTheDiagnosisTheDamageAndTheSteps) {
   const auto page =
       incident_markup(partition_events("", "http://old:1/runbooks/QuorumwatchSplitBrain?target=a"), "1-a");
   for (const auto* text :
-       {"Host a is cut off.", "ended after 40", "Still ongoing: 2 problems.", "Host b cannot reach host a.",
+       {"Host a was cut off.", "ongoing. The incident paged.", "Host b could not reach host a.",
         "redis cache: a:6379", "Stop a:6379.", "Two members accept writes"})
     EXPECT_THAT(page.text, testing::HasSubstr(text));
   EXPECT_THAT(page.attributes, testing::IsSupersetOf({R"(href="runbooks/QuorumwatchSplitBrain?target=a")",
@@ -76,6 +76,7 @@ TEST(IncidentPage, AnOngoingIncidentOmitsTheStepOfAResolvedAlert) {
 
 TEST(IncidentPage, AnEndedIncidentKeepsOnlyTheRunbookOfAResolvedAlert) {
   auto events = partition_events("", "http://old:1/runbooks/QuorumwatchSplitBrain");
+  events.push_back(journal::end_of(events[1], kIncidentBegan + std::chrono::seconds(40), ""));
   events.push_back(journal::end_of(events[2], kIncidentBegan + std::chrono::seconds(40), ""));
   const auto page = incident_markup(events, "1-a");
   EXPECT_THAT(page.text, testing::HasSubstr("Follow the runbook for QuorumwatchSplitBrain."));

@@ -2,6 +2,9 @@
 
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/history/journal/cause_watch.hpp"
+#include "daemon/history/journal/incident_index.hpp"
+#include "daemon/history/journal/open_events.hpp"
 #include "tests/support/cpp/in_order.hpp"
 #include "tests/unit/web/pages/small_view.hpp"
 
@@ -69,6 +72,13 @@ causes::Cause cause_on_a(causes::Kind kind, std::string summary) {
                    {.target = kPostgres, .members = {"a:1"}, .dependents = {"c:1"}, .obstructed = {"a:1"}}}};
 }
 
+void add_incidents(View& view) {
+  journal::IncidentIndex index;
+  for (const auto& event : journal::CauseWatch().on_causes(view.causes, kNoon)) index.take(event);
+  for (const auto& condition : view.conditions) index.take(beginning_of(condition));
+  view.incidents = index.open();
+}
+
 View dead_host() {
   auto view = view_with({cluster(kEtcd, "a"), cluster(kPostgres, "a")});
   view.causes = {cause_on_a(causes::Kind::host_unreachable, "Host a is down or cut off.")};
@@ -82,13 +92,15 @@ TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
   auto view = dead_host();
   add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader").severity =
       Severity::critical;
-  add_alert(view, "QuorumwatchMemberUnanswered", kEtcd, "member", "a:1");
+  add_alert(view, "QuorumwatchMemberUnanswered", kEtcd, "member", "a:1").cause = view.causes[0].summary;
   add_alert(view, "QuorumwatchHostUnreachable", {}, "host", "a");
+  add_incidents(view);
   EXPECT_THAT(
       visible_in(view, "part-wrong"),
       AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2 min ago). Affects etcd control, "
-                       "postgres orders.Alert QuorumwatchHostUnreachable"),
-            HasSubstr("Evidence and 4 symptoms"), HasSubstr("critical postgres ordersNo known leader"),
+                       "postgres orders. View incident (has not paged yet)Alert QuorumwatchHostUnreachable"),
+            HasSubstr("Evidence and 4 symptoms"),
+            HasSubstr("critical postgres orders View incident (has not paged yet)No known leader"),
             Not(HasSubstr("probe failed")), Not(HasSubstr("MemberUnanswered")),
             Not(HasSubstr("quorumwatch itself"))));
   EXPECT_THAT(text_in(view, "part-wrong"),
@@ -124,6 +136,7 @@ TEST(CauseOnThePage, TwoCausesAreBothVisibleWithTheCriticalOneFirst) {
                          .host = "c",
                          .summary = "The clock of c is ahead.",
                          .critical = true});
+  add_alert(view, "QuorumwatchHostClockSkewed", {}, "host", "c").severity = Severity::critical;
   EXPECT_THAT(visible_in(view, "part-wrong"), AllOf(StartsWith("! The clock of c is ahead."),
                                                     HasSubstr("warning Host a is down or cut off.")));
 }
@@ -149,8 +162,7 @@ TEST(TargetCard, StartsWithTheAlertThatMakesItCritical) {
   for (const auto* member : {"a", "b", "c", "d"})
     add_condition(view, kEtcd, Kind::replication, "lag", member, "behind");
   add_alert(view, "QuorumwatchDivergedWrites", kEtcd, "scope", "").severity = Severity::critical;
-  EXPECT_THAT(text_in(view, "part-wrong"),
-              HasSubstr("etcd control View incident Alert QuorumwatchDivergedWrites"));
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("etcd control Alert QuorumwatchDivergedWrites"));
 }
 
 TEST(TargetCard, TheDaemonsOwnLoadMakesNoTargetUnhealthy) {

@@ -1,0 +1,112 @@
+#include "daemon/history/journal/incident_record.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/history/journal/cause_watch.hpp"
+#include "daemon/history/journal/open_events.hpp"
+#include "daemon/history/journal/report.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
+
+namespace qw::journal {
+namespace {
+
+bool is_among(const std::vector<Event>& events, const Event& event) {
+  return std::ranges::count(events, about(event), about) > 0;
+}
+
+}  // namespace
+
+std::string IncidentRecord::headline() const {
+  const bool is_reported =
+      alert && alert->severity >= worst.severity && (!has_paged() || impact_of(*alert) >= impact_of(worst));
+  const auto& event = is_reported ? *alert : worst;
+  std::string subject(event.kind == Kind::cause ? event.subject : label_of_alert(event, "host"));
+  if (!event.target.name.empty()) subject = event.target.system + " " + event.target.name;
+  auto title = title_of(event);
+  if (event.subject.starts_with("Quorumwatch") && !is_among(ongoing, event)) title = in_past_tense(title);
+  return fmt::format("{}: {}", subject.empty() ? "quorumwatch" : subject, title);
+}
+
+std::string IncidentRecord::summary() const {
+  if (worst.kind == Kind::cause) return cause();
+  const bool has_ended = !is_among(ongoing, worst);
+  return (has_ended && worst.kind == Kind::alert ? "The alert stated: " : "") + describe(worst, has_ended);
+}
+
+std::string IncidentRecord::cause() const {
+  if (causes.empty()) return ended ? in_past_tense(cause_in_alert) : cause_in_alert;
+  return describe(causes.front().diagnosis, causes.front().ended.has_value());
+}
+
+std::string_view IncidentRecord::first_step(std::span<const Condition> current) const {
+  for (const auto& event : ongoing) {
+    // The journal keeps only the steps of alerts up to date.
+    const auto step = evidence_named(event, "first_step");
+    if (event.kind == Kind::alert && !step.empty()) return step;
+  }
+  if (ongoing.empty()) return {};
+  const auto& problem = ongoing.front();
+  for (const auto& condition : current) {
+    if (condition.target != problem.target || condition.what != problem.what ||
+        condition.subject != problem.subject)
+      continue;
+    for (const auto& [fact, value] : condition.evidence) {
+      if (fact == "first_step") return value;
+    }
+  }
+  return {};
+}
+
+std::string_view IncidentRecord::notification() const {
+  if (has_paged()) return "paged";
+  if (worst.severity == Severity::critical) return ended ? "ended before it paged" : "has not paged yet";
+  if (alert) return "alerted without paging";
+  return ended ? "ended without an alert" : "has not alerted yet";
+}
+
+Nanoseconds IncidentRecord::duration(WallTime now) const {
+  return std::max(ended.value_or(now), since) - since;
+}
+
+bool IncidentRecord::affects(std::string_view wanted) const {
+  return wanted.empty() ||
+         std::ranges::any_of(targets, [wanted](const TargetId& target) { return is_about(target, wanted); });
+}
+
+std::string_view IncidentRecord::members_of(const TargetId& target) const {
+  for (const auto& attached : causes) {
+    if (const auto members = members_of_cause(attached.diagnosis, target); !members.empty()) return members;
+  }
+  return {};
+}
+
+const IncidentRecord* incident_of(const std::vector<IncidentRecord>& open, const causes::Cause& cause) {
+  for (const auto& incident : open) {
+    for (const auto& attached : incident.causes) {
+      if (!attached.ended && fault_of(attached.diagnosis) == cause.incident) return &incident;
+    }
+  }
+  return nullptr;
+}
+
+health::Impact impact_of(const Event& event) {
+  using enum health::Impact;
+  if (event.kind == Kind::alert) return health::impact_of(evidence_named(event, "alertname"), event.severity);
+  for (const auto impact : {degraded, blind, outage, data}) {
+    if (evidence_named(event, "impact") == name(impact)) return impact;
+  }
+  // Releases up to 0.3.0 stored no impact.
+  return event.kind == Kind::split_brain && event.severity == Severity::critical ? data : degraded;
+}
+
+std::string_view label_of_alert(const Event& event, std::string_view label) {
+  const auto prefix = fmt::format(" {}=", label);
+  const auto at = event.subject.find(prefix);
+  if (at == std::string::npos) return {};
+  const auto rest = std::string_view(event.subject).substr(at + prefix.size());
+  return rest.substr(0, rest.find(' '));
+}
+
+}  // namespace qw::journal

@@ -1,0 +1,66 @@
+#pragma once
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/health/problem.hpp"
+#include "daemon/history/journal/event.hpp"
+
+namespace qw::journal {
+
+struct AttachedCause {
+  Event diagnosis;  ///< the latest
+  WallTime since;
+  std::optional<WallTime> ended = std::nullopt;
+};
+
+/// Related problems, alerts and causes, from the start of the first to the end of the last. Every view takes
+/// its words from here.
+struct IncidentRecord {
+  std::string id;
+  Event worst;  ///< the problem with the worst impact, which gives the incident its severity
+  WallTime since;
+  std::optional<WallTime> ended = std::nullopt;
+  std::vector<TargetId> targets = {};         ///< sorted
+  std::vector<AttachedCause> causes = {};     ///< those that continue come first, and then the longest
+  std::string cause_in_alert = {};            ///< the last `cause` annotation
+  std::vector<Event> ongoing = {};            ///< the worst few of the open problems and alerts, worst first
+  std::optional<Event> alert = std::nullopt;  ///< the worst that has fired
+  unsigned episodes = 1;
+  std::vector<WallTime> episode_starts = {};           ///< only the latest are kept
+  std::set<std::string, std::less<>> merged_ids = {};  ///< of incidents that turned out to share its cause
+
+  bool has_paged() const { return alert && alert->severity == Severity::critical; }
+  /// "postgres orders: no leader". Once the worst problem has an alert, it is the title of that notification.
+  std::string headline() const;
+  /// The worst problem in full. These three texts are in the past tense once their subject has ended.
+  std::string summary() const;
+  /// Empty if none was identified.
+  std::string cause() const;
+  /// Of the worst alert that still fires, or else of its worst problem among the `current` conditions.
+  std::string_view first_step(std::span<const Condition> current = {}) const;
+  /// "paged", "has not paged yet" and so on.
+  std::string_view notification() const;
+  Nanoseconds duration(WallTime now) const;
+  /// `wanted` is as for is_about().
+  bool affects(std::string_view wanted) const;
+  std::string_view members_of(const TargetId& target) const;
+};
+
+using OpenIncidents = std::shared_ptr<const std::vector<IncidentRecord>>;
+
+/// The incident that a current cause is attached to, or null.
+const IncidentRecord* incident_of(const std::vector<IncidentRecord>& open, const causes::Cause& cause);
+
+/// The impact that the verdict gave to a condition or an alert.
+health::Impact impact_of(const Event& event);
+
+/// The value of a label other than alertname, severity, system and target in an event of Kind::alert.
+std::string_view label_of_alert(const Event& event, std::string_view label);
+
+}  // namespace qw::journal

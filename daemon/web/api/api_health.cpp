@@ -1,0 +1,169 @@
+#include "daemon/web/api/api_health.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/open_events.hpp"
+#include "daemon/history/journal/report.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/api/json_stream.hpp"
+#include "daemon/web/pages/cluster.hpp"
+#include "daemon/web/pages/problems.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::exporting {
+namespace {
+
+struct TargetVerdict {
+  TargetId id;
+  const Round* round = nullptr;
+  bool is_known = false;
+  journal::Severity severity = journal::Severity::info;
+  health::Impact impact = health::Impact::degraded;
+  std::string summary = {};
+
+  bool has_problem() const { return severity > journal::Severity::info; }
+  std::string_view state() const { return has_problem() ? name(severity) : is_known ? "healthy" : "unknown"; }
+
+  void add(journal::Severity level, health::Impact harm, std::string text) {
+    if (std::pair(level, harm) <= std::pair(severity, impact)) return;
+    severity = level;
+    impact = harm;
+    summary = std::move(text);
+  }
+  void add(const journal::Event& event) {
+    add(event.severity, impact_of(event), describe(event, /*has_ended=*/false));
+  }
+  void add(const status::Problem& problem) {
+    for (const auto* condition : problem.conditions) {
+      auto event = beginning_of(*condition);
+      event.evidence = condition->evidence;
+      add(event);
+    }
+    for (const auto* alert : problem.alerts)
+      add(alert->severity, health::impact_of(alert->name, alert->severity),
+          alert->summary.empty() ? alert->name : alert->summary);
+  }
+};
+
+void write_text_or_null(std::string_view text, JsonStream& out) {
+  text.empty() ? out.value(nullptr) : out.text(text);
+}
+
+void write_verdict(const TargetVerdict& target, JsonStream& out) {
+  out.key("state").text(target.state());
+  write_text_or_null(target.has_problem() ? name(target.impact) : "", out.key("impact"));
+  out.key("summary").text(target.summary);
+}
+
+void write_target_health(const TargetVerdict& target, JsonStream& out) {
+  out.key("name").text(target.id.name);
+  out.key("system").text(target.id.system);
+  write_verdict(target, out);
+  const auto members = target.round != nullptr ? status::cluster_of(*target.round).members
+                                               : std::vector<status::ClusterMember>();
+  out.key("leaders").array([&] {
+    for (const auto& member : members) {
+      if (member.leads) out.text(member.name);
+    }
+  });
+  const auto up = std::ranges::count(members, std::optional(true), &status::ClusterMember::is_up);
+  out.key("members").value(up +
+                           std::ranges::count(members, std::optional(false), &status::ClusterMember::is_up));
+  out.key("members_up").value(up);
+}
+
+void write_open_incident(const journal::IncidentRecord& incident, const status::View& view, JsonStream& out) {
+  out.key("id").text(incident.id);
+  out.key("severity").text(name(incident.worst.severity));
+  out.key("headline").text(incident.headline());
+  out.key("targets").array([&] {
+    for (const auto& target : incident.targets) out.text(target.name);
+  });
+  out.key("start").text(format_time(incident.since));
+  out.key("duration_seconds").value(incident.duration(view.wall) / std::chrono::seconds(1));
+  out.key("notified").value(incident.alert.has_value());
+  out.key("paged").value(incident.has_paged());
+  write_text_or_null(incident.cause(), out.key("cause"));
+  write_text_or_null(incident.first_step(view.conditions), out.key("first_step"));
+  out.key("path").text(status::path_of(incident));
+}
+
+/// Worst first. The entry without a name has the alerts about hosts and about the daemon.
+std::vector<TargetVerdict> target_verdicts(const status::View& view, const std::vector<TargetId>& probed) {
+  std::map<TargetId, TargetVerdict> all;
+  for (const auto& [id, standing] : view.placement) all[id].summary = "another daemon probes this target";
+  for (const auto& id : probed) all[id].summary = "not probed yet";
+  for (const auto& round : view.snapshot->rounds)
+    all[round->target] = {.id = {}, .round = round.get(), .is_known = true};
+  for (const auto& problem : status::problems_by_target(view)) all[problem.target].add(problem);
+  std::vector<TargetVerdict> out;
+  for (auto& [id, target] : all) {
+    target.id = id;
+    out.push_back(std::move(target));
+  }
+  sort_stably(out, [](const TargetVerdict& target) {
+    return std::pair(-static_cast<int>(target.severity), target.id.name);
+  });
+  return out;
+}
+
+}  // namespace
+
+net::ServerReply health_reply(const status::View& view, const std::vector<TargetId>& probed,
+                              std::string_view wanted) {
+  auto targets = target_verdicts(view, probed);
+  const auto is_other = [wanted](const TargetVerdict& target) {
+    return !journal::is_about(target.id, wanted);
+  };
+  if (!wanted.empty() && std::ranges::all_of(targets, is_other)) {
+    std::vector<std::string_view> names;
+    names.reserve(targets.size());
+    for (const auto& target : targets) names.push_back(target.id.name);
+    const auto shown = sanitize(wanted);
+    const auto near = nearest(shown, names);
+    return net::text_reply(404, fmt::format("unknown target '{}'{}\n", shown,
+                                            near ? fmt::format("; did you mean '{}'?", *near) : ""));
+  }
+  std::erase_if(targets, is_other);
+  auto incidents = *view.incidents;
+  std::erase_if(incidents, [wanted](const auto& incident) { return !incident.affects(wanted); });
+
+  TargetVerdict overall;
+  overall.severity = std::max(targets.empty() ? journal::Severity::info : targets.front().severity,
+                              incidents.empty() ? journal::Severity::info : journal::Severity::warning);
+  std::erase_if(targets, [](const TargetVerdict& target) { return target.id.name.empty(); });
+  overall.is_known = std::ranges::all_of(targets, [&](const TargetVerdict& target) {
+    return target.is_known || (wanted.empty() && std::ranges::count(probed, target.id) == 0);
+  });
+  const auto healthy = std::ranges::count(targets, "healthy", &TargetVerdict::state);
+  return net::json_reply(
+      200, json_object([&](JsonStream& out) {
+             out.key("verdict").object([&] {
+               out.key("state").text(overall.state());
+               out.key("summary").text(fmt::format("{} of {} healthy, {}.", healthy,
+                                                   status::count(targets.size(), "target"),
+                                                   status::count(incidents.size(), "open incident")));
+             });
+             out.key("incidents").objects(incidents, [&view](const auto& incident, JsonStream& entry) {
+               write_open_incident(incident, view, entry);
+             });
+             out.key("targets").objects(targets, write_target_health);
+           }) + '\n');
+}
+
+std::string verdict_json(std::vector<journal::Condition> conditions) {
+  status::View view;
+  view.conditions = std::move(conditions);
+  TargetVerdict verdict{.id = {}, .is_known = true};
+  for (const auto& problem : status::problems_by_target(view)) verdict.add(problem);
+  return json_object([&verdict](JsonStream& out) { write_verdict(verdict, out); });
+}
+
+}  // namespace qw::exporting

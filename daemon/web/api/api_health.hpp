@@ -1,0 +1,18 @@
+#pragma once
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/core/net/http_server.hpp"
+#include "daemon/web/pages/view.hpp"
+
+namespace qw::exporting {
+
+/// /api/v1/health. `probed` are the targets of this daemon. `wanted` is "name", "system/name" or empty.
+net::ServerReply health_reply(const status::View& view, const std::vector<TargetId>& probed,
+                              std::string_view wanted);
+
+/// The `state`, `impact` and `summary` of a target with these conditions, for `quorumwatch once`.
+std::string verdict_json(std::vector<journal::Condition> conditions);
+
+}  // namespace qw::exporting

@@ -1,0 +1,225 @@
+// Replays recordings, and compares severity, cause, start and end across the alerts, the API, the pages and
+// the report. tests/deep/views passes all recordings in QW_VIEW_RECORDINGS.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <boost/json.hpp>
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+
+#include "daemon/alerting/causes/finder.hpp"
+#include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/alerting/health/verdict.hpp"
+#include "daemon/app/inputs.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/history/journal/cause_watch.hpp"
+#include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/recording/files.hpp"
+#include "daemon/history/replay/families.hpp"
+#include "daemon/history/replay/rule_player.hpp"
+#include "daemon/history/replay/signal_player.hpp"
+#include "daemon/web/api/api_health.hpp"
+#include "daemon/web/api/api_incidents.hpp"
+#include "daemon/web/pages/incident_page.hpp"
+#include "daemon/web/pages/sections.hpp"
+#include "tests/support/cpp/source_dir.hpp"
+#include "tests/unit/app/support.hpp"
+
+namespace qw {
+namespace {
+
+using testing::HasSubstr;
+
+/// Connects the parts as the daemon does.
+class ViewsOfRecording {
+ public:
+  explicit ViewsOfRecording(const Inputs& inputs)
+      : signals_(replay::tunings_of(inputs.config)),
+        player_(inputs.rules, settings_of(inputs.config, "http://daemon")) {
+    finder_.set_explain(inputs.config.causes.explain);
+  }
+
+  void play(recording::Recorded recorded) {
+    const auto round = signals_.play(std::move(recorded));
+    rounds_[round->target] = round;
+    now_ = round->at + (round->finished - round->started);
+    const auto update = finder_.on_round(*round);
+    if (update.series) player_.observe(update.series);
+    if (update.changed) player_.set_causes(finder_.causes());
+    player_.observe(round);
+    const auto before = events_.size();
+    record(player_.take_changes());
+    if (update.changed) record(causes_.on_causes(finder_.causes(), now_));
+    record(player_.take_events());
+    if (events_.size() == before) return;
+    compare_alerts();
+    compare_current_views();
+  }
+
+  /// Returns one line for each incident.
+  std::string compare_history() const {
+    journal::ReportOptions options;
+    options.to = now_;
+    const auto report = journal::without_markdown(write_report(events_, index_, options));
+    const auto json = boost::json::parse(exporting::report_json({}, index_, options));
+    std::string lines;
+    for (const auto& incident : json.at("incidents").as_array()) {
+      const auto id = text(incident, "id"), severity = text(incident, "severity"),
+                 cause = text(incident, "cause_summary");
+      const auto since = parse_timestamp(text(incident, "since")).value_or(WallTime());
+      const auto ended = parse_timestamp(text(incident, "ended"));
+      const auto duration = spoken_duration(seconds(ended.value_or(now_) - since));
+      const auto line = fmt::format("| {} | {} | {} | {} | {} | {}{}", id, severity,
+                                    text(incident, "headline"), cause.empty() ? "not identified" : cause,
+                                    print_timestamp(since).substr(0, 19).replace(10, 1, " "), duration,
+                                    ended ? "," : " so far");
+      EXPECT_THAT(report, HasSubstr(line));
+      lines += line + (incident.at("paged").as_bool() ? " paged\n" : "\n");
+      const auto own = page(id), list = page("");
+      const auto row = list.rfind("<tr>", list.find(id));
+      for (const auto& html :
+           {own.substr(0, own.find("</section>")), list.substr(row, list.find("</tr>", row) - row)}) {
+        for (const auto& part : {"badge " + severity, text(incident, "headline"), cause, format_time(since),
+                                 !ended           ? "ongoing"
+                                 : *ended > since ? "ended after " + duration
+                                                  : ""})
+          EXPECT_THAT(html, HasSubstr(status::escaped(part)));
+      }
+    }
+    return lines;
+  }
+
+  std::size_t links() const { return links_.size(); }
+
+ private:
+  static std::string text(const boost::json::value& object, std::string_view key) {
+    const auto* value = object.at(key).if_string();
+    return value != nullptr ? std::string(*value) : "";
+  }
+
+  std::string page(const std::string& id) const {
+    return status::incident_page(view(), id, journal::read_incidents("", events_, id).value());
+  }
+
+  void record(std::vector<journal::Event> events) {
+    for (auto& event : events) {
+      make_safe(event);
+      index_.take(event);
+      events_.push_back(std::move(event));
+    }
+  }
+
+  status::View view() const {
+    auto snapshot = std::make_shared<store::Snapshot>();
+    for (const auto& [id, round] : rounds_) snapshot->rounds.push_back(round);
+    status::View out;
+    out.snapshot = std::move(snapshot);
+    out.alerts = status::alerts_of(player_.engine(), {});
+    out.conditions = player_.watch().conditions();
+    out.causes = finder_.causes();
+    out.incidents = index_.open();
+    out.wall = now_;
+    return out;
+  }
+
+  void compare_alerts() {
+    for (const auto& alert :
+         player_.engine().alerts(now_.time_since_epoch() / std::chrono::milliseconds(1), {})) {
+      const auto url = alert->annotations.get("incident_url");
+      const std::string link(url.substr(url.rfind('/') + 1));
+      SCOPED_TRACE(fmt::format("{} {}", alert->labels.get("alertname"), link));
+      const auto* incident = index_.find(link);
+      ASSERT_NE(incident, nullptr);
+      const auto [first, is_new] = links_.try_emplace(link, incident->id);
+      EXPECT_EQ(index_.find(first->second), incident);
+      EXPECT_GE(incident->worst.severity, journal::severity(alert->labels.get("severity")));
+      EXPECT_LE(incident->since, alert->starts_at + std::chrono::seconds(1));
+      EXPECT_GE(incident->ended.value_or(WallTime::max()), alert->ends_at.value_or(WallTime::max()));
+      const auto target = alert->labels.get("target");
+      EXPECT_TRUE(incident->affects(target));
+      if (is_new && alert->annotations.get("cause").contains('.')) {
+        EXPECT_FALSE(incident->cause().empty()) << alert->annotations.get("cause");
+      }
+    }
+  }
+
+  void compare_current_views() const {
+    const auto shown = view();
+    const auto api = boost::json::parse(*exporting::health_reply(shown, {}, "").body);
+    const auto section_of = [](const boost::json::value& verdict) {
+      const auto state = text(verdict, "state");
+      return fmt::format(R"(<section id="wrong" class="{}")", state == "healthy" ? "good" : state);
+    };
+    status::Html overview;
+    write_wrong_now(shown, overview);
+    EXPECT_THAT(overview.str(), testing::StartsWith(section_of(api.at("verdict"))));
+    for (const auto& target : api.at("targets").as_array()) {
+      const TargetId id{.system = text(target, "system"), .name = text(target, "name")};
+      status::Html cluster;
+      write_conditions_of(shown, id, cluster);
+      EXPECT_THAT(cluster.str(), testing::StartsWith(section_of(target)));
+      for (const auto& problem : player_.engine().verdict().problems_of(id)) {
+        if (problem.stage == health::Stage::reported && problem.severity == journal::Severity::critical) {
+          EXPECT_EQ(text(target, "state"), "critical") << problem.code->name;
+        }
+      }
+      for (const auto& incident : api.at("incidents").as_array()) {
+        if (std::ranges::count(incident.at("targets").as_array(), target.at("name")) == 0) continue;
+        for (const auto* key : {"id", "severity", "headline", "cause", "start"})
+          EXPECT_THAT(cluster.str(), HasSubstr(status::escaped(text(incident, key))));
+      }
+    }
+  }
+
+  replay::SignalPlayer signals_;
+  replay::RulePlayer player_;
+  causes::Finder finder_;
+  journal::CauseWatch causes_;
+  journal::IncidentIndex index_;
+  std::vector<journal::Event> events_;
+  std::map<TargetId, RoundPtr> rounds_;
+  std::map<std::string, std::string> links_;  ///< with the incident that each opened first
+  WallTime now_;
+};
+
+/// Each recording with its configuration.
+std::map<std::string, std::string> recordings_for_views(const std::string& default_config) {
+  std::map<std::string, std::string> out;
+  if (const auto* directory = std::getenv("QW_VIEW_RECORDINGS")) {
+    for (const auto& entry : std::filesystem::directory_iterator(directory)) {
+      const auto config = entry.path().string() + ".yml";
+      if (entry.path().extension() == ".rec")
+        out[entry.path()] = std::filesystem::exists(config) ? config : default_config;
+    }
+    return out;
+  }
+  for (const auto* alert : {"SplitBrain", "NoLeader", "TargetDown", "ConsumerStopped", "HostClockSkewed"})
+    out[fmt::format("{}/tests/replay/alerts/{}.rec.gz", test::source_dir(), alert)] = default_config;
+  return out;
+}
+
+TEST(Views, AgreeWithEachOtherAndWithTheAlerts) {
+  const test::TempFolder folder;
+  const auto default_config = folder.write("q.yml", "targets: []\ncauses: {explain: true}\n");
+  const auto by_default = read_inputs(default_config, "");
+  std::size_t links = 0;
+  for (const auto& [file, config] : recordings_for_views(default_config)) {
+    SCOPED_TRACE(file);
+    const auto inputs = config == default_config ? by_default : read_inputs(config, "");
+    ASSERT_TRUE(inputs.problems.empty()) << inputs.problems.front().print();
+    ViewsOfRecording views(inputs);
+    recording::Reader reader(
+        {.find_family = replay::find_family,
+         .take = [&views](recording::Recorded recorded) { views.play(std::move(recorded)); }});
+    ASSERT_TRUE(recording::read_file(file, reader));
+    fmt::print("{}\n{}", file, views.compare_history());
+    links += views.links();
+  }
+  EXPECT_GT(links, 0U);
+}
+
+}  // namespace
+}  // namespace qw
