@@ -55,6 +55,15 @@ class Finder {
         scope_(subject_of(row.scope)),
         leaders_(leaders_of(row)) {}
 
+  void read_reasons(const std::vector<const Sample*>& infos) {
+    for (const auto* sample : infos) {
+      const auto reason = sample->series->labels.get("reason");
+      if (sample->series->family->name == metric::kLeaderDissentInfo)
+        dissent_ = reason.substr(0, reason.rfind('.'));
+      if (sample->series->family->name == metric::kLeaderElectionInfo) election_reason_ = reason;
+    }
+  }
+
   void elections(const std::vector<const Sample*>& counters) {
     for (const auto* sample : counters) {
       const auto family = sample->series->family->name;
@@ -93,13 +102,13 @@ class Finder {
                        evidence_of(row_));
     Evidence evidence = evidence_of(row_);
     add_evidence(evidence, metric::kLeaderViews, row_.views);
-    out_.holds(
-        {.kind = Kind::election,
-         .severity = Severity::warning,
-         .what = "views_disagree",
-         .subject = scope_,
-         .text = fmt::format("members report {:.0f} different leaders for the latest epoch", *row_.views),
-         .evidence = std::move(evidence)});
+    out_.holds({.kind = Kind::election,
+                .severity = Severity::warning,
+                .what = "views_disagree",
+                .subject = scope_,
+                .text = fmt::format("members report {:.0f} different leaders for the latest epoch{}{}",
+                                    *row_.views, dissent_.empty() ? "" : ": ", dissent_),
+                .evidence = std::move(evidence)});
   }
 
   void split_brain() {
@@ -187,6 +196,7 @@ class Finder {
     }
     const auto words = std::ranges::find(kCauses, cause, &CauseWords::cause);
     if (words == kCauses.end()) return;
+    if (!election_reason_.empty()) evidence.emplace_back("reason", election_reason_);
     const auto how =
         count == 1 ? std::string(words->one) : fmt::format(fmt::runtime(words->many), print_number(count));
     const auto epoch = row_.epoch ? fmt::format(", epoch {:.0f}", *row_.epoch) : "";
@@ -275,15 +285,18 @@ class Finder {
   Findings& out_;
   std::string scope_;
   std::vector<std::string> leaders_;
+  std::string_view dissent_, election_reason_;
 };
 
 }  // namespace
 
 void find_leadership(const Picked& samples, Memory& memory, Findings& out) {
-  std::map<std::string_view, std::vector<const Sample*>> counters;
+  std::map<std::string_view, std::vector<const Sample*>> counters, infos;
   for (const auto& sample : samples.leadership) {
     if (sample.series->family->name.ends_with("_total"))
       counters[sample.series->labels.get("scope")].push_back(&sample);
+    if (sample.series->family->name.ends_with("_info"))
+      infos[sample.series->labels.get("scope")].push_back(&sample);
   }
   const auto rows = leaderships_of(samples.leadership);
   std::erase_if(memory.leaders, [&rows](const auto& known) {
@@ -291,6 +304,7 @@ void find_leadership(const Picked& samples, Memory& memory, Findings& out) {
   });
   for (const auto& row : rows) {
     Finder finder(row, memory, out);
+    finder.read_reasons(infos[row.scope]);
     finder.elections(counters[row.scope]);
     finder.absence();
     finder.views();
