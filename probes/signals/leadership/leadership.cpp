@@ -30,10 +30,10 @@ constexpr MetricFamily kViews{metric::kLeaderViews, gauge,
                               "agreement, 0 means no leader.",
                               "scope"};
 constexpr MetricFamily kDissent{
-    "quorumwatch_leader_dissent_info", gauge,
+    metric::kLeaderDissentInfo, gauge,
     "1 while members name different leaders. reason lists their views, with the minority first.",
     "reason scope"};
-constexpr MetricFamily kElectionReason{"quorumwatch_leader_election_info", gauge,
+constexpr MetricFamily kElectionReason{metric::kLeaderElectionInfo, gauge,
                                        "1 for 15 minutes after the latest election, if its reason is known: "
                                        "a handover, a slow disk or an unreachable leader.",
                                        "reason scope"};
