@@ -96,6 +96,7 @@ harmless_with() {
 deep_harmless() {
   might "harmless write checks" tests/integration/conformance/harmless
   might "SQL write checks" tests/deep/sql_write_checks
+  might "silent faults" tests/deep/silent_faults
   might "write checks of brokers" tests/deep/broker_write_checks
 }
 
@@ -104,6 +105,7 @@ deep_long() {
   might "random faults" tests/deep/campaign
   might "rare faults" tests/deep/rare_faults
   might "lag without a leader" tests/deep/replica_lag
+  might "reasons and look-alikes" tests/deep/evidence
   might "healthy set-ups" tests/deep/healthy
   QW_PATIENCE=240 might "a busy hour" tests/deep/busy_hour
   might "a Celery application" tests/deep/celery
