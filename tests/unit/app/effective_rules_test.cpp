@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/rule_writer.hpp"
+#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/app/inputs.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
@@ -97,6 +98,33 @@ TEST_F(EffectiveRules, OverridesChangeOnlyTheNamedAlerts) {
     changed += after.rules[i].fingerprint != before.rules[i].fingerprint ? 1 : 0;
   EXPECT_EQ(changed, 2) << "a reload must replace exactly the two changed groups";
   EXPECT_TRUE(read("rules: {files: [own.yml], overrides: {Own: {enabled: false}}}").rules.empty());
+}
+
+TEST_F(EffectiveRules, TheVerdictTakesOverAnOverriddenWait) {
+  const auto down = rule(read("rules: {overrides: {TargetDown: {for: 2m}}}"), "QuorumwatchTargetDown");
+  EXPECT_EQ(down->hold, 0);
+  EXPECT_EQ(down->verdict_wait, 120'000);
+}
+
+TEST_F(EffectiveRules, ALoweredAlertIsOneRuleAndFoldsLikeAWarning) {
+  const auto lowered = read(
+      "rules: {overrides: {LinkFault: {labels: {severity: warning}}, HeavyPacketLoss: {labels: {severity: "
+      "warning}}}}");
+  EXPECT_TRUE(rules::find_duplicate_rules(lowered.rules).empty());
+  EXPECT_THAT(rule(lowered, "QuorumwatchLinkFault")->text,
+              testing::AllOf(HasSubstr("link_failing"), HasSubstr("link_degraded")));
+  EXPECT_THAT(rule(lowered, "QuorumwatchHeavyPacketLoss")->text,
+              testing::AllOf(HasSubstr("folded:warning"), testing::Not(HasSubstr("folded:critical"))));
+}
+
+TEST_F(EffectiveRules, EachCodeHasARuleWithItsSeverity) {
+  rules::RuleEngine engine;
+  engine.replace(read("").rules, {}, 0);
+  const auto& policy = engine.verdict().policy();
+  for (const auto& code : health::codes()) {
+    EXPECT_EQ(policy.alerts.contains(&code), !code.alert.empty()) << code.name;
+    EXPECT_EQ(policy.severity_of(code), code.severity) << code.name;
+  }
 }
 
 TEST_F(EffectiveRules, InvalidOverridesAreErrorsWithTheirLine) {

@@ -53,10 +53,15 @@ TEST(JournalContract, AFaultHasTheSeverityOfItsAlert) {
           << family.name << ": name the alert that reads it in its `fault`";
       continue;
     }
+    ++compared;
+    // The rule of such an alert reads the verdict instead of the metric.
+    const auto presents_fault = [&fault](const health::Code& code) {
+      return code.alert == fault.alert && code.what == fault.what && code.severity == fault.severity;
+    };
+    if (std::ranges::any_of(health::codes(), presents_fault)) continue;
     EXPECT_THAT(readers, testing::Contains(testing::Pair(std::string(fault.alert),
                                                          std::string(journal::name(fault.severity)))))
         << family.name;
-    ++compared;
   }
   EXPECT_GT(compared, 30);
 }
