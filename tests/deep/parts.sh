@@ -103,6 +103,9 @@ deep_harmless() {
 deep_long() {
   might "one fault, one page" tests/deep/multi_host
   might "random faults" tests/deep/campaign
+  might "five faults, five incidents" tests/deep/five_incidents
+  check "build the comparison of the views" build release unit_app
+  check "the views of every recording" tests/deep/views
   might "rare faults" tests/deep/rare_faults
   might "lag without a leader" tests/deep/replica_lag
   might "reasons and look-alikes" tests/deep/evidence

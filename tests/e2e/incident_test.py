@@ -77,7 +77,7 @@ def check_pages(said):
 
 
 def check_report(report):
-    cause, start, duration, affected, at_risk = report.splitlines()[2:7]
+    cause, start, duration, affected, at_risk = report.splitlines()[3:8]
     assert re.match(r"\* \*\*Cause:\*\* .*\bpath\b.* node-\d", cause), report
     assert start.startswith("* **Start:** 2") and "ongoing" in duration, report
     assert "consul discovery" in affected and "kafka events" in affected and "instance acts as leader" in at_risk, (
