@@ -1,5 +1,6 @@
 """The daemon under test."""
 
+import functools
 import html
 import json
 import os
@@ -64,11 +65,40 @@ class Daemon:
 
     def alerts(self, name=None):
         """Those that are pending or firing."""
-        return [
-            alert
-            for alert in json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
-            if name is None or alert["labels"]["alertname"] == "Quorumwatch" + name
-        ]
+        waiting = self._unreported_problems()
+        alerts = json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
+        known = [alert["labels"] for alert in alerts]
+        alerts += [alert for alert in waiting if alert["labels"] not in known]
+        return [alert for alert in alerts if name is None or alert["labels"]["alertname"] == "Quorumwatch" + name]
+
+    @functools.cached_property
+    def _rules_by_code(self):
+        return {
+            code: rule
+            for group in json.loads(self.get("/api/v1/rules?type=alert"))["data"]["groups"]
+            for rule in group["rules"]
+            if (codes := re.match(r'[^{]*quorumwatch_problem\{code=~?"([\w|]+)"', rule["query"]))
+            for code in codes[1].split("|")
+        }
+
+    def _unreported_problems(self):
+        """The verdict waits instead of a rule's `for:`, so these count as pending alerts."""
+        if not self._rules_by_code:
+            return []
+        query = urllib.parse.urlencode({"query": 'quorumwatch_problem_info{severity=""}'})
+        alerts = []
+        for series in json.loads(self.get("/api/v1/query?" + query))["data"]["result"]:
+            labels = series["metric"]
+            rule = self._rules_by_code.get(labels["code"])
+            if not rule:
+                continue
+            subject = " ".join(labels[key] for key in ("system", "target", "scope") if key in labels)
+            texts = {"description": f"{subject}: {labels.pop('text')}", "first_step": labels.pop("first_step", "")}
+            dropped = ["__name__", *re.search(r"without \((.*?)\)", rule["query"])[1].split(", ")]
+            labels = {key: value for key, value in labels.items() if key not in dropped}
+            labels |= rule["labels"] | {"alertname": rule["name"]}
+            alerts.append({"labels": labels, "annotations": texts, "state": "pending"})
+        return alerts
 
     def expect_alert(self, name, mentioning=""):
         """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
@@ -85,10 +115,6 @@ class Daemon:
 
         def active():
             ignored = allowed | _ALWAYS_ALLOWED
-            if not self.values("q_member_up == 0"):
-                ignored["MemberUnanswered"] = (
-                    "it stays pending for two minutes after the member is back, which is less than its `for:` period"
-                )
             return [
                 alert["labels"]
                 for alert in self.alerts()

@@ -16,7 +16,7 @@ class Pacemaker(PacemakerPair):
             "priority 0; }; add rule ip link in iif != lo udp dport 5405 drop; add rule ip link out oif != lo udp dport 5405 drop'",
             self.inside[0],
         )
-        daemon.expect_alert("SplitBrain", "pacemaker pair vip: two members are confirmed")
+        daemon.expect_alert("SplitBrain", "pacemaker pair vip: split brain: ")
         self.assert_metrics_are_sound(daemon)
 
     def stopped_resources(self, daemon):

@@ -105,9 +105,9 @@ class Service(Watching):
         self.assertIn("writes: verified", once.stdout, once.stderr)
 
         self.lab("kill", "postgres-2")
-        daemon.expect_alert("WritesFailing", "Commits are waiting for replicas")
+        daemon.expect_alert("WritesFailing", "commits are blocked waiting for synchronous standbys")
         until(lambda: daemon.values("q_postgres_commits_hanging > 0"), PATIENCE, "a hanging commit")
-        until(lambda: not daemon.alerts("CommitsHang"), PATIENCE, "the slower page to be hidden")
+        daemon.expect_values('q_problem{code="commits_hang"}', 1)
         self.assertIn(daemon.values("q_postgres_commits_hanging > 0"), ([1], [2]), "one write and its confirmation")
         self.lab("start", "postgres-2")
         daemon.expect_values('q_service_up{operation="write"}', 1)

@@ -22,9 +22,10 @@ def _seconds(duration):
 
 # Live, warnings wait a tenth of their `for:`. Pages wait in full, so that "no page" is tested as shipped.
 _QUICK_WARNINGS = {
-    name: {"for": f"{max(10, _seconds(rule['for']) // 10)}s"}
+    name: {"for": f"{max(10, seconds // 10)}s"}
     for name, rule in replaying.RULES.items()
-    if rule["labels"]["severity"] != "critical" and _seconds(rule.get("for", "")) > 10
+    if rule["labels"]["severity"] != "critical"
+    and (seconds := _seconds(rule.get("for", "")) + replaying.WAITS.get(name, 0)) > 10
 }
 
 
@@ -91,7 +92,7 @@ class CellDaemon(Daemon):
             return replaying.Alert(labels["alertname"].removeprefix("Quorumwatch"), rest)
 
         return {
-            parsed(alert["labels"]): datetime.fromisoformat(alert["activeAt"]).timestamp()
+            parsed(alert["labels"]): datetime.fromisoformat(alert["activeAt"]).timestamp() if "activeAt" in alert else 0
             for alert in self.alerts()
             if alert["labels"]["alertname"] in replaying.RULES and state in (None, alert["state"])
         }
@@ -113,7 +114,7 @@ class CellDaemon(Daemon):
         def is_borderline(alert):
             """Its `for:` period ended within two rounds of its condition or of the recording, so the phase of the evaluations decides."""
             return (
-                "for" in replaying.RULES["Quorumwatch" + alert.name]
+                "Quorumwatch" + alert.name in replaying.WITHOUT_DELAYS
                 and min(alert.end, last_round) - alert.start <= 2 * INTERVAL
             )
 

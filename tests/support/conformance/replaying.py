@@ -24,13 +24,27 @@ _ALL_RULES = [
 RULES = {rule["alert"]: rule for rule in reversed(_ALL_RULES)}
 # A second rule of the same name is the warning for a single member.
 MEMBER_RULES = {rule["alert"]: rule for rule in _ALL_RULES if rule is not RULES[rule["alert"]]}
+# The seconds for which the verdict waits, before the rule's `for:` begins. The longest, if an alert has several codes.
+WAITS = dict(
+    sorted(
+        (alert, int(wait))
+        for alert, wait in re.findall(
+            r'\.alert = "(\w+)"[^}]*\.wait = (\d+)',
+            Path(ROOT, "daemon/alerting/health/codes.cpp").read_text(encoding="utf-8"),
+        )
+    )
+)
 # These report that the machine is busy, which it is when tests run side by side.
 _DISABLED = {
     f"Quorumwatch{name}": {"enabled": False}
     for name in ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow")
 }
 # Every alert that would be pending fires.
-WITHOUT_DELAYS = {name: {"for": "0s"} for name, rule in (RULES | MEMBER_RULES).items() if "for" in rule}
+WITHOUT_DELAYS = {
+    name: {"for": "0s"}
+    for name, rule in (RULES | MEMBER_RULES).items()
+    if "for" in rule or "quorumwatch_problem{" in rule["expr"]
+}
 # Replay takes a gap of a minute for downtime of the daemon.
 _LONGEST_GAP_NS = 50 * 10**9
 # Servers truncate their uptime to seconds.
