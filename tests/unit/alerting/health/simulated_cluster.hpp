@@ -46,8 +46,8 @@ class SimulatedCluster {
   /// Without the warnings about members.
   Problems problems() {
     auto out = verdict().problems();
-    std::erase_if(out, [](const Problem& one) {
-      return one.target == id() && one.code->severity != Severity::critical;
+    std::erase_if(out, [](const Problem& problem) {
+      return problem.target == id() && problem.code->severity != Severity::critical;
     });
     return out;
   }
