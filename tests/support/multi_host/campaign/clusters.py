@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import math
+import pathlib
 import signal
 
 from support.conformance.column import Column, wait
@@ -294,6 +295,15 @@ class Galera(mysql.Galera, _Mysql):
 
 class Consul(consul.Consul, Cluster):
     name, connection_type, listening_ports = "services", connections.Consul, (8300, 8301, 8302, 8500)
+    wipe = Cluster.wipe
+
+    def prepare(self):
+        """The daemons keep their token after a wipe. It must exist again before the write check is set up."""
+        secret = pathlib.Path(self.path(self.secret))
+        token = secret.exists() and secret.read_text().strip()
+        super().prepare()
+        if token:
+            self.request("PUT", "acl/token", {"SecretID": token, "Policies": [{"Name": "quorumwatch"}]})
 
     def is_whole(self, serving):
         servers = self.request("GET", "operator/raft/configuration")["Servers"]
