@@ -14,7 +14,7 @@ groups:
             {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
             (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
             {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
           first_step: >-
             Check why the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} stopped,
             and start them. Do not purge the backlog.
@@ -45,7 +45,7 @@ groups:
             {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
             (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
             {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -65,7 +65,7 @@ groups:
             {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
             (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
             {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
           first_step: >-
             Find the producer that has the open transaction, and read its log.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
@@ -80,7 +80,7 @@ groups:
             {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
             (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
             {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
           first_step: >-
             Check whether the producers have become faster or the consumers slower.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
@@ -100,10 +100,11 @@ groups:
         annotations:
           summary: Consumer lag exceeds the warning threshold.
           description: >-
+            {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
+            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
             {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-            {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
-            behind on {{ $labels.topic }}.
+            {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
+            {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -118,10 +119,11 @@ groups:
         annotations:
           summary: Consumer lag exceeds the critical threshold.
           description: >-
+            {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
+            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
             {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-            {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
-            behind on {{ $labels.topic }}.
+            {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
+            {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
           cause: >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}

@@ -38,17 +38,18 @@ groups:
             Run `stonith_admin --confirm` only when you are certain that it is off.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
-      # As long as a resource gets to fail over: the default fencing timeout, and 1 minute to start.
       - alert: QuorumwatchCloneStopped
-        expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_clone_instances) == 0
-        for: 2m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clone_stopped"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Pacemaker clone is not running on any node.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the cloned resource {{ $labels.scope }} is enabled but has no working instance.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
+            $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Run `crm_mon --one-shot` on a node, and fix the error that the failed action of {{ $labels.scope }} reports.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
+            $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
       # Only a warning, because a partition with quorum keeps running.
@@ -93,26 +94,18 @@ groups:
             $labels.system $labels.target | query | sortByLabel "reason" }} In maintenance mode: {{ . | first | label "reason" }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
-      # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up without a server.
-      # The value is 0 without a usable server, and 1 if the usable ones fail every request.
       - alert: QuorumwatchBackendDown
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
-          and on (system, target, member, backend) quorumwatch_backend_expected_servers{expect!="one_up"} > 0
-          or max without (instance, node, pod) (quorumwatch_backend_all_requests_failing) == 1
-        for: 45s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="backend_down"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Load balancer backend cannot serve requests.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }}
-            {{ if eq $value 0.0 }}has no usable server{{ else }}fails every request{{ end }}.
-            {{- range printf "topk by (what) (1, quorumwatch_fault_info{system=%q,target=%q,what=~'backend_(usable_servers|failure_ratio)',member=%q,backend=%q})"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "what" }}
-            {{ if eq .Labels.what "backend_failure_ratio" }}Server{{ else }}Details:{{ end }} {{ .Labels.reason }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
+            $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Check whether the servers of backend {{ $labels.backend }} are running and respond to requests. If the failure began with a
-            deployment, roll it back.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
+            $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
       # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -178,19 +171,18 @@ groups:
             $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
-      # Servers are queried every 30 s, so one answer between the deletion and the creation of a record does not fire.
       - alert: QuorumwatchDnsNameMissing
-        expr: max without (instance, node, pod) (quorumwatch_dns_name_missing) == 1
-        for: 45s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="name_missing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: DNS name does not resolve.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no resolver returns an address for {{ $labels.name }}.
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='dns_name_missing',name=%q}"
-            $labels.system $labels.target $labels.name | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
+            $labels.system $labels.target $labels.name | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Query the authoritative servers for {{ $labels.name }}. If they have no record, create it, and otherwise check the resolvers.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
+            $labels.system $labels.target $labels.name | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
       # No `for`, because the value is already a proven duration.

@@ -39,10 +39,12 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ $value }} members are leaders at the same time, and none is fenced.
-            {{- range printf "count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s}"
+            {{- range printf `(count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s})
+            or ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
+            and on (member) quorumwatch_leader_claim{%[1]s} == 1`
             (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
-            {{ .Labels.member }} is the leader as seen from
-            {{ or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}.{{ end }}
+            {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
+            {{- else }}was promoted within the last {{ .Value }} min{{ end }}.{{ end }}
             Clients on each side see different data. Only one leader's writes will survive the end of the partition.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"

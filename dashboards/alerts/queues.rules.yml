@@ -48,23 +48,18 @@ groups:
             queue's purpose under `consumers`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
-      # 2 minutes is longer than a broker restart. A quorum queue or stream without a leader raises QuorumwatchNoLeader instead.
       - alert: QuorumwatchQueueUnavailable
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_consumer_status{status="leaderless", system!="kafka"}) == 1
-          unless on (system, target, topic) label_replace(quorumwatch_leader_absent_seconds{scope!=""} > 0, "topic", "$1", "scope", "(.*)")
-        for: 2m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="queue_unavailable"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Queue, consumer or mirror is down.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} cannot deliver
-            messages{{ with $labels.consumer_group }} to {{ . }}{{ end }}, because a queue process, server or link is down.
-            {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
-            $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Start the node or server that hosts {{ $labels.topic }}, or restore its link. Do not delete and recreate it, because that loses
-            its messages or its position.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
       # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.

@@ -108,7 +108,7 @@ groups:
           rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
           and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
           and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
-          unless on (instance) quorumwatch:folded:reported{cause=~"link_fault|host_unreachable"}
+          unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable"}
         for: 5m
         labels: {severity: warning}
         annotations:

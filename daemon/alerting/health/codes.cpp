@@ -56,6 +56,16 @@ std::span<const Code> codes() {
     {.name = "ranges_unavailable", .alert = "QuorumwatchRangesUnavailable", .impact = outage, .severity = critical,
      .group = shards, .wait = 120, .calm = 20, .inferred = true, .what = "ranges_unavailable"},
 
+    // These waits outlast a broker restart, a server restart, fencing, and one DNS query in 30 s.
+    {.name = "queue_unavailable", .alert = "QuorumwatchQueueUnavailable", .impact = outage,
+     .severity = critical, .wait = 120, .calm = 15, .inferred = true, .what = "leaderless"},
+    {.name = "backend_down", .alert = "QuorumwatchBackendDown", .impact = outage, .severity = critical,
+     .wait = 45, .calm = 15, .needs_history = true, .what = "all_requests_failing"},
+    {.name = "clone_stopped", .alert = "QuorumwatchCloneStopped", .impact = outage, .severity = critical,
+     .wait = 120, .calm = 15, .what = "clone_stopped"},
+    {.name = "name_missing", .alert = "QuorumwatchDnsNameMissing", .impact = outage, .severity = critical,
+     .wait = 45, .calm = 15, .what = "name_missing"},
+
     // A job may release its lock between runs, so separate absences do not add up.
     {.name = "lock_not_held", .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
      .wait = 45, .what = "no_leader"},
@@ -156,10 +166,9 @@ std::string_view name(Impact impact) {
 }
 
 Impact impact_of(std::string_view alert, Severity severity) {
-  static constexpr std::string_view kOutages[] = {"BackendDown",  "CertificateInvalid", "CertificateRefused",
-                                                  "CloneStopped", "ConsumerLagLong",    "ConsumerStopped",
-                                                  "DnsBehind",    "DnsNameMissing",     "LeaderStalled",
-                                                  "PathsLost",    "QueueUnavailable"};
+  static constexpr std::string_view kOutages[] = {
+      "CertificateInvalid", "CertificateRefused", "ConsumerLagLong", "ConsumerStopped",
+      "DnsBehind",          "LeaderStalled",      "PathsLost"};
   static constexpr std::string_view kDataRisks[] = {"CanaryLost",      "ClockSkewed",
                                                     "ClocksApart",     "ElectionStorm",
                                                     "EpochRegression", "LeaderWithoutLock",

@@ -11,7 +11,7 @@ namespace qw::health {
 namespace {
 
 /// The alerts for further queues give only the size of the backlog.
-constexpr std::size_t kMostBacklogsDescribed = 100;
+constexpr std::size_t kMaxBacklogsDescribed = 100;
 
 /// By consumer group and topic.
 using Statuses = std::map<std::pair<std::string_view, std::string_view>, const Sample*>;
@@ -38,7 +38,7 @@ void describe_backlogs(Survey& survey) {
     const auto status = label(sample, "status");
     if (status == "stopped" || status == "stalled" || status == "blocked" || status == "slow")
       statuses[{label(sample, "consumer_group"), label(sample, "topic")}] = sample;
-    if (statuses.size() == kMostBacklogsDescribed) break;
+    if (statuses.size() == kMaxBacklogsDescribed) break;
   }
   if (statuses.empty()) return;
 
@@ -55,7 +55,7 @@ void describe_backlogs(Survey& survey) {
 }
 
 void describe_missing_members(Survey& survey) {
-  const auto text = survey.reason("Nodes that are down:", metric::kMembersDown) + survey.unreachable();
+  const auto& text = survey.unreachable();
   if (text.empty()) return;
   for (const auto* sample : survey.select(metric::kProbeSuccess))
     survey.add("missing_members", sample, text.substr(1));

@@ -19,6 +19,8 @@ void find_outages(Survey& survey, Memory& memory);
 void find_data_risks(Survey& survey);
 /// Problems that clients survive. Call it after find_outages().
 void find_member_problems(Survey& survey, Memory& memory);
+/// Outages of a single queue, backend, Pacemaker clone or DNS name.
+void find_unavailable_resources(Survey& survey);
 /// Texts for the alerts whose rule reads a measurement.
 void find_details(Survey& survey);
 
@@ -26,6 +28,7 @@ inline void find_problems(Survey& survey, Memory& memory) {
   find_outages(survey, memory);
   find_data_risks(survey);
   find_member_problems(survey, memory);
+  find_unavailable_resources(survey);
   find_details(survey);
 }
 

@@ -131,10 +131,10 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                                        .error = Error(error_named(labels.get("error")), "failed")});
 }
 
-void play_round(const Case& one, Round round, int second, health::Verdict& verdict) {
+void play_round(const Case& scenario, Round round, int second, health::Verdict& verdict) {
   Samples samples(round.target.system, round.target.name);
   causes::Causes causes;
-  for (const auto& [place, cells] : one.inputs) {
+  for (const auto& [place, cells] : scenario.inputs) {
     const auto value = value_at(cells.at(2), second);
     if (!value) continue;
     if (cells[0] == "cause") {
@@ -169,17 +169,17 @@ void check_problems(const Row& check, int second, const health::Verdict& verdict
   for (const auto& part : std::span(check.cells).subspan(2)) EXPECT_THAT(texts, testing::HasSubstr(part));
 }
 
-void run_case(const Case& one) {
-  const auto settings = parse_labels(one.head.cells.at(1));
+void run_case(const Case& scenario) {
+  const auto settings = parse_labels(scenario.head.cells.at(1));
   const int interval =
       settings.get("interval").empty() ? 5 : std::stoi(std::string(settings.get("interval")));
   health::Verdict verdict;
   verdict.policy().explain = settings.get("explain") == "yes";
-  ASSERT_FALSE(one.checks.empty()) << one.head.place;
+  ASSERT_FALSE(scenario.checks.empty()) << scenario.head.place;
 
   int second = 0;
   std::uint64_t rounds = 0;
-  for (const auto& check : one.checks) {
+  for (const auto& check : scenario.checks) {
     const auto [first, last] = period_of(check);
     ASSERT_TRUE(second <= first && first % interval == 0) << check.place << ": no round has this time";
     for (; second <= last; second += interval) {
@@ -189,7 +189,7 @@ void run_case(const Case& one) {
       round.number = ++rounds;
       round.success = true;
       round.started = round.finished = SteadyTime(std::chrono::seconds(second));
-      play_round(one, std::move(round), second, verdict);
+      play_round(scenario, std::move(round), second, verdict);
       if (second >= first) check_problems(check, second, verdict);
     }
   }
@@ -200,8 +200,8 @@ TEST(ProblemTable, EachCaseReportsExactlyItsProblems) {
   for (const auto& file : std::filesystem::directory_iterator(std::filesystem::path(test::source_dir()) /
                                                               "tests/unit/app/problem_table")) {
     if (file.path().extension() != ".txt") continue;
-    for (const auto& one : read_cases(file.path())) {
-      run_case(one);
+    for (const auto& scenario : read_cases(file.path())) {
+      run_case(scenario);
       ++count;
     }
   }

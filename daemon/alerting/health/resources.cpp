@@ -1,0 +1,98 @@
+#include <fmt/format.h>
+
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::metric {
+inline constexpr std::string_view kBackendAllRequestsFailing = "quorumwatch_backend_all_requests_failing";
+inline constexpr std::string_view kBackendExpectedServers = "quorumwatch_backend_expected_servers";
+inline constexpr std::string_view kBackendUsableServers = "quorumwatch_backend_usable_servers";
+inline constexpr std::string_view kDnsNameMissing = "quorumwatch_dns_name_missing";
+inline constexpr std::string_view kPacemakerCloneInstances = "quorumwatch_pacemaker_clone_instances";
+}  // namespace qw::metric
+
+namespace qw::health {
+namespace {
+
+void find_unavailable_queues(Survey& survey) {
+  // Kafka partitions, quorum queues and streams without a leader have codes of their own.
+  if (survey.system() == "kafka") return;
+  for (const auto* sample : survey.select(metric::kConsumerStatus, is_positive)) {
+    if (label(sample, "status") != "leaderless") continue;
+    const auto topic = label(sample, "topic");
+    const auto group = label(sample, "consumer_group");
+    if (!survey.select(metric::kLeaderAbsentSeconds, "scope", topic, is_positive).empty()) continue;
+    const auto text =
+        fmt::format("{} cannot deliver messages{}{}, because a queue process, server or link is down.{}{}",
+                    topic, group.empty() ? "" : " to ", group,
+                    survey.reason("Nodes that are down:", metric::kMembersDown), survey.unreachable());
+    auto& problem = survey.add("queue_unavailable", sample, text);
+    problem.subject = name_consumer(group, topic);
+    problem.first_step =
+        "Start the node or server that hosts the queue, or restore its link. Do not delete and recreate the "
+        "queue, because that loses its messages or its position.";
+  }
+}
+
+void add_backend_down(Survey& survey, const Sample* sample, std::string_view symptom) {
+  const auto member = label(sample, "member");
+  const auto backend = label(sample, "backend");
+  auto text = fmt::format("backend {} on {} {}.", backend, member, symptom);
+  for (const auto* info : survey.select(metric::kFaultInfo, "backend", backend)) {
+    if (label(info, "member") == member) text += fmt::format(" Details: {}.", label(info, "reason"));
+  }
+  auto& problem = survey.add("backend_down", sample, std::move(text));
+  problem.subject = fmt::format("{} {}", member, backend);
+  problem.first_step =
+      "Check whether the servers of the backend are running and respond to requests. If the failure began "
+      "with a deployment, roll it back.";
+}
+
+void find_backends_down(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kBackendUsableServers, is_zero)) {
+    // A disabled or unused backend expects no server, and with one_up the problem is a missing leader.
+    const auto backend = label(sample, "backend");
+    for (const auto* expected :
+         survey.select(metric::kBackendExpectedServers, "backend", backend, is_positive)) {
+      if (label(expected, "member") == label(sample, "member") && label(expected, "expect") != "one_up")
+        add_backend_down(survey, sample, "has no usable server");
+    }
+  }
+  for (const auto* sample : survey.select(metric::kBackendAllRequestsFailing, is_positive))
+    add_backend_down(survey, sample, "fails every request");
+}
+
+void find_stopped_clones(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kPacemakerCloneInstances, is_zero)) {
+    const auto scope = label(sample, "scope");
+    if (!survey.select(metric::kPacemakerCloneInstances, "scope", scope, is_positive).empty()) continue;
+    const auto text = fmt::format("the cloned resource {} is enabled but has no working instance.", scope);
+    survey.add("clone_stopped", sample, text, {"member"}).first_step =
+        "Run `crm_mon --one-shot` on a node, and fix the error that the resource's failed action reports.";
+  }
+}
+
+void find_missing_names(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kDnsNameMissing, is_positive)) {
+    auto text = fmt::format("no resolver returns an address for {}.", label(sample, "name"));
+    for (const auto* info : survey.select(metric::kFaultInfo, "name", label(sample, "name"))) {
+      if (label(info, "what") == "dns_name_missing")
+        text += fmt::format(" Details: {}.", label(info, "reason"));
+    }
+    survey.add("name_missing", sample, std::move(text)).first_step =
+        "Query the authoritative servers for the name. If they have no record, create it, and otherwise "
+        "check the resolvers.";
+  }
+}
+
+}  // namespace
+
+void find_unavailable_resources(Survey& survey) {
+  find_unavailable_queues(survey);
+  find_backends_down(survey);
+  find_stopped_clones(survey);
+  find_missing_names(survey);
+}
+
+}  // namespace qw::health
