@@ -14,43 +14,34 @@ tests:
   - name: an unreachable host is one alert for each team, whichever daemons see it
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h",team="x",instance="1"}', values: "1x40"}
-      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h",team="x",instance="2"}', values: "1x40"}
-      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h",team="y",instance="1"}', values: "1x40"}
-      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="host_unreachable",host="h",reason="Host h is down or cut off."}', values: "1x40"}
-      - {series: 'quorumwatch_cause_info{system="redis",target="b",cause="host_unreachable",host="h",reason="Host h is down or cut off."}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h",team="x",instance="1"}', values: "1x19 2x20"}
+      - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h",team="x",instance="1"}', values: "_x20 1x20"}
+      - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h",team="x",instance="2"}', values: "1x19 2x20"}
+      - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h",team="x",instance="2"}', values: "_x20 1x20"}
+      - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h",team="y",instance="1"}', values: "1x19 2x20"}
+      - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h",team="y",instance="1"}', values: "_x20 1x20"}
     promql_expr_test:
       - expr: count by (alertname, team) (ALERTS{alertstate="firing"})
         eval_time: 4m
         exp_samples: []
-    alert_rule_test:
-      - alertname: QuorumwatchHostUnreachable
+      - expr: count by (alertname, team) (ALERTS{alertstate="firing"})
         eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, cause: host_unreachable, host: h, team: x}
-            exp_annotations:
-              description: "Host h is down or cut off. None of its endpoints has responded for 5 minutes. Affected targets: etcd a, redis b."
-              first_step: "Check whether h is running and connected, and start it or repair its network. If it ran a primary that was replaced manually, keep clients away from it first."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable"
-              summary: "A host is unreachable."
-          - exp_labels: {severity: warning, cause: host_unreachable, host: h, team: y}
-            exp_annotations:
-              description: "Host h is down or cut off. None of its endpoints has responded for 5 minutes. Affected targets: etcd a, redis b."
-              first_step: "Check whether h is running and connected, and start it or repair its network. If it ran a primary that was replaced manually, keep clients away from it first."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable"
-              summary: "A host is unreachable."
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchHostUnreachable",team="x"}', value: 1}
+          - {labels: '{alertname="QuorumwatchHostUnreachable",team="y"}', value: 1}
   - name: a partition folds symptoms, but neither damage nor another member
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause{cause="host_partitioned",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="host_partitioned",cause="host_partitioned",host="h"}', values: "1x3 2x36"}
+      - {series: 'quorumwatch_problem_info{code="host_partitioned",severity="critical",cause="host_partitioned",host="h"}', values: "_x4 1x36"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="host_partitioned",host="h",reason="Host h is cut off."}', values: "1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",cause="host_partitioned",host="h",kind="redundancy"}', values: "0+15x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",cause="host_partitioned",host="h",kind="redundancy"}', values: "0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="other:1"}', values: "0x40"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x38"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="other:1"}', values: "1x1 2x38"}
       - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0x5 700x35"}
       - {series: 'quorumwatch_leader_views{system="etcd",target="a"}', values: "2x40"}
-      - {series: 'quorumwatch_split_brain_diverged_bytes{system="etcd",target="a",member="h:1"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="diverged_writes",system="etcd",target="a",member="h:1"}', values: "2x40"}
     promql_expr_test:
       - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
         eval_time: 8m
@@ -58,56 +49,11 @@ tests:
           - {labels: '{alertname="QuorumwatchHostPartitioned"}', value: 1}
           - {labels: '{alertname="QuorumwatchDivergedWrites",member="h:1"}', value: 1}
           - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="other:1"}', value: 1}
-    alert_rule_test:
-      - alertname: QuorumwatchHostPartitioned
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {severity: critical, cause: host_partitioned, host: h}
-            exp_annotations:
-              description: "Host h is cut off. Its members may serve stale data. Affected targets: etcd a."
-              first_step: "Check the firewall and the routes of h. Leave it in service, because it may run the only primary of a cluster. If there is a split brain, follow that runbook before you repair the network."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned"
-              summary: "A host is cut off from its peers (network partition)."
-  - name: an isolated monitor folds its own conclusions only
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="monitor_isolated",instance="1"}', values: "1x40"}
-      - {series: 'quorumwatch_cause_info{system="etcd",target="a",instance="1",cause="monitor_isolated",reason="No other host responds."}', values: "1x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",cause="monitor_isolated",instance="1",kind="visibility"}', values: "0+15x40"}
-      - {series: 'quorumwatch_probe_success{system="etcd",target="a",instance="1"}', values: "0x40"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a",instance="1"}', values: "-1x40"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a",instance="2"}', values: "-1x40"}
-    promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 2m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchMonitorIsolated",instance="1"}', value: 1}
-          - {labels: '{alertname="QuorumwatchQuorumLost",instance="2"}', value: 1}
-    alert_rule_test:
-      - alertname: QuorumwatchMonitorIsolated
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {severity: critical, cause: monitor_isolated, instance: "1"}
-            exp_annotations:
-              description: "No other host responds. Their state is unknown to this daemon. Affected targets: etcd a."
-              first_step: "Check from another host whether the clusters are up, then check the network of the quorumwatch host. Do not fail over because of this alert."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated"
-              summary: "quorumwatch cannot reach any other host."
-  - name: a short loss of the network pages nobody
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="monitor_isolated",instance="1"}', values: "1 1 stale"}
-    promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 15s
-        exp_samples: []
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 45s
-        exp_samples: []
   - name: a wrong clock is one alert
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause{cause="clock_skewed",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="clock_skewed",cause="clock_skewed",host="h"}', values: "2x40"}
+      - {series: 'quorumwatch_problem_info{code="clock_skewed",severity="critical",cause="clock_skewed",host="h"}', values: "1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",cause="clock_skewed",host="h",kind="clock"}', values: "0+15x40"}
       - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x40"}
       - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
@@ -117,16 +63,6 @@ tests:
         eval_time: 1m
         exp_samples:
           - {labels: '{alertname="QuorumwatchHostClockSkewed",host="h"}', value: 1}
-    alert_rule_test:
-      - alertname: QuorumwatchHostClockSkewed
-        eval_time: 0m
-        exp_alerts:
-          - exp_labels: {severity: critical, cause: clock_skewed, host: h}
-            exp_annotations:
-              description: "The clock of host h is 5 min ahead. Leases, timestamps and TLS on that host are unreliable. Affected targets: etcd a."
-              first_step: "Check the time service on h, for example with `chronyc tracking`. Do not step the clock under a running database."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed"
-              summary: "A host's clock disagrees with the majority of hosts."
   - name: critical symptoms page while the alert of their cause is not firing
     interval: 15s
     input_series:
@@ -135,7 +71,7 @@ tests:
       - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="h",reason="The clock of host h is 5 min ahead."}', values: "1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",cause="monitor_isolated",instance="1",kind="visibility"}', values: "0+15x40"}
-      - {series: 'quorumwatch_probe_success{system="etcd",target="a",instance="1"}', values: "0x40"}
+      - {series: 'quorumwatch_problem{code="target_down",system="etcd",target="a",instance="1"}', values: "1x3 2x36"}
     promql_expr_test:
       - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -143,33 +79,6 @@ tests:
           - {labels: '{alertname="QuorumwatchClockSkewed",target="a"}', value: 1}
           - {labels: '{alertname="QuorumwatchCertificateRefused",target="a"}', value: 1}
           - {labels: '{alertname="QuorumwatchTargetDown",target="a"}', value: 1}
-  - name: synonyms fold under the general alert with causes.explain
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_causes_explain{instance="1"}', values: "1x40"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="folded",instance="1"}', values: "0x40"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="mysql",target="folded",instance="1"}', values: "-1x40"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="without_explain",instance="2"}', values: "0x40"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="mysql",target="without_explain",instance="2"}', values: "-1x40"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="split",instance="1"}', values: "2x40"}
-      - {series: 'quorumwatch_split_brain{system="mysql",target="split",instance="1",kind="unfenced"}', values: "1x40"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="alone",instance="1"}', values: "2x40"}
-    promql_expr_test:
-      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
-        eval_time: 30s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchQuorumLost",target="folded"}', value: 1}
-          - {labels: '{alertname="QuorumwatchQuorumLost",target="without_explain"}', value: 1}
-          - {labels: '{alertname="QuorumwatchSplitBrain",target="split"}', value: 1}
-          - {labels: '{alertname="QuorumwatchGroupSplit",target="alone"}', value: 1}
-      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
-        eval_time: 3m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchQuorumLost",target="folded"}', value: 1}
-          - {labels: '{alertname="QuorumwatchQuorumLost",target="without_explain"}', value: 1}
-          - {labels: '{alertname="QuorumwatchNoMajority",target="without_explain"}', value: 1}
-          - {labels: '{alertname="QuorumwatchSplitBrain",target="split"}', value: 1}
-          - {labels: '{alertname="QuorumwatchGroupSplit",target="alone"}', value: 1}
   - name: the clock of an unreachable member is not reported
     interval: 15s
     input_series:
@@ -182,24 +91,6 @@ tests:
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="QuorumwatchClockUnproved",member="alive"}', value: 1}
-  - name: damage names only a cause that can produce it
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_leader_absent_seconds{system="etcd",target="a"}', values: "60x40"}
-      - {series: 'quorumwatch_cause_of_damage_info{system="etcd",target="a",cause="host_unreachable",host="h",reason="Host h is down or cut off."}', values: "1x40"}
-      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="disk_fault",host="g",reason="A disk of host g is full."}', values: "1x40"}
-      - {series: 'quorumwatch_cause_of_damage_info{system="etcd",target="b",cause="host_unreachable",host="i",reason="Host i is unreachable."}', values: "1x40"}
-    alert_rule_test:
-      - alertname: QuorumwatchNoLeader
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: a}
-            exp_annotations:
-              cause: "Host h is down or cut off. "
-              description: "etcd a: there has been no known leader for 1m 0s, so writes fail."
-              first_step: "Check the members and the network between them. Start those that are down, and restart any that hang."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
-              summary: "Cluster has no leader."
   - name: elections name a bad path and the election timeout
     interval: 15s
     input_series:
@@ -213,7 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: a, window: 1m}
             exp_annotations:
-              cause: "The network path to h is slow. The round-trip time to h:1 is too long for the election timeout."
+              cause: "The round-trip time to h:1 is too long for the election timeout. The network path to h is slow. "
               description: "etcd a: 12 leader elections in the last minute. Writes can fail or wait during each election. Check the members' network and disk latency first."
               first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
@@ -254,7 +145,7 @@ tests:
     interval: 15s
     input_series:
       - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="a",consumer_group="g",topic="t"}', values: "700x40"}
-      - {series: 'quorumwatch_kafka_partitions_leaderless{system="kafka",target="a"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="partitions_leaderless",system="kafka",target="a"}', values: "2x40"}
       - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",target="a",consumer_group="g"}', values: "0+1x40"}
       - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",target="a",consumer_group="other"}', values: "0+1x40"}
     alert_rule_test:

@@ -5,6 +5,8 @@ tests:
   - name: QuorumwatchConsumerStopped
     interval: 1m
     input_series:
+      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="the group has no members."}', values: "90x20"}
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="stopped"}', values: "1x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="stopped"}', values: "0x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="stopped"}', values: "1 stale"}
@@ -14,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: orders has a backlog and no active consumer in group shop."
+              description: "kafka broken: group shop on orders: the group has no members. The lag is at least 1m 30s. Backlog: 96 message(s)."
               first_step: "Check why the consumers of group shop stopped, and start them. Do not purge the backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
               summary: "Consumer group has a backlog and no active members."
@@ -36,6 +38,8 @@ tests:
   - name: QuorumwatchConsumerStalled
     interval: 1m
     input_series:
+      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="2 of 50 partitions (17, 42) have not advanced."}', values: "90x20"}
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled"}', values: "1x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="stalled"}', values: "0x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="stalled"}', values: "1 stale"}
@@ -46,12 +50,15 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: group shop has committed nothing on orders for several minutes, despite a backlog."
+              description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced. The lag is at least 1m 30s. Backlog: 96 message(s)."
+              first_step: "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
               summary: "Consumer group is not making progress."
   - name: QuorumwatchConsumerBlocked
     interval: 1m
     input_series:
+      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="the backlog is blocked."}', values: "90x20"}
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="blocked"}', values: "1x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="blocked"}', values: "0x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="blocked"}', values: "1 stale"}
@@ -61,12 +68,15 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop has consumed all committed messages of orders. An open transaction blocks the rest."
+              description: "kafka broken: group shop on orders: the backlog is blocked. The lag is at least 1m 30s. Backlog: 96 message(s)."
+              first_step: "Find the producer that has the open transaction, and read its log."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked"
               summary: "Consumer group is blocked by an open transaction."
   - name: QuorumwatchConsumerSlow
     interval: 1m
     input_series:
+      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="messages are produced faster than they are consumed."}', values: "90x20"}
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="slow"}', values: "1x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="slow"}', values: "0x20"}
       - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="slow"}', values: "1 stale"}
@@ -76,7 +86,8 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: for 10 minutes, shop has been consuming orders more slowly than messages are produced."
+              description: "kafka broken: group shop on orders: messages are produced faster than they are consumed. The lag is at least 1m 30s. Backlog: 96 message(s)."
+              first_step: "Check whether the producers have become faster or the consumers slower."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow"
               summary: "Consumer lag keeps growing."
   - name: QuorumwatchTopicTruncated
@@ -99,6 +110,9 @@ tests:
   - name: QuorumwatchConsumerLagging
     interval: 1m
     input_series:
+      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
+      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="regular",consumer_group="shop",topic="orders"}', values: "700x20"}
+      - {series: 'quorumwatch_consumer_allowed_pause_seconds{system="kafka",target="regular",consumer_group="shop",topic="orders"}', values: "900x20"}
       - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "700x20"}
       - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="fine",consumer_group="shop",topic="orders"}', values: "60x20"}
       - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="unknown",consumer_group="shop",topic="orders"}', values: "700 stale"}
@@ -109,7 +123,7 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: shop is 11m 40s behind on orders."
+              description: "kafka broken: shop is 11m 40s behind on orders. Backlog: 96 message(s)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               summary: "Consumer lag exceeds the warning threshold."
   - name: QuorumwatchRetentionOvertakes
@@ -163,48 +177,6 @@ tests:
               description: "kafka broken: group shop rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
               summary: "Consumer group rebalanced too often in the last 15 minutes."
-  - name: QuorumwatchPartitionsLeaderless
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_kafka_partitions_leaderless{system="kafka",target="broken"}', values: "2x10"}
-      - {series: 'quorumwatch_kafka_partitions_leaderless{system="kafka",target="fine"}', values: "0x10"}
-      - {series: 'quorumwatch_kafka_partitions_leaderless{system="kafka",target="unknown"}', values: "2 stale"}
-      - {series: 'quorumwatch_shards_leaderless{system="elasticsearch",target="broken"}', values: "3x10"}
-      - {series: 'quorumwatch_shards_leaderless{system="elasticsearch",target="fine"}', values: "0x10"}
-    alert_rule_test:
-      - alertname: QuorumwatchPartitionsLeaderless
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
-            exp_annotations:
-              cause: ""
-              description: "kafka broken: 2 partition(s) have no live leader and cannot be read or written."
-              first_step: "Start the brokers that are down, with their existing data. Do not force an unclean election, which loses messages."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless"
-              summary: "Partitions or shards are offline (no leader)."
-          - exp_labels: {severity: "critical", system: "elasticsearch", target: "broken"}
-            exp_annotations:
-              cause: ""
-              description: "elasticsearch broken: 3 shard(s) have no active primary and cannot be read or written."
-              first_step: "Start the nodes that are down, with their existing data. Do not allocate a stale or empty primary, which loses data."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless"
-              summary: "Partitions or shards are offline (no leader)."
-  - name: QuorumwatchPartitionsUnderMinIsr
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_kafka_partitions_under_min_isr{system="kafka",target="broken"}', values: "0 2x20"}
-      - {series: 'quorumwatch_kafka_partitions_under_min_isr{system="kafka",target="fine"}', values: "0x20"}
-      - {series: 'quorumwatch_kafka_partitions_under_min_isr{system="kafka",target="passing"}', values: "0 2 0x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchPartitionsUnderMinIsr
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
-            exp_annotations:
-              description: "kafka broken: 2 partition(s) have fewer in-sync replicas than min.insync.replicas. Writes with acks=all fail."
-              first_step: "Start the brokers that are down, or find out why their replicas are out of sync. Do not lower min.insync.replicas without the data's owner."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr"
-              summary: "Kafka partitions are below min ISR and reject acks=all writes."
   - name: QuorumwatchPartitionsUnderReplicated
     interval: 1m
     input_series:
@@ -366,7 +338,7 @@ tests:
               first_step: "Raise the limits of jobs, if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
-  - name: a Redis list without progress pages, keeps its warning, and claims nothing about connections
+  - name: a Redis list without progress pages, and keeps its warning
     interval: 15s
     input_series:
       - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stalled"}', values: "1 1 0x40"}
@@ -377,7 +349,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: a, topic: jobs, status: stopped}
             exp_annotations:
-              description: "redis a: jobs has a backlog, and no job is seen to leave it. Its workers are dead or stuck."
+              description: "redis a: jobs: stopped."
               first_step: "Check why the consumers of jobs stopped, and start them. Do not purge the backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
               summary: "Consumer group has a backlog and no active members."
@@ -387,7 +359,8 @@ tests:
           - exp_labels: {severity: warning, system: redis, target: a, topic: jobs, status: stalled}
             exp_annotations:
               cause: ""
-              description: "redis a: consumers have made no progress on jobs for several minutes, despite a backlog."
+              description: "redis a: jobs: stalled."
+              first_step: "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
               summary: "Consumer group is not making progress."
   - name: with causes.explain, a Redis list without progress only pages

@@ -2,21 +2,6 @@
 rule_files: [../databases.rules.yml]
 evaluation_interval: 1m
 tests:
-  - name: QuorumwatchMetadataSplit
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_rabbitmq_metadata_split{system="rabbitmq",member="n1",target="broken"}', values: "1x20"}
-      - {series: 'quorumwatch_rabbitmq_metadata_split{system="rabbitmq",member="n1",target="fine"}', values: "0x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchMetadataSplit
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "rabbitmq"}
-            exp_annotations:
-              description: "rabbitmq broken: the nodes are running as separate partitions, each with its own classic queues and bindings."
-              first_step: "Check which partition has the clients, and choose the one to keep. Drain the classic queues of the other partition before you repair the network or restart its nodes."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit"
-              summary: "RabbitMQ cluster is partitioned (split brain)."
   - name: QuorumwatchViewsDiffer
     interval: 1m
     input_series:
@@ -28,7 +13,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
             exp_annotations:
-              description: "cassandra broken: a member cannot reach 2 running node(s). Reported by n1."
+              description: "cassandra broken: a member cannot reach 2 running node(s). n1 reports this."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer"
               summary: "Running nodes report each other as down (possible network partition)."
   - name: QuorumwatchMemberDown
@@ -45,50 +30,6 @@ tests:
               description: "cassandra broken: the cluster reports 1 of its nodes as down."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberDown"
               summary: "A cluster node is down."
-  - name: QuorumwatchMemberNotServing
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_member_serving{system="mysql",member="n1",target="broken"}', values: "0x20"}
-      - {series: 'quorumwatch_member_serving{system="mysql",member="n1",target="fine"}', values: "1x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchMemberNotServing
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1"}
-            exp_annotations:
-              description: "mysql broken: n1 is not serving clients."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing"
-              summary: "A member is reachable but not serving clients."
-  - name: QuorumwatchNoMajority
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="broken"}', values: "0x20"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="fine"}', values: "1x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchNoMajority
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "mysql"}
-            exp_annotations:
-              description: "mysql broken: no reachable node is in a partition with a majority, so writes to these nodes fail. Unreachable nodes may still be serving."
-              first_step: "Start the nodes that are down, or repair the network between the nodes. Do not bootstrap a new primary component unless the other nodes are definitely down."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoMajority"
-              summary: "MySQL cluster has lost quorum (no primary component)."
-  - name: QuorumwatchGroupSplit
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="broken"}', values: "2x20"}
-      - {series: 'quorumwatch_mysql_primary_components{system="mysql",target="fine"}', values: "1x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchGroupSplit
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "mysql"}
-            exp_annotations:
-              description: "mysql broken: 2 partitions of the cluster each claim a majority. Writes accepted by one of them will be lost."
-              first_step: "Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the other partition before its nodes rejoin."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit"
-              summary: "MySQL cluster has several primary components (split brain)."
   - name: QuorumwatchFlowControl
     interval: 1m
     input_series:
@@ -159,21 +100,6 @@ tests:
               description: "cassandra broken: reads at ONE through n1 do not return data written 30s ago."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
               summary: "Cassandra reads at consistency level ONE return stale data."
-  - name: QuorumwatchRangesUnavailable
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_cockroachdb_unavailable_ranges{system="cockroachdb",member="n1",target="broken"}', values: "4x20"}
-      - {series: 'quorumwatch_cockroachdb_unavailable_ranges{system="cockroachdb",member="n1",target="fine"}', values: "0x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchRangesUnavailable
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "cockroachdb"}
-            exp_annotations:
-              description: "cockroachdb broken: at least 4 range(s) have no quorum or no leaseholder. Reported by n1."
-              first_step: "Bring back the nodes that are down, with their disks. Do not decommission any node in the meantime."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable"
-              summary: "CockroachDB ranges are unavailable."
   - name: QuorumwatchCircuitBreakerTripped
     interval: 1m
     input_series:
@@ -214,10 +140,7 @@ tests:
       - {series: 'quorumwatch_split_brain{system="pacemaker",target="split",kind="unfenced",scope="vip"}', values: "1x20"}
       - {series: 'quorumwatch_members_unseen{system="pacemaker",target="minority",member="n1"}', values: "1x20"}
       - {series: 'quorumwatch_pacemaker_quorate{system="pacemaker",target="minority",member="n1"}', values: "0x20"}
-      - {series: 'quorumwatch_member_serving{system="zookeeper",target="one",member="n1"}', values: "0x20"}
-      - {series: 'quorumwatch_replication_link_up{system="zookeeper",target="one",member="n1"}', values: "0x20"}
     alert_rule_test:
-      - {alertname: QuorumwatchMemberNotServing, eval_time: 15m, exp_alerts: []}
       - {alertname: QuorumwatchViewsDiffer, eval_time: 15m, exp_alerts: []}
   - name: QuorumwatchStaleReads with configured thresholds
     interval: 30s

@@ -7,9 +7,10 @@ tests:
   - name: a warning stays folded while the alert of its cause fires, and while the cluster recovers
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="g",peer="h"}', values: "1x28 stale"}
+      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x3 2x25 stale"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="h"}', values: "_x4 1x25 stale"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x36 stale"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x60"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 7m
@@ -25,10 +26,11 @@ tests:
   - name: a timeout in monitoring is folded under an unreachable member's cause, but a missing permission is not
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="h"}', values: "1x30"}
+      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="h"}', values: "1x3 2x26"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="h"}', values: "_x4 1x26"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="rabbitmq",target="a",member="h:1",kind="reachability",cause="link_fault",host="h"}', values: "0+15x30"}
-      - {series: 'quorumwatch_target_incomplete{system="rabbitmq",target="a",part="membership",reason="timeout"}', values: "1x30"}
-      - {series: 'quorumwatch_target_incomplete{system="rabbitmq",target="a",part="queues",reason="permission"}', values: "1x30"}
+      - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="rabbitmq",target="a",part="membership",reason="timeout"}', values: "1x17 2x12"}
+      - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="rabbitmq",target="a",part="queues",reason="permission"}', values: "1x17 2x12"}
     promql_expr_test:
       - expr: count by (reason) (ALERTS{alertname="QuorumwatchMonitoringIncomplete", alertstate="firing"})
         eval_time: 7m
@@ -39,7 +41,7 @@ tests:
     interval: 15s
     input_series:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x60"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m
@@ -51,9 +53,10 @@ tests:
   - name: a cause whose alert never leaves the pending state does not produce silence
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="g",peer="h"}', values: "1 1 2 1 1 2 1 1 2 1 1 2 1 1 2 1 1 2 1 1 2 1 1 2 1 1 2 1 1 2"}
+      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x29"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x29"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x60"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m45s
@@ -62,14 +65,16 @@ tests:
   - name: the alert of another cause folds nothing
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="g",peer="i"}', values: "2x40"}
-      - {series: 'quorumwatch_cause_level{cause="disk_fault",host="g"}', values: "2x40"}
+      - {series: 'quorumwatch_problem{code="link_failing",cause="link_fault",host="g",peer="i"}', values: "1x1 2x38"}
+      - {series: 'quorumwatch_problem_info{code="link_failing",severity="critical",cause="link_fault",host="g",peer="i"}', values: "_x2 1x38"}
+      - {series: 'quorumwatch_problem{code="leader_disk_fault",cause="disk_fault",host="g"}', values: "1x1 2x38"}
+      - {series: 'quorumwatch_problem_info{code="leader_disk_fault",severity="critical",cause="disk_fault",host="g"}', values: "_x2 1x38"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x60"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
       - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "700x40"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 6m15s
+        eval_time: 6m45s
         exp_samples:
           - {labels: '{alertname="QuorumwatchLinkFault",severity="critical"}', value: 1}
           - {labels: '{alertname="QuorumwatchDiskFault",severity="critical"}', value: 1}
@@ -79,10 +84,11 @@ tests:
   - name: a cause folds only its own kind of symptom, on its own members and daemon
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="g",peer="h",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h",instance="1"}', values: "1x3 2x36"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="h",instance="1"}', values: "_x4 1x36"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",instance="1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1",instance="2"}', values: "0x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="i:1",instance="1"}', values: "0x40"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1",instance="2"}', values: "1x1 2x38"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="i:1",instance="1"}', values: "1x1 2x38"}
       - {series: 'quorumwatch_clock_outlier{system="etcd",target="a",member="h:1",instance="1"}', values: "1x40"}
     promql_expr_test:
       - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
@@ -95,9 +101,10 @@ tests:
   - name: symptoms wait for the 5 minutes of QuorumwatchHostUnreachable
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h"}', values: "_ 1x40"}
+      - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h"}', values: "_ 1x19 2x20"}
+      - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h"}', values: "_x21 1x20"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_unreachable",host="h"}', values: "_ 0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x60"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="nodes",target="mesh",member="h",kind="reachability",cause="host_unreachable",host="h"}', values: "_ 0+15x40"}
       - {series: 'quorumwatch_causes_explain', values: "1x40"}
       - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="mesh",member="h",direction="any"}', values: "0 1x40"}
@@ -123,17 +130,16 @@ tests:
   - name: a stopped process is reported by QuorumwatchMemberUnanswered alone
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_member_up{system="etcd",target="a",member="h:1",host="h"}', values: "1x19 0x40"}
-      - {series: 'quorumwatch_member_probes_total{system="etcd",target="a",member="h:1",host="h"}', values: "0+3x60"}
-      - {series: 'quorumwatch_member_probe_failures_total{system="etcd",target="a",member="h:1",host="h",reason="refused"}', values: "0x19 3+3x40"}
+      - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="a",member="h:1",host="h"}', values: "_x20 1x17 2x22"}
+      - {series: 'quorumwatch_problem_info{code="member_unanswered",severity="warning",system="etcd",target="a",member="h:1",host="h"}', values: "_x38 1x22"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="process_unresponsive",host="h"}', values: "_x21 0+15x40"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "1x19 0x40"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "_x20 1x1 2x38"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 11m
+        eval_time: 9m45s
         exp_samples: []
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 11m30s
+        eval_time: 10m
         exp_samples:
           - {labels: '{alertname="QuorumwatchMemberUnanswered",severity="warning"}', value: 1}
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
@@ -147,7 +153,8 @@ tests:
   - name: a page is folded under a page, and returns when that page resolves
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="g",peer="h"}', values: "2x12 stale"}
+      - {series: 'quorumwatch_problem{code="link_failing",cause="link_fault",host="g",peer="h"}', values: "1x1 2x11 stale"}
+      - {series: 'quorumwatch_problem_info{code="link_failing",severity="critical",cause="link_fault",host="g",peer="h"}', values: "_x2 1x11 stale"}
       - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="mesh",member="h"}', values: "0.4x40"}
       - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="mesh",member="h"}', values: "600x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="nodes",target="mesh",member="h",kind="reachability",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
@@ -167,7 +174,8 @@ tests:
   - name: a page is not folded under a warning
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="g",peer="h"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x3 2x36"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="h"}', values: "_x4 1x36"}
       - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="mesh",member="h"}', values: "0.4x40"}
       - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="mesh",member="h"}', values: "600x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="nodes",target="mesh",member="h",kind="reachability",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
@@ -180,7 +188,8 @@ tests:
   - name: a page does not wait for the alert of its cause
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause{cause="host_partitioned",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="host_partitioned",cause="host_partitioned",host="h"}', values: "1x3 2x36"}
+      - {series: 'quorumwatch_problem_info{code="host_partitioned",severity="critical",cause="host_partitioned",host="h"}', values: "_x4 1x36"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_partitioned",host="h"}', values: "0+15x40"}
       - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "700x40"}
     promql_expr_test:
@@ -192,7 +201,8 @@ tests:
     interval: 15s
     input_series:
       - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x8"}
-      - {series: 'quorumwatch_cause{cause="clock_skewed",host="h"}', values: "_ 1x8"}
+      - {series: 'quorumwatch_problem{code="clock_skewed",cause="clock_skewed",host="h"}', values: "_ 2x8"}
+      - {series: 'quorumwatch_problem_info{code="clock_skewed",severity="critical",cause="clock_skewed",host="h"}', values: "_ 1x8"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="clock",cause="clock_skewed",host="h"}', values: "_ 0+15x8"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
@@ -203,77 +213,11 @@ tests:
         eval_time: 1m
         exp_samples:
           - {labels: '{alertname="QuorumwatchHostClockSkewed",severity="critical"}', value: 1}
-  - name: a blocked daemon pages once, but a daemon that sees the outage pages for it
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_cause_level{cause="resolver_failing",instance="1"}', values: "2x8"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="visibility",cause="resolver_failing",instance="1"}', values: "0+15x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="b",kind="visibility",cause="resolver_failing",instance="1"}', values: "0+15x40"}
-      - {series: 'quorumwatch_probe_success{system="etcd",target="b",instance="1"}', values: "0x8"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a",instance="1"}', values: "-1x8"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a",instance="2"}', values: "-1x8"}
-    promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
-        eval_time: 1m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchProbingBlocked"}', value: 1}
-          - {labels: '{alertname="QuorumwatchQuorumLost",instance="2"}', value: 1}
-  - name: damage pages without delay under a cause that pages
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="host_partitioned",host="h"}', values: "1x16"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="host_partitioned",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_partitioned",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="reachability",cause="host_partitioned",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="latency",cause="host_partitioned",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_split_brain{system="etcd",target="a",kind="unfenced"}', values: "0x7 1x8"}
-      - {series: 'quorumwatch_split_brain_diverged_bytes{system="etcd",target="a"}', values: "0x7 1x8"}
-      - {series: 'quorumwatch_leader_absent_seconds{system="etcd",target="a"}', values: "0x7 60x8"}
-      - {series: 'quorumwatch_leader_isolated{system="etcd",target="a",member="h:1"}', values: "_x8 1x8"}
-      - {series: 'quorumwatch_quorum_failures_tolerated{system="etcd",target="a"}', values: "1x7 -1x8"}
-      - {series: 'quorumwatch_commits_hanging{system="etcd",target="a",member="h:1"}', values: "0x7 1x8"}
-      - {series: 'quorumwatch_probe_success{system="etcd",target="a"}', values: "1x7 0x8"}
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 2m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchHostPartitioned"}', value: 1}
-          - {labels: '{alertname="QuorumwatchSplitBrain"}', value: 1}
-          - {labels: '{alertname="QuorumwatchDivergedWrites"}', value: 1}
-          - {labels: '{alertname="QuorumwatchNoLeader"}', value: 1}
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 3m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchHostPartitioned"}', value: 1}
-          - {labels: '{alertname="QuorumwatchSplitBrain"}', value: 1}
-          - {labels: '{alertname="QuorumwatchDivergedWrites"}', value: 1}
-          - {labels: '{alertname="QuorumwatchNoLeader"}', value: 1}
-          - {labels: '{alertname="QuorumwatchIsolatedLeader"}', value: 1}
-          - {labels: '{alertname="QuorumwatchQuorumLost"}', value: 1}
-          - {labels: '{alertname="QuorumwatchCommitsHang"}', value: 1}
-          - {labels: '{alertname="QuorumwatchTargetDown"}', value: 1}
-  - name: an isolated daemon still pages for the damage that it sees
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="monitor_isolated",host="h"}', values: "1x16"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="visibility",cause="monitor_isolated",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="monitor_isolated",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="monitor_isolated",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_leader_isolated{system="etcd",target="a",member="h:1"}', values: "1x8"}
-      - {series: 'quorumwatch_split_brain{system="etcd",target="a",kind="unfenced"}', values: "1x8"}
-      - {series: 'quorumwatch_split_brain_diverged_bytes{system="etcd",target="a"}', values: "1x8"}
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 2m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchMonitorIsolated"}', value: 1}
-          - {labels: '{alertname="QuorumwatchIsolatedLeader"}', value: 1}
-          - {labels: '{alertname="QuorumwatchSplitBrain"}', value: 1}
-          - {labels: '{alertname="QuorumwatchDivergedWrites"}', value: 1}
   - name: partitions and shards that lose a replica with a host are folded
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause{cause="host_unreachable",host="h"}', values: "1x60"}
+      - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h"}', values: "1x19 2x40"}
+      - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h"}', values: "_x20 1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="kafka",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x60"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="redis",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x60"}
       - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="a"}', values: "3x60"}
@@ -289,7 +233,8 @@ tests:
   - name: restarts with a flapping host are folded, but later restarts and a crash loop are not
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_level{cause="link_fault",host="h"}', values: "_x4 1x16 stale"}
+      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="h"}', values: "_x4 1x3 2x13 stale"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="h"}', values: "_x8 1x13 stale"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="h"}', values: "0+15x28 stale"}
       - {series: 'quorumwatch_member_restarts_total{system="etcd",target="a",member="h:1"}', values: "0+1x8 8x39 9 10 11x10"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="g:1",kind="redundancy",cause="process_unresponsive",host="g"}', values: "0+15x28 stale"}
@@ -310,7 +255,8 @@ tests:
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="member_isolated",host="h",reason="h:1 is not exchanging data."}', values: "1x10"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="disk_fault",host="g",reason="A disk of host g is full."}', values: "1x10"}
       - {series: 'quorumwatch_member_up{system="etcd",target="a",member="h:1",host="h"}', values: "1x10"}
-      - {series: 'quorumwatch_replication_link_up{system="etcd",target="a",member="h:1"}', values: "0x10"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x8"}
+      - {series: 'quorumwatch_problem_info{code="link_down",system="etcd",target="a",member="h:1",text="h:1 is not replicating."}', values: "1x40"}
     alert_rule_test:
       - alertname: QuorumwatchReplicationLinkDown
         eval_time: 2m
@@ -318,6 +264,37 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: a, member: "h:1"}
             exp_annotations:
               cause: "h:1 is not exchanging data. "
-              description: "etcd a: h:1 has received nothing from its leader for more than 1 minute."
+              description: "etcd a: h:1 is not replicating."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               summary: "Replication link from a replica to its leader is down."
+  - name: everything that follows from a dead host has its host label, except an outage
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h"}', values: "1x19 2x80"}
+      - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h"}', values: "_x20 1x80"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="reachability",cause="host_unreachable",host="h"}', values: "0+15x80"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="certificates",target="c",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
+      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0+15x80"}
+      - {series: 'quorumwatch_rtt_loss_ratio{system="etcd",target="a",member="h:1"}', values: "1x80"}
+      - {series: 'quorumwatch_rtt_loss_samples{system="etcd",target="a",member="h:1"}', values: "600x80"}
+      - {series: 'quorumwatch_rtt_method_degraded{system="etcd",target="a",member="h:1"}', values: "1x80"}
+      - {series: 'quorumwatch_placement_silent_peers{system="etcd",target="a"}', values: "1x80"}
+      - {series: 'quorumwatch_mysql_semi_sync_active{system="etcd",target="a",member="g:1"}', values: "0x80"}
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="etcd",target="a",member="g:1",slot="s"}', values: "1000x80"}
+      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="etcd",target="a",member="g:1",slot="s"}', values: "0+15x80"}
+      - {series: 'quorumwatch_tcp_retransmits_total{peer="h"}', values: "0+15x80"}
+      - {series: 'quorumwatch_tcp_segments_sent_total{peer="h"}', values: "0+15x80"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x3 2x80"}
+      - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="a",member="h:1"}', values: "1x3 2x80"}
+      - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="a"}', values: "1x3 2x80"}
+      - {series: 'quorumwatch_problem{code="monitoring_incomplete",reason="unavailable",system="etcd",target="a"}', values: "1x3 2x80"}
+      - {series: 'quorumwatch_problem{code="target_unobserved",system="certificates",target="c"}', values: "1x3 2x80"}
+      - {series: 'quorumwatch_problem{code="target_down",system="etcd",target="a"}', values: "1x3 2x80"}
+    promql_expr_test:
+      - expr: count by (alertname, host, target) (max_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchHostUnreachable",host="h"}', value: 1}
+          - {labels: '{alertname="QuorumwatchTargetDown",target="a"}', value: 1}

@@ -34,39 +34,6 @@ tests:
               first_step: "Check whether the unclean node still serves clients. Power it off only if the other nodes can take over. Run `stonith_admin --confirm` only when you are certain that it is off."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean"
               summary: "Pacemaker node is unclean (lost and not fenced)."
-  - name: QuorumwatchCloneStopped
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n1",target="ha",scope="haproxy"}', values: "0x20"}
-      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n2",target="ha",scope="haproxy"}', values: "0x20"}
-      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n1",target="ha",scope="ping"}', values: "0x20"}
-      - {series: 'quorumwatch_pacemaker_clone_instances{system="pacemaker",member="n2",target="ha",scope="ping"}', values: "1x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchCloneStopped
-        eval_time: 1m
-      - alertname: QuorumwatchCloneStopped
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "ha", system: "pacemaker", scope: "haproxy"}
-            exp_annotations:
-              description: "pacemaker ha: the cloned resource haproxy is enabled but has no working instance."
-              first_step: "Run `crm_mon --one-shot` on a node, and fix the error that the failed action of haproxy reports."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped"
-              summary: "Pacemaker clone is not running on any node."
-  - name: QuorumwatchPartitionWithoutQuorum
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_pacemaker_quorate{system="pacemaker",member="n1",target="broken"}', values: "0x20"}
-      - {series: 'quorumwatch_pacemaker_quorate{system="pacemaker",member="n1",target="fine"}', values: "1x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchPartitionWithoutQuorum
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "pacemaker", member: "n1"}
-            exp_annotations:
-              description: "pacemaker broken: n1 is in a partition without quorum and will not start resources."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum"
-              summary: "Pacemaker node is in a partition without quorum."
   - name: QuorumwatchFencingUnavailable
     interval: 1m
     input_series:
@@ -95,23 +62,6 @@ tests:
               description: "pacemaker broken: 2 node(s) have been in maintenance mode for 4 hours. Their resources are neither monitored nor failed over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten"
               summary: "Pacemaker has been in maintenance mode for more than 4 hours."
-  - name: QuorumwatchBackendDown
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_backend_usable_servers{system="haproxy",member="n1",backend="web",target="broken"}', values: "0x20"}
-      - {series: 'quorumwatch_backend_usable_servers{system="haproxy",member="n1",backend="web",target="fine"}', values: "0x20"}
-      - {series: 'quorumwatch_backend_expected_servers{system="haproxy",member="n1",backend="web",expect="automatic",target="broken"}', values: "2x20"}
-      - {series: 'quorumwatch_backend_expected_servers{system="haproxy",member="n1",backend="web",expect="automatic",target="fine"}', values: "0x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchBackendDown
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "haproxy", member: "n1", backend: "web"}
-            exp_annotations:
-              description: "haproxy broken: backend web on n1 has no usable server."
-              first_step: "Check whether the servers of backend web are running and respond to requests. If the failure began with a deployment, roll it back."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDown"
-              summary: "Load balancer backend cannot serve requests."
   - name: QuorumwatchBackendDegraded
     interval: 1m
     input_series:
@@ -174,7 +124,7 @@ tests:
               first_step: "Check the record of db.example on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on n1."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."
-  - name: a backup server that works warns once, and one that fails every request pages once
+  - name: a backup server that works warns once, and one that fails every request does not warn
     interval: 1m
     input_series:
       - {series: 'quorumwatch_backend_usable_servers{system="haproxy",member="n1",backend="web",target="works"}', values: "1x20"}
@@ -197,22 +147,13 @@ tests:
               description: "haproxy works: no regular server of backend web on n1 is usable, so its backup servers receive all requests."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup"
               summary: "Load balancer backend has only backup servers left."
-      - alertname: QuorumwatchBackendDown
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", system: "haproxy", target: "fails", member: "n1", backend: "web"}
-            exp_annotations:
-              description: "haproxy fails: backend web on n1 fails every request."
-              first_step: "Check whether the servers of backend web are running and respond to requests. If the failure began with a deployment, roll it back."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDown"
-              summary: "Load balancer backend cannot serve requests."
       - alertname: QuorumwatchBackendDegraded
         eval_time: 20m
         exp_alerts: []
       - alertname: QuorumwatchBackendFailing
         eval_time: 20m
         exp_alerts: []
-  - name: a missing name pages once
+  - name: a missing name is not also stale
     interval: 1m
     input_series:
       - {series: 'quorumwatch_dns_name_missing{system="dns",name="db",target="broken"}', values: "1x20"}
@@ -220,15 +161,6 @@ tests:
       - {series: 'quorumwatch_dns_failover_budget_seconds{system="dns",name="db",target="broken"}', values: "30x20"}
       - {series: 'quorumwatch_dns_name_missing{system="dns",name="db",target="fine"}', values: "0x19 1"}
     alert_rule_test:
-      - alertname: QuorumwatchDnsNameMissing
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", system: "dns", target: "broken", name: "db"}
-            exp_annotations:
-              description: "dns broken: no resolver returns an address for db."
-              first_step: "Query the authoritative servers for db. If they have no record, create it, and otherwise check the resolvers."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing"
-              summary: "DNS name does not resolve."
       - alertname: QuorumwatchDnsBehind
         eval_time: 20m
         exp_alerts: []

@@ -58,25 +58,6 @@ tests:
               description: "rabbitmq broken: jobs has a backlog and no consumer. Start its consumer, or set the queue's purpose under `consumers`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended"
               summary: "Queue of uncertain purpose has a backlog and no consumer."
-  - name: QuorumwatchQueueUnavailable
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_consumer_status{system="nats",topic="jobs",consumer_group="workers",status="leaderless",target="broken"}', values: "1x20"}
-      - {series: 'quorumwatch_consumer_status{system="nats",topic="jobs",consumer_group="workers",status="leaderless",target="brief"}', values: "0x18 1 1"}
-      - {series: 'quorumwatch_leader_absent_seconds{system="nats",scope="jobs",target="broken"}', values: "0x20"}
-      - {series: 'quorumwatch_consumer_status{system="rabbitmq",topic="jobs",status="leaderless",target="no-leader"}', values: "1x20"}
-      - {series: 'quorumwatch_leader_absent_seconds{system="rabbitmq",scope="jobs",target="no-leader"}', values: "0+60x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",topic="jobs",status="leaderless",target="log"}', values: "1x20"}
-    alert_rule_test:
-      - alertname: QuorumwatchQueueUnavailable
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "nats", topic: "jobs", consumer_group: "workers", status: "leaderless"}
-            exp_annotations:
-              description: "nats broken: jobs cannot deliver messages to workers, because a queue process, server or link is down."
-              first_step: "Start the node or server that hosts jobs, or restore its link. Do not delete and recreate it, because that loses its messages or its position."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable"
-              summary: "Queue, consumer or mirror is down."
   - name: QuorumwatchDeadLettersPileUp
     interval: 1m
     input_series:

@@ -2,23 +2,6 @@
 rule_files: [../replication.rules.yml]
 evaluation_interval: 1m
 tests:
-  - name: QuorumwatchReplicationLinkDown
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_replication_link_up{system="postgres",target="broken",member="db2:5432"}', values: "0x10"}
-      - {series: 'quorumwatch_replication_link_up{system="postgres",target="fine",member="db2:5432"}', values: "1x10"}
-      - {series: 'quorumwatch_replication_link_up{system="postgres",target="unknown",member="db2:5432"}', values: "0 stale"}
-      - {series: 'quorumwatch_leader_claim{system="postgres",target="broken",member="db1:5432"}', values: "1x10"}
-    alert_rule_test:
-      - alertname: QuorumwatchReplicationLinkDown
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
-            exp_annotations:
-              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. The current leader is db1:5432."
-              cause: ""
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
-              summary: "Replication link from a replica to its leader is down."
   - name: QuorumwatchReplicationLag
     interval: 1m
     input_series:
@@ -51,40 +34,6 @@ tests:
               first_step: "Check whether db2:5432 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
-  - name: QuorumwatchDivergedWrites
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_split_brain_diverged_bytes{system="redis",target="broken"}', values: "4096x10"}
-      - {series: 'quorumwatch_split_brain_diverged_bytes{system="redis",target="fine"}', values: "0x10"}
-      - {series: 'quorumwatch_split_brain_diverged_bytes{system="redis",target="unknown"}', values: "4096 stale"}
-    alert_rule_test:
-      - alertname: QuorumwatchDivergedWrites
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {severity: "critical", system: "redis", target: "broken"}
-            exp_annotations:
-              cause: ""
-              description: "redis broken: 4kiB were written only to the older of two leaders, so clients of the new leader do not see them. This was detected 1 min ago. A member discards such writes when it becomes a replica."
-              first_step: "The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop either side or repair the network."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
-              summary: "Writes reached only one side of a split brain."
-  - name: QuorumwatchCommitsHang
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_postgres_commits_hanging{system="postgres",target="broken",member="db1:5432"}', values: "3x10"}
-      - {series: 'quorumwatch_postgres_commits_hanging{system="postgres",target="fine",member="db1:5432"}', values: "0x10"}
-      - {series: 'quorumwatch_postgres_commits_hanging{system="postgres",target="unknown",member="db1:5432"}', values: "3 stale"}
-    alert_rule_test:
-      - alertname: QuorumwatchCommitsHang
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {member: "db1:5432", severity: "critical", system: "postgres", target: "broken"}
-            exp_annotations:
-              cause: ""
-              description: "postgres broken: 3 commit(s) on db1:5432 are waiting for synchronous standbys that are missing or not responding."
-              first_step: "Start or reconnect the synchronous standby, which completes the waiting commits. Do not turn off synchronous replication without the data's owner."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "Commits on the database primary are hanging."
   - name: QuorumwatchReplicationHidden
     interval: 1m
     input_series:
@@ -134,57 +83,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "warning", slot: "s", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: slot s on db1:5432 is inactive and retains 20GiB of WAL."
+              description: "postgres broken: slot s on db1:5432 is not advancing and retains 21.47GB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
-              summary: "Inactive PostgreSQL replication slot is retaining WAL."
-  - name: QuorumwatchReplicationLinkDown names the replica to promote
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_replication_link_up{system="postgres",target="broken",member="db2:5432"}', values: "0x10"}
-      - {series: 'quorumwatch_replication_furthest_ahead{system="postgres",target="broken",member="db2:5432"}', values: "0x10"}
-      - {series: 'quorumwatch_replication_furthest_ahead{system="postgres",target="broken",member="db3:5432"}', values: "1x10"}
-    alert_rule_test:
-      - alertname: QuorumwatchReplicationLinkDown
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
-            exp_annotations:
-              description: "postgres broken: db2:5432 has received nothing from its leader for more than 1 minute. No leader is reachable. No replica has applied more than db3:5432."
-              cause: ""
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
-              summary: "Replication link from a replica to its leader is down."
-  - name: QuorumwatchCommitsHang in MySQL
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_mysql_commits_hanging{system="mysql",target="broken",member="db1:3306"}', values: "3x10"}
-      - {series: 'quorumwatch_mysql_commits_hanging{system="mysql",target="fine",member="db1:3306"}', values: "0x10"}
-    alert_rule_test:
-      - alertname: QuorumwatchCommitsHang
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {member: "db1:3306", severity: "critical", system: "mysql", target: "broken"}
-            exp_annotations:
-              cause: ""
-              description: "mysql broken: 3 commit(s) on db1:3306 are waiting for a semi-synchronous replica, or for the binary log's disk."
-              first_step: "Check the semi-synchronous replicas, and the free disk space on db1:3306. Do not delete binary logs that a replica still needs."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "Commits on the database primary are hanging."
-  - name: QuorumwatchCommitsHang in MongoDB
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_commits_hanging{system="mongodb",target="broken",scope="shard1",member="db1:27017"}', values: "1x10"}
-      - {series: 'quorumwatch_commits_hanging{system="mongodb",target="fine",member="db1:27017"}', values: "0x10"}
-    alert_rule_test:
-      - alertname: QuorumwatchCommitsHang
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {member: "db1:27017", scope: "shard1", severity: "critical", system: "mongodb", target: "broken"}
-            exp_annotations:
-              cause: ""
-              description: "mongodb broken shard1: writes on db1:27017 are waiting for a majority of the voters, because too few members that hold data are replicating."
-              first_step: "Bring back the members that are not replicating, or end a backup that locks them."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
-              summary: "Commits on the database primary are hanging."
+              summary: "PostgreSQL replication slot is not advancing and retains WAL."
   - name: QuorumwatchSemiSyncFallback
     interval: 1m
     input_series:
@@ -252,9 +153,9 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2", severity: "warning", slot: "s", system: "postgres", target: "strict", team: "a"}
             exp_annotations:
-              description: "postgres strict: slot s on db2 is inactive and retains 2kiB of WAL."
+              description: "postgres strict: slot s on db2 is not advancing and retains 2.048kB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
-              summary: "Inactive PostgreSQL replication slot is retaining WAL."
+              summary: "PostgreSQL replication slot is not advancing and retains WAL."
   - name: replication lag names an unreachable member and a lower bound
     interval: 15s
     input_series:
@@ -280,3 +181,17 @@ tests:
               first_step: "Check whether k2:9093 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
+  - name: a slot that stops advancing is reported, unless a size is configured
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="stuck",member="a",slot="s"}', values: "1000x10"}
+      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="stuck",member="a",slot="s"}', values: "0+60x10"}
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="advancing",member="a",slot="s"}', values: "1000x10"}
+      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="advancing",member="a",slot="s"}', values: "0x10"}
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="sized",member="a",slot="s"}', values: "1000x10"}
+      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="sized",member="a",slot="s"}', values: "0+60x10"}
+      - {series: 'quorumwatch_threshold_slot_retained_bytes{system="postgres",target="sized",member="a",slot="s"}', values: "5000x10"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{alertname="QuorumwatchSlotHoldsLog",target="stuck"}', value: 1}]

@@ -2,43 +2,6 @@
 rule_files: [../daemon.rules.yml, ../databases.rules.yml]
 evaluation_interval: 5s
 tests:
-  - name: a partition that ends after 2 minutes
-    interval: 5s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="host_partitioned",host="h",severity="critical"}', values: "1x23 stale"}
-    promql_expr_test:
-      - expr: count by (alertname, target, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchHostPartitioned",severity="critical"}', value: 1}
-      - expr: count by (alertname, target, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m15s
-        exp_samples: []
-  - name: an isolation that ends after 2 minutes
-    interval: 5s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="monitor_isolated",host="h",instance="a",severity="critical"}', values: "1x23 stale"}
-    promql_expr_test:
-      - expr: count by (alertname, target, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchMonitorIsolated",severity="critical"}', value: 1}
-      - expr: count by (alertname, target, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m15s
-        exp_samples: []
-  - name: the page for an isolation stays while the local member rejoins
-    interval: 5s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="monitor_isolated",host="h",instance="a",severity="critical"}', values: "1x23 stale"}
-      - {series: 'quorumwatch_leader_absent_seconds{system="etcd",target="t",instance="a",severity="critical"}', values: "0x20 5x7 0x20"}
-    promql_expr_test:
-      - expr: count by (alertname, target, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m35s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchMonitorIsolated",severity="critical"}', value: 1}
-      - expr: count by (alertname, target, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m40s
-        exp_samples: []
   - name: flow control that ends after 15 minutes
     interval: 5s
     input_series:
@@ -58,22 +21,3 @@ tests:
         eval_time: 15m55s
         exp_samples:
           - {labels: '{alertname="QuorumwatchFlowControl",target="bursts",severity="warning"}', value: 1}
-  - name: a cause that keeps returning stays one alert
-    interval: 5s
-    input_series:
-      - {series: 'quorumwatch_cause{cause="monitor_isolated",host="h",instance="a",severity="critical"}', values: "1x23 stale _ 1x3 stale _x7 1x7 stale"}
-      - {series: 'quorumwatch_cause{cause="host_partitioned",host="h",instance="b",severity="critical"}', values: "1x23 stale _ 1x3 stale _x7 1x7 stale"}
-    promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 3m5s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchMonitorIsolated",severity="critical"}', value: 1}
-          - {labels: '{alertname="QuorumwatchHostPartitioned",severity="critical"}', value: 1}
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 4m30s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchMonitorIsolated",severity="critical"}', value: 1}
-          - {labels: '{alertname="QuorumwatchHostPartitioned",severity="critical"}', value: 1}
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 5m10s
-        exp_samples: []
