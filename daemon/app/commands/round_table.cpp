@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "daemon/alerting/health/conditions/details.hpp"
 #include "daemon/app/commands/scope_table.hpp"
 #include "daemon/app/commands/text_table.hpp"
 #include "daemon/core/base/byte_size.hpp"
@@ -21,7 +22,6 @@
 #include "daemon/core/model/role_words.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/model/wires.hpp"
-#include "daemon/history/journal/details.hpp"
 
 namespace qw {
 namespace {

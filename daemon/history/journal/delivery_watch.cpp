@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/history/journal/event_json.hpp"
-#include "daemon/history/journal/findings.hpp"
 
 namespace qw::journal {
 namespace {

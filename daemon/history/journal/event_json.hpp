@@ -3,14 +3,13 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/error.hpp"
 #include "daemon/history/journal/event.hpp"
 
 /// An event as one line of JSON, and back. Whatever a target said fits into a line of a few kilobytes.
 namespace qw::journal {
 
-inline constexpr std::size_t kMaxSubject = 256;
-inline constexpr std::size_t kMaxText = 1000;
 inline constexpr std::size_t kMaxEvidence = 24;
 inline constexpr std::size_t kMaxEvidenceText = 300;
 /// A longer line is none of ours.

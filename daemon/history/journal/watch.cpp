@@ -8,21 +8,17 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/core/model/metric_names.hpp"
 #include "daemon/history/journal/event_json.hpp"
-#include "daemon/history/journal/finders.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/pace.hpp"
 #include "daemon/history/journal/updates.hpp"
 
 namespace qw::journal {
 namespace {
-
-constexpr std::string_view kSilent = "silent";
 
 /// Whether it was told that something began: only then its end is.
 enum class Told : std::uint8_t { yes, withheld, not_yet };
@@ -36,6 +32,7 @@ struct Open {
   std::optional<SteadyTime> gone_since = {};
   WallTime gone_at{};
   Peak peak = {};
+  bool is_recovering = false;  ///< only the verdict keeps it open
 };
 
 /// What was there for a moment is gone at once, too.
@@ -55,54 +52,8 @@ Condition condition_of(const Event& event) {
           .evidence = event.evidence};
 }
 
-void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings) {
-  memory.counters.begin();
-  const auto picked = picker.pick(round);
-  find_silent_members(round, findings);
-  find_warnings(round, findings);
-  find_unmonitored_parts(round, memory, findings);
-  find_another_cluster(round, memory, findings);
-  find_leadership(picked, memory, findings);
-  find_locks(picked, findings);
-  find_replication(picked, findings);
-  find_consumers(round, picked, memory, findings);
-  find_wires(picked, findings);
-  find_clocks(picked, memory, findings);
-  find_states(round, picked, memory, findings);
-}
-
 bool is_of_verdict(const Condition& condition) {
   return std::ranges::any_of(condition.evidence, [](const auto& pair) { return pair.first == "impact"; });
-}
-
-/// Gives each observed problem a finding with the verdict's severity. Returns the conditions that the verdict
-/// keeps open although this round does not show them.
-std::map<ConditionKey, health::Presence> apply_verdict(Findings& findings, const health::Problems& problems) {
-  std::map<ConditionKey, health::Presence> held;
-  if (problems.empty()) return held;
-  auto& wrong = findings.wrong();
-  std::map<ConditionKey, std::size_t> places;
-  for (std::size_t i = 0; i < wrong.size(); ++i) places.try_emplace({wrong[i].what, wrong[i].subject}, i);
-
-  for (const auto& problem : problems) {
-    const auto& code = *problem.code;
-    const ConditionKey key{std::string(code.what.empty() ? code.name : code.what),
-                           subject_of(problem.subject)};
-    const bool is_observed = problem.presence == health::Presence::observed;
-    if (is_observed || !places.contains(key)) held[key] = problem.presence;
-    if (!is_observed) continue;
-
-    const auto [place, is_new] = places.try_emplace(key, wrong.size());
-    if (is_new)
-      wrong.push_back({.what = key.what, .subject = key.subject, .text = problem.text, .evidence = {}});
-    auto& finding = wrong[place->second];
-    const bool is_waiting = problem.stage == health::Stage::waiting;
-    finding.severity = is_waiting ? std::min(finding.severity, problem.severity) : problem.severity;
-    finding.flickers = finding.flickers && is_waiting;
-    finding.evidence.emplace_back("impact", name(problem.impact));
-    if (!problem.first_step.empty()) finding.evidence.emplace_back("first_step", problem.first_step);
-  }
-  return held;
 }
 
 /// The findings of a round that on_round() has yet to see.
@@ -224,6 +175,7 @@ struct Watch::Tell {
     condition.unknown_since.reset();
     open.heard = round.finished;
     open.gone_since.reset();
+    open.is_recovering = false;
     const bool begins = open.told == Told::not_yet;
     lasts(open);
     if (finding.size) open.peak.observe(event, *finding.size);
@@ -250,6 +202,17 @@ struct Watch::Tell {
     state.remove(at);
   }
 
+  void hold(Open& open, health::Presence presence) const {
+    auto& condition = open.condition;
+    open.heard = round.finished;
+    open.is_recovering = presence == health::Presence::recovered;
+    if (presence != health::Presence::unknown) {
+      condition.unknown_since.reset();
+    } else if (!condition.unknown_since) {
+      condition.unknown_since = round.at;
+    }
+  }
+
   void apply(Findings& findings, const health::Problems& problems) {
     const auto held = apply_verdict(findings, problems);
     for (auto& finding : findings.over()) {
@@ -267,11 +230,7 @@ struct Watch::Tell {
       const auto next = std::next(at);
       auto& open = at->second;
       if (const auto problem = held.find(at->first); problem != held.end()) {
-        open.heard = round.finished;
-        auto& unknown_since = open.condition.unknown_since;
-        unknown_since = problem->second == health::Presence::unknown
-                            ? std::optional(unknown_since.value_or(round.at))
-                            : std::nullopt;
+        hold(open, problem->second);
       } else if (round.success && open.heard != round.finished && is_of_verdict(open.condition)) {
         ended(at, "");
       }
@@ -325,17 +284,10 @@ std::vector<Event> Watch::on_round(const Round& round, const health::Problems& p
     judge(state, round, problems, tell);
   } else {
     for (auto& [key, one] : state.open) {
-      if (key.what != kSilent && !one.condition.unknown_since) one.condition.unknown_since = round.at;
+      if (key.what != kTargetDown && !one.condition.unknown_since) one.condition.unknown_since = round.at;
     }
-    Findings::Finding finding{
-        .kind = Kind::target,
-        .severity = Severity::critical,
-        .what = std::string(kSilent),
-        .subject = "",
-        .text = fmt::format("{}: {}", health::kTargetDownText, sanitize(round.reason, kMaxText)),
-        .evidence = {{std::string(metric::kProbeSuccess), "0"}}};
     Findings findings(state.keys);
-    findings.holds(std::move(finding));
+    find_all(round, picker_, state.memory, findings);
     tell.apply(findings, problems);
   }
   if (!tell.events.empty() || state.shown() != shown) ++changes_;
@@ -349,10 +301,6 @@ void Watch::judge(State& state, const Round& round, const health::Problems& prob
   Findings found_now(state.keys);
   if (!prepared) find_all(round, picker_, state.memory, found_now);
   auto& findings = prepared ? prepared->findings : found_now;
-  findings.fine(Kind::target, kSilent, "", "target is responding again",
-                {{std::string(metric::kProbeSuccess), "1"}});
-  // The target's return is the first event of its round.
-  sort_stably(findings.over(), [](const Findings::Finding& finding) { return finding.what != kSilent; });
   tell.apply(findings, problems);
   for (auto& finding : findings.events()) {
     auto event = tell.event_of(finding, Change::happened);
@@ -446,6 +394,7 @@ std::vector<Condition> Watch::conditions() const {
       if (!is_shown(one)) continue;
       out.push_back(one.condition);
       out.back().told = one.told == Told::yes;
+      if (one.is_recovering) out.back().text += " (recovering)";
     }
   }
   sort_stably(out,

@@ -7,9 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/conditions/picked.hpp"
 #include "daemon/alerting/health/problem.hpp"
 #include "daemon/history/journal/event.hpp"
-#include "daemon/history/journal/picked.hpp"
 
 namespace qw::journal {
 
@@ -18,7 +19,7 @@ class Watch {
  public:
   /// More conditions of one target than these are not kept, and more events of one round are not told; what
   /// is left out is counted.
-  static constexpr std::size_t kMostConditions = 256;
+  static constexpr std::size_t kMostConditions = kMaxConditions;
   static constexpr std::size_t kMostEvents = 64;
   /// A condition that answered rounds say nothing about for so long is given up (a member that was removed).
   static constexpr Nanoseconds kGiveUpAfter = std::chrono::minutes(15);

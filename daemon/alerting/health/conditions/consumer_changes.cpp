@@ -5,13 +5,12 @@
 #include <set>
 #include <utility>
 
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/tuning.hpp"
-#include "daemon/history/journal/finders.hpp"
-#include "daemon/history/journal/watch.hpp"
 
 namespace qw::journal {
 namespace {
@@ -211,7 +210,7 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
     const auto status = consumer_status(sample->series->labels.get("status"));
     const auto pair = pair_of(*sample);
     // Of a thousand that stand still at once, as many are looked at as can be conditions.
-    const bool is_wrong = status && severity_of(*status) && ++wrong <= Watch::kMostConditions;
+    const bool is_wrong = status && severity_of(*status) && ++wrong <= kMaxConditions;
     if (is_wrong || (!open.empty() && open.contains(name_of(pair)))) wanted.insert(pair);
   }
   std::map<Pair, const Backlog*> backlogs;

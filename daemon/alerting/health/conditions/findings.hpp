@@ -8,9 +8,13 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/history/journal/event.hpp"
+#include "daemon/alerting/health/problem.hpp"
 
 namespace qw::journal {
+
+inline constexpr std::size_t kMaxSubject = 256;
+inline constexpr std::size_t kMaxText = 1000;
+inline constexpr std::size_t kMaxConditions = 256;  ///< of one target
 
 using Evidence = std::vector<std::pair<std::string, std::string>>;
 

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/byte_size.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
-#include "daemon/history/journal/finders.hpp"
 
 namespace qw::journal {
 namespace {

@@ -1,11 +1,10 @@
-#include "daemon/history/journal/findings.hpp"
+#include "daemon/alerting/health/conditions/findings.hpp"
 
 #include <fmt/format.h>
 
 #include <cmath>
 
 #include "daemon/core/base/shown_name.hpp"
-#include "daemon/history/journal/event_json.hpp"
 
 namespace qw::journal {
 

@@ -1,4 +1,4 @@
-#include "daemon/history/journal/picked.hpp"
+#include "daemon/alerting/health/conditions/picked.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
-#include "daemon/history/journal/finders.hpp"
 
 namespace qw::journal {
 namespace {

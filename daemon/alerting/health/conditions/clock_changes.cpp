@@ -2,10 +2,10 @@
 
 #include <cmath>
 
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/member_clocks.hpp"
 #include "daemon/core/model/metric_names.hpp"
-#include "daemon/history/journal/finders.hpp"
 
 namespace qw::journal {
 namespace {

@@ -4,9 +4,9 @@
 #include <set>
 #include <string_view>
 
+#include "daemon/alerting/health/conditions/details.hpp"
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/model/facts.hpp"
-#include "daemon/history/journal/details.hpp"
-#include "daemon/history/journal/finders.hpp"
 
 namespace qw::journal {
 namespace {

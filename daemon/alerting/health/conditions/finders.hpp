@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/history/journal/findings.hpp"
-#include "daemon/history/journal/picked.hpp"
+#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/conditions/picked.hpp"
 
 /// What one round of a target shows, one function for each of the six questions and for the target itself.
 /// They read what the signals said, and judge nothing anew.
@@ -19,6 +19,14 @@ struct Memory {
   std::string cluster;                         ///< the identity of the cluster that somebody last led
   std::map<std::string, SteadyTime> gaps;      ///< since when each part has not been monitored
 };
+
+inline constexpr std::string_view kTargetDown = "silent";
+
+/// Runs all the finders below.
+void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings);
+/// Gives each observed problem a finding with the verdict's severity. Returns the conditions that the verdict
+/// keeps open although this round does not show them.
+std::map<ConditionKey, health::Presence> apply_verdict(Findings& findings, const health::Problems& problems);
 
 /// Members that did not answer while others did.
 void find_silent_members(const Round& round, Findings& out);
