@@ -52,7 +52,8 @@ const Problem* find_problem(const Episodes& episodes, const Test& test) {
 }
 
 bool is_doubted(const Problem& problem) {
-  return problem.code->inferred && problem.impact == Impact::blind && problem.presence == Presence::observed;
+  return (problem.impact != problem.code->impact || problem.stage == Stage::hidden) &&
+         problem.code->inferred && problem.impact == Impact::blind && problem.presence != Presence::recovered;
 }
 
 std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes) {
@@ -164,7 +165,9 @@ void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
 const Problem* Verdict::Impl::apply_blindness(const TargetId& id, Problems& found) {
   if (found.empty()) return nullptr;
   auto& target = subjects[id];
-  bool is_blind = now < target.blind_until && find_problem(*target.episodes, is_doubted) != nullptr;
+  // A restarted daemon has yet to find the cause again.
+  const bool may_continue = now < target.blind_until || now - target.watched_since < kRejoining;
+  bool is_blind = may_continue && find_problem(*target.episodes, is_doubted) != nullptr;
   for (const auto& cause : causes) {
     const auto* const affected = cause.find(id);
     if (affected == nullptr || !affected->blind) continue;
@@ -180,7 +183,8 @@ const Problem* Verdict::Impl::apply_blindness(const TargetId& id, Problems& foun
     if (problem.code->inferred) problem.impact = Impact::blind;
   }
   return find_problem(*of_causes().episodes, [&target](const Problem& cause) {
-    return cause.is_headline && cause.labels == target.blinded_by;
+    return cause.is_headline &&
+           (target.blinded_by.empty() ? cause.impact == Impact::blind : cause.labels == target.blinded_by);
   });
 }
 

@@ -81,6 +81,14 @@ TEST(Verdict, ARestartKeepsTheWaitAndEndsAPageAtTheFirstHealthyRound) {
   EXPECT_EQ(cluster.run(5), Alerts());
 }
 
+TEST(Verdict, AnIsolatedDaemonStaysBlindAfterARestart) {
+  SimulatedCluster cluster;
+  cluster.diagnose(causes::Kind::monitor_isolated);
+  cluster.run(200, {Symptom::down});
+  cluster.restart();
+  EXPECT_EQ(cluster.run(30, {Symptom::down}), Alerts{"MonitorIsolated"});
+}
+
 TEST(Verdict, APageMovesWithItsTarget) {
   SimulatedCluster first, second;
   first.run(30, {Symptom::down});
