@@ -3,12 +3,16 @@ tests/e2e/runbooks_test.py, which runs their commands."""
 import dataclasses
 import glob
 import os
+import pathlib
 import re
 
 from support.paths import ROOT
 
 FOLDER = os.path.join(ROOT, "dashboards", "runbooks")
 RULES = os.path.join(ROOT, "dashboards", "alerts", "*.rules.yml")
+HEALTH = pathlib.Path(ROOT, "daemon", "alerting", "health")
+# The verdict derives the waits of these codes from the failover time.
+VARYING_WAITS = {"commits_hang", "no_leader", "quorum_lost", "reads_failing", "target_down", "writes_failing"}
 
 
 @dataclasses.dataclass
@@ -103,7 +107,28 @@ def alerts():
                 "runbook_url": url[1] if url else "",
                 "file": os.path.basename(path),
             })
+    codes = (HEALTH / "codes.cpp").read_text(encoding="utf-8")
+    for rule in found.values():
+        if code := re.search(r'quorumwatch_problem\{code=~?"(\w+)', rule["expr"]):
+            rule["for"] = total_wait(code[1], rule["for"], codes)
     return found
+
+
+def total_wait(code: str, period: str, codes: str) -> str:
+    """The verdict's wait for a code in the table `codes`, plus the rule's `for` period in seconds."""
+    if code in VARYING_WAITS:
+        return "varies"
+    seconds = int(re.search(rf'\.name = "{code}"[^}}]*\.wait = (\d+)', codes)[1]) + int(period.removesuffix("s") or 0)
+    if not seconds:
+        return ""
+    return f"{seconds}s" if seconds % 60 else f"{seconds // 60}m"
+
+
+def metrics_of_verdict() -> set[str]:
+    """The metrics that the finders of the verdict's problems read."""
+    sources = (file.read_text(encoding="utf-8") for file in HEALTH.glob("*.cpp"))
+    constants = {name for text in sources if "survey.add(" in text for name in re.findall(r"metric::k(\w+)", text)}
+    return {"quorumwatch" + re.sub(r"[A-Z]", r"_\g<0>", name).lower() for name in constants}
 
 
 def metric_names(table):

@@ -32,6 +32,39 @@ _WITHOUT_SECTIONS = {
     "ProbingBlocked",
 }
 
+# For a rule that reads the verdict, the metric behind it, unless each system.toml declares the alert.
+_MEASURED_BY = {
+    "AlarmActive": "quorumwatch_alarm_active",
+    "BackendDown": "quorumwatch_backend_usable_servers",
+    "CloneStopped": "quorumwatch_pacemaker_clone_instances",
+    "DiskFault": "quorumwatch_cause_level",
+    "DnsNameMissing": "quorumwatch_dns_name_missing",
+    "GroupSplit": "quorumwatch_mysql_primary_components",
+    "HostClockSkewed": "quorumwatch_cause",
+    "HostPartitioned": "quorumwatch_cause",
+    "HostUnreachable": "quorumwatch_cause",
+    "LinkFault": "quorumwatch_cause_level",
+    "LocksUnavailable": "quorumwatch_lock_unreadable",
+    "MemberNotServing": "quorumwatch_member_serving",
+    "MemberUnanswered": "quorumwatch_member_probe_failures_total",
+    "MetadataSplit": "quorumwatch_rabbitmq_metadata_split",
+    "MonitorIsolated": "quorumwatch_cause",
+    "MonitoringIncomplete": "quorumwatch_target_incomplete",
+    "NoFailOver": "quorumwatch_sentinel_quorum_reachable",
+    "NoMajority": "quorumwatch_mysql_primary_components",
+    "PartitionWithoutQuorum": "quorumwatch_pacemaker_quorate",
+    "PartitionsUnderMinIsr": "quorumwatch_kafka_partitions_under_min_isr",
+    "ProbingBlocked": "quorumwatch_cause_level",
+    "RangesUnavailable": "quorumwatch_cockroachdb_unavailable_ranges",
+    "SlotsUnserved": "quorumwatch_slots_unserved",
+    "TargetDown": "quorumwatch_probe_success",
+}
+
+
+def _main_metric(alert, rule):
+    first = re.search(r"\bquorumwatch_[a-z_0-9]+", rule["expr"])
+    return _MEASURED_BY.get(alert.removeprefix("Quorumwatch"), first[0] if first else "")
+
 
 def _by_signals(alert):
     """Signals know no system, so each system.toml declares the alerts on signals that its system can raise."""
@@ -46,9 +79,8 @@ def raised_by(alerts, exporters):
     """The systems that each alert's runbook must cover. `exporters` has the systems of each metric that only some systems export."""
     found = {}
     for name, rule in alerts.items():
-        first = re.search(r"\bquorumwatch_[a-z_0-9]+", rule["expr"])
         by_signals = set() if name.removeprefix("Quorumwatch") in _WITHOUT_SECTIONS else _by_signals(name)
-        found[name] = (by_signals or exporters.get(first and first[0], set())) & set(SYSTEMS)
+        found[name] = (by_signals or exporters.get(_main_metric(name, rule), set())) & set(SYSTEMS)
     return found
 
 
@@ -56,7 +88,7 @@ def applies_to(alerts, exporters, kinds, of_every_target, of_the_daemon):
     """The kinds of target that each alert applies to; none for an alert about the daemon. The last two arguments are metric names."""
     found = {}
     for name, systems in raised_by(alerts, exporters).items():
-        first = re.search(r"\bquorumwatch_[a-z_0-9]+", alerts[name]["expr"])[0].removesuffix("_bucket")
+        first = _main_metric(name, alerts[name]).removesuffix("_bucket")
         found[name] = (
             kinds
             if first in of_every_target and systems in (set(), set(SYSTEMS))
@@ -72,7 +104,7 @@ def applies_to(alerts, exporters, kinds, of_every_target, of_the_daemon):
 def check_tables(alerts):
     """A renamed or misspelt alert must not go unnoticed."""
     named = {
-        "tests/support/runbook_systems.py": _WITHOUT_SECTIONS,
+        "tests/support/runbook_systems.py": _WITHOUT_SECTIONS | set(_MEASURED_BY),
         "tests/support/system_files.py": set().union(*(names for _, names in system_files.SIGNALS.values())),
         **{
             f"system.toml of {name}": {*system.alerts, *system.except_alerts}
