@@ -27,11 +27,11 @@ class _Search(Harmless):
 
     @contextlib.contextmanager
     def downstream(self):
-        """A template for all indices, which adds them to the application's alias."""
+        """A template for all indices, which adds them to the application's alias. OpenSearch requires `settings`."""
         self.request(
             "PUT",
             "/_index_template/all",
-            {"index_patterns": ["*"], "priority": 7, "template": {"aliases": {"shop": {}}}},
+            {"index_patterns": ["*"], "priority": 7, "template": {"settings": {}, "aliases": {"shop": {}}}},
         )
         yield
         self.request("DELETE", "/_index_template/all")
