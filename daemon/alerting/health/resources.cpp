@@ -4,14 +4,6 @@
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
-namespace qw::metric {
-inline constexpr std::string_view kBackendAllRequestsFailing = "quorumwatch_backend_all_requests_failing";
-inline constexpr std::string_view kBackendExpectedServers = "quorumwatch_backend_expected_servers";
-inline constexpr std::string_view kBackendUsableServers = "quorumwatch_backend_usable_servers";
-inline constexpr std::string_view kDnsNameMissing = "quorumwatch_dns_name_missing";
-inline constexpr std::string_view kPacemakerCloneInstances = "quorumwatch_pacemaker_clone_instances";
-}  // namespace qw::metric
-
 namespace qw::health {
 namespace {
 

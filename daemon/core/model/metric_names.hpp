@@ -7,6 +7,9 @@
 namespace qw::metric {
 
 inline constexpr std::string_view kAlarmActive = "quorumwatch_alarm_active";
+inline constexpr std::string_view kBackendAllRequestsFailing = "quorumwatch_backend_all_requests_failing";
+inline constexpr std::string_view kBackendExpectedServers = "quorumwatch_backend_expected_servers";
+inline constexpr std::string_view kBackendUsableServers = "quorumwatch_backend_usable_servers";
 inline constexpr std::string_view kCassandraFailedReplacements = "quorumwatch_cassandra_failed_replacements";
 inline constexpr std::string_view kCassandraSchemaOdd = "quorumwatch_cassandra_schema_odd";
 inline constexpr std::string_view kCassandraStaleSeconds = "quorumwatch_cassandra_stale_seconds";
@@ -55,6 +58,7 @@ inline constexpr std::string_view kConsumerStatus = "quorumwatch_consumer_status
 inline constexpr std::string_view kConsumerUnacknowledgedMessages =
     "quorumwatch_consumer_unacknowledged_messages";
 inline constexpr std::string_view kDnsBehindSeconds = "quorumwatch_dns_behind_seconds";
+inline constexpr std::string_view kDnsNameMissing = "quorumwatch_dns_name_missing";
 inline constexpr std::string_view kDnsStaleAnswersTotal = "quorumwatch_dns_stale_answers_total";
 inline constexpr std::string_view kEventsDuplicatedTotal = "quorumwatch_events_duplicated_total";
 inline constexpr std::string_view kEventsIdCollisionsTotal = "quorumwatch_events_id_collisions_total";
@@ -115,6 +119,7 @@ inline constexpr std::string_view kMysqlReplicationStopped = "quorumwatch_mysql_
 inline constexpr std::string_view kNotificationsErrorsTotal = "quorumwatch_notifications_errors_total";
 inline constexpr std::string_view kNotificationsQueueLength = "quorumwatch_notifications_queue_length";
 inline constexpr std::string_view kNotificationsSentTotal = "quorumwatch_notifications_sent_total";
+inline constexpr std::string_view kPacemakerCloneInstances = "quorumwatch_pacemaker_clone_instances";
 inline constexpr std::string_view kPacemakerFencedTotal = "quorumwatch_pacemaker_fenced_total";
 inline constexpr std::string_view kPacemakerFencingReady = "quorumwatch_pacemaker_fencing_ready";
 inline constexpr std::string_view kPacemakerMaintenanceNodes = "quorumwatch_pacemaker_maintenance_nodes";

@@ -1,13 +1,14 @@
 #pragma once
 #include "daemon/core/model/metric.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 
 inline constexpr MetricFamily kBackendUsable{
-    "quorumwatch_backend_usable_servers", MetricType::gauge,
+    metric::kBackendUsableServers, MetricType::gauge,
     "Servers that can receive new sessions from the proxy, including backup servers.", "member backend"};
 inline constexpr MetricFamily kBackendExpected{
-    "quorumwatch_backend_expected_servers", MetricType::gauge,
+    metric::kBackendExpectedServers, MetricType::gauge,
     "Expected number of usable servers: 1 (one_up), all enabled servers (all_up), or the most enabled "
     "servers ever seen up at the same time (automatic; 0 until the backend's first session, and 1 if service "
     "discovery has removed every address).",
@@ -36,7 +37,7 @@ inline constexpr MetricFamily kBackendOnBackup{
      .what = "on_backup",
      .label = "backend",
      .text = "backend has only backup servers left"}};
-inline constexpr MetricFamily kBackendAllFailing{"quorumwatch_backend_all_requests_failing",
+inline constexpr MetricFamily kBackendAllFailing{metric::kBackendAllRequestsFailing,
                                                  MetricType::gauge,
                                                  "1 if the backend's last 20 or more requests all failed, "
                                                  "and 0 if one has succeeded since. Absent without "

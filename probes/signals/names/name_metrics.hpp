@@ -42,7 +42,7 @@ inline constexpr MetricFamily kDnsStale{
      .label = "name",
      .text = "DNS server returned a stale answer after its TTL expired"}};
 inline constexpr MetricFamily kDnsMissing{
-    "quorumwatch_dns_name_missing",
+    metric::kDnsNameMissing,
     MetricType::gauge,
     "1 if no resolver returns an address for the name. Absent if no server of the target responds.",
     "name",

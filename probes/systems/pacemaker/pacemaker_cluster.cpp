@@ -68,7 +68,7 @@ constexpr MetricFamily kPacemakerFenced{metric::kPacemakerFencedTotal,
                                          .what = "fenced_node",
                                          .text = "a node was fenced"}};
 constexpr MetricFamily kPacemakerCloneInstances{
-    "quorumwatch_pacemaker_clone_instances",
+    metric::kPacemakerCloneInstances,
     MetricType::gauge,
     "Running instances of a cloned resource that is not promotable. Absent if the resource is stopped on "
     "purpose or the node has no quorum.",
