@@ -25,7 +25,9 @@ constexpr MetricFamily kProblemFamily{
     .help =
         "2 while the problem is reported, and 1 while it is too recent or another alert covers it. It has "
         "the labels of its alert, so a cause has no system or target.",
-    .labels = "code scope member operation alarm kind reason part cause host peer"};
+    .labels =
+        "code backend consumer_group name status topic scope member operation alarm kind reason part cause "
+        "host peer"};
 constexpr MetricFamily kProblemInfoFamily{
     .name = metric::kProblemInfo,
     .type = MetricType::gauge,
@@ -33,7 +35,8 @@ constexpr MetricFamily kProblemInfoFamily{
         "The texts of a problem, for annotations. severity is present while its alert is sent. The value is "
         "its size, such as the number of partitions, or else its age in seconds.",
     .labels =
-        "code text first_step severity consumer_group topic precision scope member operation alarm kind "
+        "code backend name status text first_step severity consumer_group topic precision scope member "
+        "operation alarm kind "
         "reason part cause host peer"};
 
 constexpr std::size_t kMaxProblemText = 2000;

@@ -88,6 +88,12 @@ bool Survey::shows_end_of(const Problem& problem) {
   const auto member = problem.labels.get("member");
   if (!member.empty()) return select(metric::kMemberUp, "member", member, is_zero).empty();
 
+  if (const auto topic = problem.labels.get("topic"); !topic.empty()) {
+    const auto statuses = select(problem.metric, "topic", topic, is_positive);
+    if (statuses.empty()) return select(metric::kTargetIncomplete, "part", "queues").empty();
+    return label(statuses.front(), "status") != "unknown" || round_->facts->unanswered.empty();
+  }
+
   const auto scope = problem.labels.get("scope");
   const auto identity = identity_of(problem);
   const auto measures_it = [&identity](const Sample* sample) {
