@@ -257,7 +257,7 @@ class SinceHistory(SinceDiscovery):
 
     def test_the_report_has_the_updated_diagnosis(self):
         updates = [event for event in self.stored_events() if event["kind"] == "cause" and is_update(event)]
-        self.assertIn(f"**Cause:** {updates[-1]['text']}", self.history("report"))
+        self.assertIn(f"| {updates[-1]['text']} |", self.history("report"))
 
     def test_a_master_that_lost_its_data_during_the_upgrade_is_reported(self):
         for file in (self.site.storage / "bookmarks").iterdir():
