@@ -70,15 +70,15 @@ std::span<const Code> codes() {
     {.name = "lock_not_held", .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
      .wait = 45, .what = "no_leader"},
     {.name = "target_unobserved", .alert = "QuorumwatchTargetDown", .impact = blind, .severity = critical,
-     .wait = 60, .proof = any_response, .inferred = true, .what = "silent"},
+     .wait = 60, .bridge = 15, .proof = any_response, .inferred = true, .what = "silent"},
 
     // Redis serves without the quorum that authorizes a failover. TILT mode ends by itself after 30 s.
     {.name = "failover_quorum_lost", .alert = "QuorumwatchQuorumLost", .impact = degraded, .severity = critical,
      .group = failover, .wait = 30, .calm = 15, .inferred = true, .what = "lost"},
     {.name = "sentinels_unreachable", .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
-     .group = failover, .wait = 60, .yields = true, .what = "sentinels_unreachable"},
+     .group = failover, .wait = 60, .inferred = true, .yields = true, .what = "sentinels_unreachable"},
     {.name = "sentinels_in_tilt", .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
-     .group = failover, .wait = 60, .yields = true, .what = "tilt"},
+     .group = failover, .wait = 60, .inferred = true, .yields = true, .what = "tilt"},
 
     // The signal has confirmed a split brain. Views differ briefly at every change of the membership.
     {.name = "split_brain", .alert = "QuorumwatchSplitBrain", .impact = data, .severity = critical,

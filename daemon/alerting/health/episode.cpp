@@ -34,9 +34,8 @@ bool is_reported(const Problem& problem) {
 
 bool runs_outage_clock(const Problem& problem) {
   const auto& code = *problem.code;
-  const bool adds_up = code.impact == Impact::outage ? code.calm > 0 && code.group != Group::cause
-                                                     : code.impact == Impact::blind && code.inferred;
-  return adds_up && is_observed(problem) && problem.impact == code.impact;
+  const bool adds_up = code.calm > 0 && code.group != Group::cause;
+  return adds_up && is_observed(problem) && problem.impact == Impact::outage;
 }
 
 /// The state of the previous step is assumed to have lasted until this one.
@@ -114,9 +113,10 @@ void remove_ended(Episode& episode) {
 /// Whether the outage clock has run out for this problem, although it has not lasted without a break.
 bool is_due_by_clock(const Episode& episode, const Problem& problem, const Policy& policy) {
   double wait = problem.wait;
-  // A failover keeps its allowance if another symptom appears for a moment.
+  // A single failover keeps its allowance if another symptom appears for a moment.
   for (const auto& other : episode.problems) {
-    if (is_observed(other) && !policy.wait_of(*other.code)) wait = std::max(wait, other.wait);
+    if (episode.longest_gap == 0 && is_observed(other) && !policy.wait_of(*other.code))
+      wait = std::max(wait, other.wait);
   }
   return runs_outage_clock(problem) && episode.failing >= wait + kInterruptedMargin;
 }

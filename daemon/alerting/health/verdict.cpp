@@ -6,6 +6,7 @@
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/gauges.hpp"
 #include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -29,6 +30,12 @@ struct Members {
   std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
 };
 
+/// What the last round of a target shows about the daemon's own network.
+struct Reach {
+  bool reaches_other_host = false;
+  std::set<std::string> lost_hosts;  ///< only if it reaches none
+};
+
 /// The state of one target, or of all causes.
 struct Subject {
   std::shared_ptr<const Episodes> episodes = std::make_shared<const Episodes>();
@@ -39,6 +46,7 @@ struct Subject {
   Labels blinded_by;  ///< the labels of that cause's alert
   Memory memory;
   Members members;
+  Reach reach;
   Gauges gauges;
 };
 
@@ -74,6 +82,24 @@ Members members_in(Survey& survey) {
   if (survey.has_completed("write")) return out;
   for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
     out.unverified_leaders.emplace(label(claim, "member"));
+  return out;
+}
+
+Reach reach_in(const Survey& survey, std::string_view own_host) {
+  if (survey.system() == "host") return {};
+  const auto is_other = [own_host](std::string_view host) { return !host.empty() && host != own_host; };
+  Reach out;
+  for (const auto* sample : survey.select(metric::kMemberUp, is_positive)) {
+    if (is_other(label(sample, "host"))) return {.reaches_other_host = true, .lost_hosts = {}};
+  }
+  for (const auto& failure : survey.round().facts->unanswered) {
+    const auto host = machine_of(survey.round().tuning.get(), failure.member);
+    const auto kind = failure.error.kind();
+    if (!is_other(host)) continue;
+    if (kind != ErrorKind::timeout && kind != ErrorKind::unreachable)
+      return {.reaches_other_host = true, .lost_hosts = {}};
+    if (out.lost_hosts.size() < 2) out.lost_hosts.emplace(host);
+  }
   return out;
 }
 
@@ -123,6 +149,7 @@ struct Verdict::Impl {
   Subject& of_causes() { return subjects[TargetId()]; }
   bool update(const TargetId& id, Step step, SteadyTime at);
   static void begin_watching(Subject& target, SteadyTime at);
+  bool seems_isolated() const;
   const Problem* apply_blindness(const TargetId& id, Problems& found);
   bool needs_disk_page(const causes::Cause& cause) const;
   bool has_cause_ended(const Problem& problem) const;
@@ -131,6 +158,7 @@ struct Verdict::Impl {
   Policy policy;
   causes::Causes causes;
   bool causes_changed = false;
+  std::string own_host;
   std::map<TargetId, Subject> subjects;  ///< the causes have the empty ID
   std::set<TargetId> unpublished;
   SteadyTime now;
@@ -161,6 +189,18 @@ void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
   target.watched_since = at;
 }
 
+/// The diagnosis of an isolated daemon can take longer than the wait of an outage.
+bool Verdict::Impl::seems_isolated() const {
+  std::set<std::string_view> hosts;
+  std::size_t targets = 0;
+  for (const auto& [id, target] : subjects) {
+    if (target.reach.reaches_other_host) return false;
+    if (!target.reach.lost_hosts.empty()) ++targets;
+    if (hosts.size() < 2) hosts.insert(target.reach.lost_hosts.begin(), target.reach.lost_hosts.end());
+  }
+  return targets > 1 && hosts.size() > 1;
+}
+
 /// Marks the problems that may exist only in the daemon's view. Returns the reported cause of that, if any.
 const Problem* Verdict::Impl::apply_blindness(const TargetId& id, Problems& found) {
   if (found.empty()) return nullptr;
@@ -177,7 +217,7 @@ const Problem* Verdict::Impl::apply_blindness(const TargetId& id, Problems& foun
       target.blinded_by = with_team(problem->labels, target);
     break;
   }
-  if (!is_blind) return nullptr;
+  if (!is_blind && !seems_isolated()) return nullptr;
 
   for (auto& problem : found) {
     if (problem.code->inferred) problem.impact = Impact::blind;
@@ -269,6 +309,9 @@ bool Verdict::on_round(const Round& round) {
 
   Survey survey(round);
   find_problems(survey, target.memory);
+  if (const auto& own = round.facts->traits.own_host; !own.empty() && survey.system() != "host")
+    self.own_host = own;
+  target.reach = reach_in(survey, self.own_host);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   const bool is_warm =

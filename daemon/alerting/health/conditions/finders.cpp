@@ -49,9 +49,9 @@ std::map<ConditionKey, health::Presence> apply_verdict(Findings& findings, const
     const ConditionKey key{std::string(code.what.empty() ? code.name : code.what),
                            subject_of(problem.subject)};
     const bool is_waiting = problem.stage == health::Stage::waiting;
-    // Every restart of a member causes a short monitoring gap.
-    if (is_waiting && code.severity != Severity::critical && !places.contains(key)) continue;
     const bool is_observed = problem.presence == health::Presence::observed;
+    // Every restart of a member causes a short monitoring gap.
+    if (is_observed && is_waiting && code.severity != Severity::critical && !places.contains(key)) continue;
     if (is_observed || !places.contains(key)) held[key] = problem.presence;
     if (!is_observed) continue;
 
