@@ -72,6 +72,8 @@ void find_target_down(Survey& survey) {
     } else if (std::ranges::all_of(failures, [](const auto& failure) {
                  return failure.error.kind() == ErrorKind::refused;
                })) {
+      // Unlike a timeout, a refusal cannot be the daemon's own problem.
+      if (is_down && !survey.round().facts->traits.failover_time) problem.wait = kConfirmation;
       problem.first_step =
           "Check whether the servers are running. If they are not, read their logs and start them with their "
           "existing data. Do not start a primary that was replaced or has lost its data.";
