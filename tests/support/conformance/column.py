@@ -84,6 +84,8 @@ class Column(Watching):
         """Why the scenario does not apply, or None."""
         if SCENARIOS[scenario].storage and not cls.write_check:
             return "The system stores no data, or has no write check."
+        if scenario == "connections_exhausted" and not hasattr(cls, "exhaust_connections"):
+            return "The lab sets no connection limit in this setup."
         if scenario in cls.untested:
             return "This scenario is untested, because its test does not yet run to completion."
         if scenario in cls.needs_write_check:
@@ -156,7 +158,7 @@ class Column(Watching):
         """Without a command for it, leadership is handed over by a clean shutdown."""
         self.restart(self.leader())
 
-    # Faults.
+    # Faults. A column may also define exhaust_connections(clients), whose effect ends with that ExitStack.
 
     def kill(self, name):
         self.lab("kill", name)
@@ -244,6 +246,11 @@ class Column(Watching):
             text=True,
             check=True,
         ).stdout
+
+    def hold_sessions(self, clients, count, *command):
+        """Starts clients that stay connected until the ExitStack closes their input."""
+        for _ in range(count):
+            clients.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL))
 
     def listener(self, name, port):
         """The process that listens on a port. The lab may have started it through a wrapper."""

@@ -1,5 +1,6 @@
 """Plays one scenario on a column's real cluster, and checks what a recording cannot show."""
 
+import contextlib
 import os
 import random
 import re
@@ -152,6 +153,16 @@ class Play:
         self.column.outage()
         self.observe()
         self.repair(self.column.heal)
+
+    def connections_exhausted(self):
+        """The first daemon keeps its connection until it restarts. The second one gets none."""
+        with contextlib.ExitStack() as clients:
+            self.column.exhaust_connections(clients)
+            wait(self.watched.active, "an alert")
+            self.observe(PAGE_OBSERVED_SECONDS, restart=False)
+            self.expect(self.watched.values("min(q_member_up)") == [1], "the daemon lost its connection")
+            self.restart_daemon(PAGE_OBSERVED_SECONDS)
+            self.repair(clients.close)
 
     def partition(self):
         self.cell.split_brain = self.column.split_brain
@@ -343,7 +354,7 @@ class Play:
             self.problems += [
                 f"{alert} resolved after the restart of the daemon"
                 for alert, since in before.items()
-                if abs(after.get(alert, 0) - since) > 1
+                if abs(after.get(alert, 0) - since) > 1 and scenarios.must_survive_restart(alert, self.cell)
             ]
         self.cell.repaired = time.time()
 

@@ -39,6 +39,10 @@ def _pages(alert, _):
     return alert.severity == "critical"
 
 
+def _pages_for_reads(alert, cell):
+    return alert.name == "ReadsFailing" and _pages(alert, cell)
+
+
 def _is_true_verdict(alert, cell):
     return alert.name == "SplitBrain" if cell.split_brain else alert.name != "SplitBrain"
 
@@ -86,6 +90,12 @@ SCENARIOS = {
         may_page=True,
     ),
     "outage": Scenario("The majority or the only leader is lost.", "A critical alert.", _pages, may_page=True),
+    "connections_exhausted": Scenario(
+        "Clients use up the leader's connections.",
+        "`QuorumwatchReadsFailing` pages.",
+        _pages_for_reads,
+        may_page=True,
+    ),
     "partition": Scenario(
         "The leader is cut off from its peers.",
         "An alert. It is `QuorumwatchSplitBrain` if, and only if, both sides accept writes.",
@@ -122,7 +132,7 @@ SCENARIOS = {
     ),
     "crash_loop": Scenario(
         "One member is killed and started again, over and over.",
-        "`QuorumwatchMemberRestarting` names the member. No page.",
+        "`QuorumwatchMemberRestarting` names the member. No page, unless writes stall.",
         _reports_restarts,
         storage=True,
     ),
@@ -142,6 +152,13 @@ SCENARIOS |= {
     name + CHECKED: replace(scenario, checks_writes=True) for name, scenario in SCENARIOS.items() if scenario.storage
 }
 del SCENARIOS["routine"]
+# Pages for real outages that these cells have, although their scenario does not intend one.
+TRUE_PAGES = {
+    # In the recording, the overloaded nodes all time out for 38 s.
+    ("cassandra", "replaced", "TargetDown"),
+    # Galera blocks commits until it evicts the killed node, which takes up half of the loop.
+    ("galera", "crash_loop_checked", "WritesFailing"),
+}
 # Between a problem in the journal and its alert.
 LONGEST_DELAY_SECONDS = 330
 # With the write check, an outage pages within this time plus the system's failover time.
@@ -154,6 +171,12 @@ CRITICAL_LAG_SECONDS = 10 * 60
 
 def reports_fault_without_state(alert, cell):
     return cell.needs_history or SCENARIOS[cell.scenario].reports_fault(alert, cell)
+
+
+def must_survive_restart(alert, cell):
+    """After a wipe or a crash loop the members recover, which rightly ends the alerts about their state."""
+    reports_fault = SCENARIOS[cell.scenario].reports_fault
+    return reports_fault not in (_reports_reset, _reports_restarts) or reports_fault(alert, cell)
 
 
 def problems(cell):
@@ -223,6 +246,7 @@ def _is_true_lag(alert, cell):
 
 
 def _false_alerts(cell, alerts):
+    alerts = [alert for alert in alerts if (cell.column, cell.scenario, alert.name) not in TRUE_PAGES]
     scenario = SCENARIOS[cell.scenario]
     return [
         f"{alert} fired"
@@ -239,7 +263,7 @@ def _missed_alerts(cell, watched):
     found = [
         f"{alert} resolved after the restart of the daemon"
         for alert in before
-        if alert not in after and not (cell.needs_history and after)
+        if alert not in after and must_survive_restart(alert, cell) and not (cell.needs_history and after)
     ]
     if not set(matching) & set(before):
         found.append(f"the expected alert is missing; fired: {watched.alerts}")

@@ -78,6 +78,12 @@ class Mariadb(_Mysql):
     def start_member(self, name):
         self.lab("start", name, *([] if name == self.names[0] else ["--flag=--read-only"]))
 
+    def exhaust_connections(self, clients):
+        primary = self.names[0]
+        self.sql(primary, "SET GLOBAL max_connections = 10")
+        clients.callback(self.sql, primary, "SET GLOBAL max_connections = DEFAULT")
+        self.hold_sessions(clients, 11, "mariadb", "--no-defaults", "-h", self.address(primary), "-ulab", "-plab")
+
     def promote(self, name):
         self.sql(name, "STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = 0;" + WRITE)
 

@@ -75,6 +75,11 @@ class Postgres(Column):
     def outage(self):
         self.lab("kill", self.names[0])
 
+    def exhaust_connections(self, clients):
+        """A superuser also takes the reserved connections, so a daemon that restarts gets none."""
+        psql = max(glob.glob("/usr/lib/postgresql/*/bin/psql"))
+        self.hold_sessions(clients, 40, psql, "-X", f"host={self.addresses()[0]} user=postgres sslmode=disable")
+
     def partition(self):
         self.lab("cut", self.names[0])
         self.sql(self.names[1], "SELECT pg_promote()")

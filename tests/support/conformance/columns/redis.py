@@ -28,6 +28,12 @@ class _Redis(Column):
         with ask.Redis(self.address(name), self.node(name)["port"], timeout=3) as server:
             server.ask("SET", "bar", data)  # In a Redis Cluster, the key is in the first shard.
 
+    def exhaust_connections(self, clients):
+        name = self.leader()
+        server = clients.enter_context(ask.Redis(self.address(name), self.node(name)["port"], timeout=30))
+        clients.callback(server.ask, "CONFIG", "SET", *server.ask("CONFIG", "GET", "maxclients"))
+        server.ask("CONFIG", "SET", "maxclients", 1)
+
     def deny(self, permission):
         for name in self.names:
             self.command(name, "ACL", "SETUSER", "quorumwatch", permission)
