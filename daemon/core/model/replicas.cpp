@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/core/base/byte_size.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -30,7 +31,7 @@ bool is_cut_off(const ReplicaRow& row) {
 }
 
 std::string distance(const ReplicaRow& row) {
-  if (row.bytes) return fmt::format(" ({:.0f} bytes)", *row.bytes);
+  if (row.bytes) return fmt::format(" ({})", print_bytes(*row.bytes));
   return row.entries ? fmt::format(" ({:.0f} {})", *row.entries, *row.entries == 1 ? "entry" : "entries")
                      : "";
 }

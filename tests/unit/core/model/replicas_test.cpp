@@ -15,7 +15,7 @@ TEST(Replicas, SayWhatIsWrongInWords) {
   EXPECT_EQ(describe(row), "");
   row.seconds = 12.43;
   row.bytes = 1048576;
-  EXPECT_EQ(describe(row), "12.4 s behind (1048576 bytes)");
+  EXPECT_EQ(describe(row), "12.4 s behind (1.049MB)");
   row.link_up = 0;
   row.lower_bound = 1;
   row.bytes.reset();
