@@ -272,6 +272,8 @@ bool IncidentIndex::continues(const Latest& latest, WallTime at) {
   const auto entry = current(latest.incident);
   // A change that lies far ahead was made before the clock was set back.
   if (!entry || latest.changed - at > kAlertWait) return false;
+  // An alert resolves only after a calm period, so what follows it is a new fault.
+  if (!entry->is_open() && entry->record.alert) return at <= latest.changed;
   return at - latest.changed <= kNextSymptom ||
          (entry->problems > 0 && at - entry->record.episode_starts.back() <= kOnset);
 }

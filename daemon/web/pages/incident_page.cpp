@@ -59,8 +59,8 @@ void write_diagnosis(Html& html, const IncidentRecord& record, WallTime now) {
     html.leaf("p", {{"class", "behind"}},
               "Still ongoing: " + describe(record.ongoing.front(), /*has_ended=*/false));
   html.leaf("h3", "Cause");
-  if (record.causes.empty())
-    html.leaf("p", record.cause().empty() ? "No cause was identified." : record.cause());
+  const auto* unknown = record.ended ? "No cause was identified." : "No cause was identified so far.";
+  if (record.causes.empty()) html.leaf("p", record.cause().empty() ? unknown : record.cause());
   for (const auto& [diagnosis, since, ended] : record.causes) {
     html.leaf("p", describe(diagnosis, ended.has_value()));
     const auto line = html.in("p", {{"class", "soft"}});

@@ -21,6 +21,8 @@ constexpr std::size_t kMost = 3;
 /// Who looks because of a page wants to know these even when they are over; the rest is in the timeline.
 bool is_worth_it(const Event& event) {
   if (event.change == Change::ended) return event.kind == Kind::split_brain || event.what == "no_leader";
+  // A problem of the verdict that becomes critical has its own card.
+  if (!evidence_named(event, "impact").empty()) return false;
   constexpr Kind kKinds[] = {Kind::election, Kind::split_brain, Kind::clock, Kind::consumer,
                              Kind::replication};
   return event.change == Change::happened && std::ranges::find(kKinds, event.kind) != std::end(kKinds);

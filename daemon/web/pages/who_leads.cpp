@@ -45,7 +45,8 @@ std::vector<Cluster> find_clusters(const View& view) {
   if (view.events) {
     for (const auto& event : *view.events) {
       // Not that members disagreed, or that nobody led for a while: an election.
-      const bool elected = event.kind == journal::Kind::election && event.change == journal::Change::happened;
+      const bool elected = event.kind == journal::Kind::election &&
+                           event.change == journal::Change::happened && event.what != "no_leader";
       if (elected) last[{event.target, journal::evidence_named(event, "scope")}] = &event;
     }
   }
