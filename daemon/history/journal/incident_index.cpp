@@ -29,7 +29,7 @@ constexpr std::string_view kClusterTopic = "cluster", kClockTopic = "clock", kLa
 /// Problems in different topics rarely have the same cause, even on one target.
 std::string_view topic_of(const Event& event) {
   const auto alert = evidence_named(event, "alertname");
-  if (event.severity == Severity::info || event.what == "incomplete") return "notice";
+  if (event.severity == Severity::info) return "notice";
   if (event.kind == Kind::consumer || !label_of_alert(event, "topic").empty() ||
       !label_of_alert(event, "consumer_group").empty())
     return "consumers";
@@ -173,7 +173,9 @@ struct IncidentIndex::Entry {
     const auto known = std::ranges::find(record.causes, about(event),
                                          [](const AttachedCause& cause) { return about(cause.diagnosis); });
     if (known == record.causes.end()) {
-      record.causes.push_back({.diagnosis = event, .since = start_of(event)});
+      // A later diagnosis can rest on the same old evidence.
+      record.causes.push_back(
+          {.diagnosis = event, .since = record.causes.empty() ? start_of(event) : event.at});
     } else {
       if (evidence_named(event, "episode") != evidence_named(known->diagnosis, "episode"))
         add_episode(start_of(event));
@@ -202,7 +204,9 @@ struct IncidentIndex::Entry {
     record.ended = is_open() ? std::nullopt : std::optional(changed);
     if (record.ended) record.ongoing.shrink_to_fit();
     sort_stably(record.causes, [](const AttachedCause& cause) {
-      return cause.ended ? cause.since - *cause.ended : Nanoseconds::min();
+      // A member often stays isolated for a while after the real cause was repaired.
+      return std::pair(cause.diagnosis.what == "member_isolated",
+                       cause.ended ? cause.since - *cause.ended : Nanoseconds::min());
     });
     record.causes.resize(std::min(record.causes.size(), kMaxCauses));
     return &record;
@@ -244,7 +248,9 @@ const IncidentRecord* IncidentIndex::take(const Event& event) {
     entry->observe_end(event);
     return entry->settle(event.at);
   }
-  if (event.severity == Severity::info && !is_alert && event.kind != Kind::cause) return nullptr;
+  // Every failover leaves a brief gap in the monitoring, so only its alert counts.
+  const bool is_hint = event.severity == Severity::info || event.what == "incomplete";
+  if (is_hint && !is_alert && event.kind != Kind::cause) return nullptr;
 
   const bool is_new = entry == nullptr;
   if (event.kind == Kind::cause) {

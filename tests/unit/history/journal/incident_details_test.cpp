@@ -112,6 +112,20 @@ TEST_F(IncidentsInJournal, ACauseChangesNeitherTheIdNorTheSeverityNorTheEnd) {
   EXPECT_EQ(latest()[0].ended, wall(900));
 }
 
+TEST_F(IncidentsInJournal, TheAftermathOfAFaultIsNeitherItsCauseNorAnIncident) {
+  begin(0, "incomplete", "queues");
+  begin(0, "link_down", "a:1");
+  diagnose(5, 0, "a");
+  auto aftermath = events.back();
+  repair(60);
+  aftermath.at = wall(70);
+  aftermath.what = "member_isolated";
+  aftermath.text = "The member is isolated.";
+  events.push_back(aftermath);
+  ASSERT_EQ(latest().size(), 1U);
+  EXPECT_EQ(latest()[0].cause(), "Host a was unreachable.");
+}
+
 TEST_F(IncidentsInJournal, ALateWarningBelongsToItsMember) {
   begin(0, "member_silent", "a:1");
   diagnose(5, 0, "a");
