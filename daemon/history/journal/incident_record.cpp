@@ -32,7 +32,11 @@ std::string IncidentRecord::headline() const {
 std::string IncidentRecord::summary() const {
   if (worst.kind == Kind::cause) return cause();
   const bool has_ended = !is_among(ongoing, worst);
-  return (has_ended && worst.kind == Kind::alert ? "The alert stated: " : "") + describe(worst, has_ended);
+  auto text = describe(worst, has_ended);
+  if (!has_ended || worst.kind != Kind::alert) return text;
+  // The later sentences of a description give advice. A user's own words are only quoted.
+  return worst.subject.starts_with("Quorumwatch") ? in_past_tense(text.substr(0, text.find(". ")))
+                                                  : "The alert stated: " + text;
 }
 
 std::string IncidentRecord::cause() const {

@@ -156,6 +156,8 @@ std::string in_past_tense(std::string_view text) {
     const auto word = token.substr(0, token.find_last_not_of(".,;:)") + 1);
     const auto* verb = std::ranges::find(kPastTenses, word, [](const auto& forms) { return forms.first; });
     const bool is_verb = verb != kPastTenses.end() && std::ranges::count(kBeforeOtherForms, previous) == 0;
+    // "one more failure loses quorum" did not happen.
+    if (word == "loses" && (previous == "failure" || previous == "renewal")) out += "would have ";
     out.append(is_verb ? verb->second : word).append(token.substr(word.size())).append(" ");
     previous = token;
   }

@@ -147,9 +147,10 @@ void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bo
   const auto section =
       has_ended ? begin_section(html, "steps", "Runbooks") : begin_section(html, "steps", "Steps to take");
   const auto list = html.in("ol", {{"class", "steps"}});
+  std::set<std::string_view> written{""};
   for (const auto& step : steps | std::views::take(kMaxIncidentSteps)) {
     const auto item = html.in("li");
-    if (!step.text.empty()) write_step_text(html, step.text);
+    if (written.insert(step.text).second) write_step_text(html, step.text);
     if (is_web_link(step.runbook)) {
       html.leaf("a", {{"href", step.runbook}, {"rel", "noreferrer"}},
                 fmt::format("Follow the runbook for {}.", step.alert));
@@ -171,7 +172,10 @@ void write_problem_row(Html& html, const journal::Incident& problem, WallTime no
     if (!event.target.name.empty()) write_target(html, event.target);
   }
   const auto alert = event.kind == journal::Kind::alert ? brief_subject(event) + ": " : "";
-  html.leaf("td", {{"data-n", "problem"}}, alert + describe(event, has_ended));
+  {
+    const auto text = html.in("td", {{"data-n", "problem"}});
+    html.verbatim(alert + describe(event, has_ended));
+  }
   const auto cell = html.in("td", {{"data-n", "began"}});
   write_incident_period(html, problem.began->at, has_ended ? std::optional(problem.ended->at) : std::nullopt,
                         now);
@@ -261,6 +265,13 @@ IncidentProblems problems_of_incident(const IncidentDetails& details) {
     const auto kind = problem.began->kind;
     return kind == journal::Kind::cause ||
            (problem.worst->severity == journal::Severity::info && kind != journal::Kind::alert);
+  });
+  // The link and the lag of a replica are two conditions with the same text.
+  std::set<std::tuple<TargetId, std::string_view, std::string_view, bool>> seen;
+  std::erase_if(out, [&seen](const journal::Incident& problem) {
+    const auto& event = *problem.worst;
+    return event.kind == journal::Kind::replication &&
+           !seen.emplace(event.target, event.subject, event.text, problem.ended == nullptr).second;
   });
   sort_stably(out, [](const journal::Incident& problem) {
     return std::tuple(problem.ended != nullptr, -static_cast<int>(problem.worst->severity),

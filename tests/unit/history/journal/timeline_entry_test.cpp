@@ -68,6 +68,7 @@ TEST(PastTense, ChangesOnlyFiniteVerbs) {
             "The process at is:1 was not running, but its host responded.");
   EXPECT_EQ(in_past_tense("a does not respond, and cannot reach b"),
             "a did not respond, and could not reach b");
+  EXPECT_EQ(in_past_tense("one more failure loses quorum"), "one more failure would have lost quorum");
   EXPECT_EQ(in_past_tense(""), "");
 }
 
