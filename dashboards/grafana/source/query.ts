@@ -53,9 +53,12 @@ export const FIRING =
   `max by (${ALERT_LABELS.join(", ")}) ` +
   '(ALERTS{alertname=~"Quorumwatch.*",alertstate="firing",system=~"$system|",target=~"$target|"})';
 
-const CAUSES = of("quorumwatch_cause_info");
-const TARGET_ALERTS = worst(of("ALERTS", 'target!="",alertname=~"Quorumwatch.*",alertstate="firing",severity=~"critical|warning"'));
-const UNEXPLAINED = `label_replace(${TARGET_ALERTS} unless on (system, target) ${CAUSES}, "reason", "has firing alerts with no known cause.", "", "")`;
+const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
+const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
+const TARGET_ALERTS = of("ALERTS", 'target!="",alertname=~"Quorumwatch.*",alertstate="firing",severity=~"critical|warning"');
+/** Threshold rules have no text in the verdict. */
+const OTHER_ALERTS = `label_join(${TARGET_ALERTS} unless on (system, target) ${REPORTED}, "text", " ", "severity", "alertname")`;
+const OF_TARGETS = `label_join(${PROBLEMS} or ${OTHER_ALERTS}, "reason", " ", "system", "target")`;
 
-/** One series for each cause, and one for each target that has alerts but no cause. The label `reason` is a sentence. */
-export const INCIDENTS = `max by (reason) (${CAUSES} or label_join(${UNEXPLAINED}, "reason", " ", "system", "target", "reason"))`;
+/** One series for each reported problem and each cause. The label `reason` is a sentence. */
+export const INCIDENTS = `count by (reason) (label_join(${OF_TARGETS}, "reason", ": ", "reason", "text") or ${of("quorumwatch_cause_info")})`;

@@ -16,6 +16,11 @@ export type Find = (name: string) => Rule;
 
 const SEVERITY_COLOURS: Record<string, string> = { critical: "red", warning: "orange", info: "blue" };
 const GRAVITY = ["blue", "orange", "red"];
+/** Limits that are in the verdict or in a recording rule. The measurement behind any other verdict is bad above 0. */
+const LIMITS: Record<string, string> = {
+  UnplannedElections: "> 2.5", NoLeader: "> 45", QuorumLost: "< 0", TargetDown: "== 0", MemberNotServing: "== 0", ReplicationLinkDown: "== 0",
+  SplitBrain: "== 1", ClusterIdentitySplit: "== 1", IsolatedLeader: "== 1", ClusterReset: "== 1", MemberDiverged: "== 1",
+};
 
 /** Reads what panels need of rule files that are written as ours are: no YAML reader for a few known files. */
 export function readRules(folder: string): Map<string, Rule> {
@@ -26,7 +31,8 @@ export function readRules(folder: string): Map<string, Rule> {
       const name = text.split("\n")[0].trim();
       // A second rule of the same name is the warning for a single member.
       if (rules.has(name)) continue;
-      const expression = /\bexpr: (?:>-)?([^]*?)\n +(?:for|keep_firing_for|labels):/.exec(text)?.[1] ?? "";
+      const written = /\bexpr: (?:>-)?([^]*?)\n +(?:for|keep_firing_for|labels):/.exec(text)?.[1] ?? "";
+      const expression = LIMITS[name.replace("Quorumwatch", "")] ?? (/^[^{]*quorumwatch_problem\{/.test(written) ? "> 0" : written);
       // Quotes may hold anything; what is in braces or brackets is no comparison.
       const compared = /([<>]=?|==) *(-?[\d.]+)/.exec(withoutExceptions(expression.replace(/\{.*?\}/g, "")));
       const severity = /severity: (\w+)/.exec(text)?.[1];

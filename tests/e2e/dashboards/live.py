@@ -14,6 +14,7 @@ GREY = "#808080"
 # For each state of the demo: the dashboard, the panel or annotation, and patterns for the name, text and colour of an item that it must display.
 EXPECTED = {
     HEALTHY: [
+        ("overview", "Verdict", "redis sessions / data", "none", "green"),
         ("overview", "Split brain", "split brain", "no", "green"),
         ("overview", "Unreachable targets", "unreachable", "0", "green"),
         ("overview", "Hosts by target", ".* / etcd control-plane", "ok", "green"),
@@ -39,14 +40,15 @@ EXPECTED = {
         ("self", "Members", "etcd control-plane .*", "DOWN", "red"),
     ],
     "redis-split": [
+        ("overview", "Verdict", "redis sessions / data", "CONFIRMED", "red"),
         ("overview", "Split brain", "split brain", "YES", "red"),
         ("overview", "Firing alerts", "critical / alertname", "QuorumwatchSplitBrain", ""),
         ("split-brain", "Split brain by kind", "redis sessions unfenced", "SPLIT", "red"),
     ],
     "postgres-split": [
         ("split-brain", "Diverged writes", "postgres .*", r"[\d.]+ (B|KiB|MiB)", "red"),
-        ("overview", "Current incidents", ".*", "postgres orders has firing alerts with no known cause.", ""),
-        ("overview", "Incidents", "Incident", "postgres orders has firing alerts with no known cause.", "orange"),
+        ("overview", "Current incidents", ".*", "postgres orders: .* accept writes.*", ""),
+        ("overview", "Incidents", "Incident", "postgres orders: .* accept writes.*", "orange"),
     ],
     "kafka-stall": [("consumer-lag", "Status", ".* shipping .*", "stalled", "orange")],
     "link-loss": [("round-trip", "Confirmed packet loss", ".* to 10.63.0.2 .*", "LOSS", "orange")],

@@ -51,7 +51,7 @@ export const consumerLag = (rule: Find): Board => ({
         ).noValue("never"),
         stat(
           {
-            title: "Lost messages", unit: "short", decimals: 0, width: 6,
+            title: "Lost messages (at least)", unit: "short", decimals: 0, width: 6,
             is: "Messages that were deleted before the group consumed them, over the dashboard's time range.",
             absent: "the daemon was not scraped, or there are no groups.",
             alerts: [rule("MessagesLost")],

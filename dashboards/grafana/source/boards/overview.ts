@@ -33,7 +33,7 @@ export const overview = (rule: Find): Board => ({
         table(
           {
             title: "Current incidents", unit: "none", width: 24, height: 5,
-            is: "Each known cause, such as an unreachable host, a faulty disk or a bad network path, and each target that has critical or warning alerts with no known cause. Each row links to the daemon's list of incidents, which leads to the evidence.",
+            is: "Each problem that the daemon reports, in the words of its alert, and each known cause. Each row links to the daemon's list of incidents, which leads to the evidence.",
             absent: "the daemon is not scraped.",
             runbooks: ["HostUnreachable", "HostPartitioned", "LinkFault", "DiskFault", "HostClockSkewed", "MonitorIsolated", "ProbingBlocked"].map(rule),
           },
@@ -42,6 +42,17 @@ export const overview = (rule: Find): Board => ({
         ).overrideByName("reason", [
           { id: "links", value: [link("Incidents", "${status_url:raw}/incident/", "").targetBlank(true).build()] },
         ]),
+        grid(
+          {
+            title: "Verdict", width: 24,
+            is: "The daemon's verdict on each target (row) for each impact (column): an outage, a risk to data, a blind monitor or a degradation. A waiting problem has not alerted yet. Threshold rules, such as those for lag, do not count.",
+            absent: "the target cannot be probed, so this impact is unknown.",
+            runbooks: ["TargetDown", "NoLeader", "SplitBrain"].map(rule),
+          },
+          [[0, "none", "green"], [1, "waiting", "orange"], [2, "CONFIRMED", "red"]],
+          "row", "impact",
+          `label_join(${worst(of("quorumwatch_health"), "impact")}, "row", " ", "system", "target")`,
+        ),
         grid(
           {
             title: "Hosts by target", width: 24,
