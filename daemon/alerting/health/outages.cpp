@@ -24,6 +24,8 @@ std::string fault_text(const Sample* sample) {
 Problem& within_failover(const Survey& survey, Problem& problem) {
   if (const auto failover = survey.round().facts->traits.failover_time)
     problem.wait = std::min(problem.wait, seconds(*failover) + kConfirmation);
+  // A probe that timed out has been failing since its round began.
+  problem.wait -= std::min(seconds(survey.round().finished - survey.round().started), kConfirmation / 2);
   return problem;
 }
 
@@ -50,7 +52,7 @@ void find_target_down(Survey& survey) {
                                                          "multipath",    "nodes",  "pacemaker"};
   for (const auto* sample : survey.select(metric::kProbeSuccess, is_zero)) {
     const auto& failures = survey.round().facts->unanswered;
-    const bool is_unreachable = !failures.empty() && std::ranges::all_of(failures, also_hits_clients);
+    const bool is_unreachable = 2 * std::ranges::count_if(failures, also_hits_clients) > std::ssize(failures);
     const bool is_down = is_unreachable && std::ranges::count(kWithoutClients, survey.system()) == 0;
 
     auto text = fmt::format("{}.{}", kTargetDownText, survey.unreachable());
