@@ -208,6 +208,9 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (auto& [key, episode] : episodes) count_time(episode, step.elapsed);
   for (auto& problem : step.observed) {
     auto& episode = episodes[episode_key(problem)];
+    // A warning is due in the round that is nearest to its wait, so that a long interval does not delay it.
+    if (problem.code->severity == Severity::warning)
+      problem.wait -= std::min(step.elapsed / 2, problem.wait / 10);
     add_observation(episode, std::move(problem), step.now, policy);
   }
   for (auto& [key, episode] : episodes) {
