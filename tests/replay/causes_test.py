@@ -155,7 +155,8 @@ class CampaignRuns(unittest.TestCase):
 
     def test_a_missed_episode_neither_interrupts_nor_prolongs_the_alert_for_a_flapping_link(self):
         output = self.replay(402, "node-2")
-        self.assertEqual(names_in(output), ["LinkFault node-1"])
+        # Each time, a partition acknowledges no writes until the broker leaves the ISR. These failures add up.
+        self.assertEqual(names_in(output), ["LinkFault node-1", "WritesFailing events"])
         self.assertEqual(output.count("only intermittently"), 1)
         self.assertNotRegex(output, "LinkFault .* ongoing")
 
@@ -166,6 +167,7 @@ class CampaignRuns(unittest.TestCase):
         names = names_in(self.replay(1217, "node-1"))
         self.assertIn("MonitorIsolated node-1", names)
         self.assertNotIn("HostUnreachable node-3", names)
+        self.assertFalse({"QuorumLost catalog", "TargetDown mesh"} & set(names))
 
     def test_a_slow_path_that_a_single_daemon_cannot_measure_is_reported_as_slow_service(self):
         self.assertEqual(names_in(self.replay(212, "monitor")), ["ServiceSlow control"])
@@ -175,8 +177,9 @@ class CampaignRuns(unittest.TestCase):
 
     def test_a_cluster_that_regains_its_quorum_only_for_moments_pages_once(self):
         # Clients were not served from 10:10:00 to 10:15:04.
-        (page,) = re.findall(r"QuorumwatchWritesFailing .* \S+T(\S+)Z +\S+T(\S+)Z", self.replay(522, "monitor"))
-        self.assertTrue("10:10:55" < page[0] < "10:11:15" and "10:15:00" < page[1] < "10:15:45", page)
+        output = self.replay(522, "monitor")
+        (page,) = re.findall(r"Quorumwatch(?:WritesFailing|QuorumLost|NoLeader) .* \S+T(\S+)Z +\S+T(\S+)Z", output)
+        self.assertTrue("10:10:10" < page[0] < "10:11:05" and "10:15:00" < page[1] < "10:15:45", page)
 
     def test_a_member_whose_disk_hangs_again_and_again_is_reported(self):
         self.assertEqual(names_in(self.replay(702, "node-1")), ["ReadsFailing control"])

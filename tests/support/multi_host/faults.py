@@ -197,7 +197,8 @@ FAULTS = {
         single=["HostClockSkewed node-2"],
         every_node=["HostClockSkewed node-2"],
     ),
-    "rolling-reboot": Fault(_reboot_all, 0, single=[], every_node=[]),
+    # PostgreSQL has no failover, so this is an outage. The recording lacks the fact that rules out a failover manager.
+    "rolling-reboot": Fault(_reboot_all, 0, single=[], every_node=[], possible=("NoLeader orders",)),
     "two-faults": Fault(
         _pause_and_skew,
         80,
@@ -253,9 +254,9 @@ FAULTS = {
         _unplug_node_2,
         260,
         later=_cycle(_unplug_node_2, lambda estate: estate.stop_dropping(), lasts=20, period=40, seconds=260),
-        single=["LinkFault node-2"],
-        # Before the third outage, the daemon on node-2 knows only that it is isolated.
-        every_node=["LinkFault node-2", "MonitorIsolated node-2@node-2"],
+        both=["LinkFault node-2"],
+        # Each outage lasts about as long as the daemon on node-2 waits before it reports its isolation.
+        possible=("MonitorIsolated node-2",),
         summary="node-2",
         never=_PROCESS,
         seen_by_once=False,

@@ -11,12 +11,6 @@ class Nats(QueueColumn):
     skips = dict.fromkeys(
         ("permission", "password"), "The daemon needs no account here, so login failures are not tested."
     ) | {"wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
-    known_gaps = {
-        "disk_full_checked": (
-            "the page came",
-            "The check's small stream fails later than a busy one, so the page can take over a minute.",
-        )
-    }
     write_check, failover_seconds = True, 30
 
     def prepare(self):
