@@ -90,10 +90,10 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
         << how << " number " << i;
     EXPECT_EQ(count(round, "quorumwatch_split_brain_overlaps_total"), 0) << how << " number " << i;
   }
-  expect_quiet(target,
-               {{"QuorumwatchUnplannedElections", "the test forces them"},
-                {"QuorumwatchElectionStorm", "the test forces the elections"},
-                {"QuorumwatchMemberUnanswered", "QW_HANDOVERS may keep stopping members for minutes"}});
+  expect_quiet(target, with_repeated_failovers({{"QuorumwatchUnplannedElections", "the test forces them"},
+                                                {"QuorumwatchElectionStorm", "the test forces the elections"},
+                                                {"QuorumwatchMemberUnanswered",
+                                                 "QW_HANDOVERS may keep stopping members for minutes"}}));
   std::cout << handovers << " hand-overs, " << term_of(leader_in(round, lab)) - first
             << " terms, nobody led for " << longest_absence << " s at most\n";
 }

@@ -384,9 +384,10 @@ TEST_P(EtcdHandovers, AreEachCountedOnceAndNeverAFalseSplitBrain) {
     }
   }
   expect_quiet(handovers_of.watch(),
-               {{"QuorumwatchUnplannedElections", "the test forces them"},
-                {"QuorumwatchElectionStorm", "the test forces the elections"},
-                {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}});
+               with_repeated_failovers(
+                   {{"QuorumwatchUnplannedElections", "the test forces them"},
+                    {"QuorumwatchElectionStorm", "the test forces the elections"},
+                    {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}}));
 }
 
 INSTANTIATE_TEST_SUITE_P(PreVote, EtcdHandovers, ::testing::Bool(),

@@ -406,9 +406,10 @@ TEST(Kafka, CountsEachElectionOfAControllerOnceAndProvesTheOverlapOfACut) {
   }
   for (int i = 0; i < 6 && !faults.proved_an_overlap() && !HasFailure(); ++i) faults.cut();
   EXPECT_TRUE(faults.proved_an_overlap());
-  expect_quiet(faults.watched(), {kShopHasNoConsumer,
-                                  {"QuorumwatchUnplannedElections", "the test forces them"},
-                                  {"QuorumwatchElectionStorm", "the test forces the elections"}});
+  expect_quiet(faults.watched(),
+               with_repeated_failovers({kShopHasNoConsumer,
+                                        {"QuorumwatchUnplannedElections", "the test forces them"},
+                                        {"QuorumwatchElectionStorm", "the test forces the elections"}}));
 }
 
 /// An unsecured token, as Kafka's own handler for tests takes it.

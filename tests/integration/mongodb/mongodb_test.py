@@ -119,8 +119,9 @@ class Mongodb(MongoCluster):
                 self.lab("start", name)
         daemon.expect_values("q_split_brain_overlaps_total{kind='unfenced'}", 0)
         daemon.expect_values("q_leader_epoch_regressions_total", 0)
+        # Thirty failovers in a row add up to an outage.
         self.assertLessEqual(
-            daemon.fired(), {"UnplannedElections", "ElectionStorm", "MemberUnanswered", "MemberRestarting"}
+            daemon.fired(), {"NoLeader", "UnplannedElections", "ElectionStorm", "MemberUnanswered", "MemberRestarting"}
         )
 
     @deep

@@ -73,9 +73,10 @@ TEST(ZookeeperEnsemble, CountsEachElectionOnceWhateverForcedIt) {
         << how << " number " << i;
     EXPECT_EQ(count(round, "quorumwatch_split_brain_overlaps_total", "kind", "unfenced"), 0);
   }
-  expect_quiet(target, {{"QuorumwatchUnplannedElections", "the test forces them"},
-                        {"QuorumwatchElectionStorm", "the test forces the elections"},
-                        {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}});
+  expect_quiet(target, with_repeated_failovers({{"QuorumwatchUnplannedElections", "the test forces them"},
+                                                {"QuorumwatchElectionStorm", "the test forces the elections"},
+                                                {"QuorumwatchMemberRestarting",
+                                                 "QW_HANDOVERS may force three or more restarts"}}));
   std::cout << handovers << " hand-overs, " << epoch_on_disk(lab) - first << " epochs, nobody led for "
             << longest_absence << " s at most\n";
 }
