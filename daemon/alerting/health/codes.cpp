@@ -113,7 +113,7 @@ std::span<const Code> codes() {
     {.name = "member_without_quorum", .alert = "QuorumwatchPartitionWithoutQuorum",
      .wait = 270, .inferred = true, .what = "inquorate"},
     {.name = "quorum_at_risk", .alert = "QuorumwatchQuorumAtRisk",
-     .wait = 270, .needs_history = true, .what = "at_risk"},
+     .wait = 270, .calm = 15, .bridge = 15, .what = "at_risk"},
     {.name = "link_down", .alert = "QuorumwatchReplicationLinkDown",
      .wait = 30, .needs_history = true, .what = "link_down"},
     {.name = "monitoring_incomplete", .alert = "QuorumwatchMonitoringIncomplete",

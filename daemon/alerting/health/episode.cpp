@@ -75,11 +75,15 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
     found.wait = std::max(found.wait, kWaitWhenBlind);
     // The rounds before the diagnosis were blind too.
     episode.failing = 0;
+    for (auto& earlier : episode.problems) {
+      if (earlier.code->inferred && !is_reported(earlier)) earlier.impact = found.impact;
+    }
   }
   found.wait = policy.wait_of(*found.code).value_or(found.wait);
   found.severity = policy.severity_of(*found.code);
 
   auto& problems = episode.problems;
+  for (auto& problem : problems) problem.is_restored = false;
   const auto known = std::ranges::find_if(problems, [&found](const Problem& problem) {
     return problem.code == found.code && identity_of(problem) == identity_of(found);
   });

@@ -310,7 +310,7 @@ bool Verdict::on_round(const Round& round) {
   Survey survey(round);
   find_problems(survey, target.memory);
   if (const auto& own = round.facts->traits.own_host; !own.empty() && survey.system() != "host")
-    self.own_host = own;
+    self.own_host = machine_of(round.tuning.get(), own);
   target.reach = reach_in(survey, self.own_host);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
