@@ -143,11 +143,16 @@ void update_member_links(TargetState& target, const Round& round) {
     const auto& standing = member.standing;
     member.was_clustered = member.was_clustered || standing.clustered;
     follow_position(member, head, round);
+    // A replica that was promoted while in contact with its leader is alone, but was not cut off.
+    auto& link = member.upstream;
+    const bool is_rival = leaders > 1 && standing.leads;
+    const bool broke_away = is_rival && (member.led ? link.was_in_contact : link.connected.rounds > 0);
     follow_upstream(member, round);
+    if (standing.leads) link.was_in_contact = broke_away;
     member.with_peers.note(standing.has_peers == true, round);
     member.without_peers.note(standing.has_peers == false, round);
     member.sees_dead.note(!standing.dead_peers.empty(), round);
-    member.deposed.note(leaders > 1 && standing.leads && is_deposed(target, member), round);
+    member.deposed.note(is_rival && !broke_away && is_deposed(target, member), round);
     if (!member.failure) member.led = standing.leads;
   }
 }

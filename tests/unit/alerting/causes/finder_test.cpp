@@ -695,5 +695,17 @@ TEST_F(EstateWithDisk, AServersOwnReportPagesUntilThatServerRecovers) {
   EXPECT_THAT(found(), IsEmpty());
 }
 
+TEST_F(Estate, AReplicaThatIsPromotedByMistakeIsNotCutOff) {
+  run(3);
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    if (member != "c:1") return;
+    round.facts->claims.back().claim = Claim::leader;
+    round.facts->claims.back().follows.reset();
+    round.facts->positions.back().role = Role::leader;
+  };
+  run(20);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
 }  // namespace
 }  // namespace qw::causes
