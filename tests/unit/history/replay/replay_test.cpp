@@ -112,9 +112,9 @@ TEST(Replay, RaisesOneSteadyAlertForAFlakyMemberAndOneForAGap) {
   EXPECT_EQ(played->read.problem, "");
   const auto& fired = played->fired.at(0);
   ASSERT_EQ(fired.size(), 2U);
-  EXPECT_EQ(fired[0].alert, "QuorumwatchMonitoringIncomplete");
-  EXPECT_EQ(fired[1].alert, "QuorumwatchMemberUnanswered");
-  EXPECT_TRUE(fired[1].subject.contains("b:2379")) << fired[1].subject;
+  EXPECT_EQ(fired[0].alert, "QuorumwatchMemberUnanswered");
+  EXPECT_EQ(fired[1].alert, "QuorumwatchMonitoringIncomplete");
+  EXPECT_TRUE(fired[0].subject.contains("b:2379")) << fired[0].subject;
   EXPECT_FALSE(fired[0].to);
   EXPECT_FALSE(fired[1].to);
 }
