@@ -139,7 +139,8 @@ TEST(PostgresParameters, LeaveNothingToTheEnvironmentOrToNames) {
 class PostgresServerTest : public RedisFixture {
  protected:
   std::unique_ptr<Probe> watch(const std::string& member, GivenFields::Values more = {}) {
-    more.insert({{"members", {member}}, {"username", {"monitor"}}});
+    // The script has no reply to the search for a failover manager, which failover_time disables.
+    more.insert({{"members", {member}}, {"username", {"monitor"}}, {"failover_time", {"30s"}}});
     GivenFields fields(std::move(more));
     auto probe = kPostgres.read(fields)(ProbeContext{net_, clock_});
     EXPECT_TRUE(probe);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/core/async/task.hpp"
+#include "daemon/core/base/duration.hpp"
 #include "daemon/core/net/resolver.hpp"
 #include "probes/probe.hpp"
 
@@ -62,6 +63,8 @@ class GivenFields final : public config::Fields {
       (**path).value = given.at(0);
     else if (const auto* flag = std::get_if<bool*>(&ref))
       **flag = given.at(0) == "true";
+    else if (const auto* duration = std::get_if<Nanoseconds*>(&ref))
+      **duration = parse_duration(given.at(0)).value();
   }
 
   Values values_;
