@@ -18,6 +18,7 @@ namespace qw::journal {
 namespace {
 
 constexpr std::size_t kMaxEpisodesKept = 100, kMaxOngoing = 6, kMaxCauses = 4, kMaxLinks = 2000;
+constexpr std::size_t kMaxSimultaneous = 256;
 /// One symptom follows another within a few probe rounds.
 constexpr Nanoseconds kNextSymptom = std::chrono::seconds(15);
 /// Most symptoms of a fault appear within this time from its start.
@@ -309,7 +310,10 @@ IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const E
     const auto& record = entry->record;
     const auto quiet = std::chrono::abs(event.at - latest->second.changed);
     const bool is_its_alert = event.kind == Kind::alert && entry->is_open() && quiet <= kAlertWait;
-    const bool recurs = record.causes.empty() && quiet <= kBefore && about(record.worst) == about(event);
+    const bool is_alike = part.empty() ? about(record.worst) == about(event) : part_of(record.worst) == part;
+    // A diagnosed fault that returns later is joined by its cause.
+    const bool recurs =
+        is_alike && (record.causes.empty() ? quiet <= kBefore : !record.alert && quiet <= kOnset);
     const auto explains = [&event](const AttachedCause& cause) { return accounts_for(cause, event); };
     if (continues(latest->second, event.at) || is_its_alert || recurs ||
         std::ranges::any_of(record.causes, explains))
@@ -395,7 +399,8 @@ IncidentIndex::EntryPtr IncidentIndex::create(const Event& event) {
   IncidentRecord record{.id = id_from(event), .worst = event, .since = start, .episode_starts = {start}};
   // The alert of a cause decides whether it is critical, because an override can lower its severity.
   if (event.kind == Kind::cause) record.worst.severity = Severity::warning;
-  if (std::ranges::any_of(entries_,
+  // Two topics of a target can fail in the same second.
+  if (std::ranges::any_of(entries_ | std::views::reverse | std::views::take(kMaxSimultaneous),
                           [&record](const EntryPtr& other) { return other->record.id == record.id; }))
     record.id = id_from(event, event.what + event.subject);
   return entries_.emplace_back(

@@ -19,9 +19,7 @@ bool is_among(const std::vector<Event>& events, const Event& event) {
 }  // namespace
 
 std::string IncidentRecord::headline() const {
-  const bool is_reported =
-      alert && alert->severity >= worst.severity && (!has_paged() || impact_of(*alert) >= impact_of(worst));
-  const auto& event = is_reported ? *alert : worst;
+  const auto& event = alert && alert->severity >= worst.severity ? *alert : worst;
   std::string subject(event.kind == Kind::cause ? event.subject : label_of_alert(event, "host"));
   if (!event.target.name.empty()) subject = event.target.system + " " + event.target.name;
   auto title = title_of(event);

@@ -22,7 +22,7 @@ void write_incident(const journal::IncidentRecord& record, JsonStream& out) {
   out.key("subject").text(diagnosis.subject);
   out.key("summary").text(record.summary());
   out.key("headline").text(record.headline());
-  out.key("impact").text(name(impact_of(record.worst)));
+  out.key("impact").text(name(impact_of(record.alert && record.has_paged() ? *record.alert : record.worst)));
   out.key("cause_summary").text(record.cause());
   out.key("first_step").text(record.first_step());
   out.key("notified").value(record.alert.has_value());

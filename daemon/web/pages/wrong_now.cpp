@@ -21,7 +21,7 @@ namespace {
 using journal::Condition;
 using journal::Severity;
 
-constexpr RowList::Limits kCards{.rows = 24, .bytes = 10'000};
+constexpr RowList::Limits kCards{.rows = 24, .bytes = 9'000};
 /// Of one target; the rest is on its own page.
 constexpr std::size_t kMostLines = 4;
 constexpr RowList::Limits kFaults{.rows = 6, .bytes = 16'000};
