@@ -145,6 +145,7 @@ std::string describe_replica_lag(const ReplicaRow& replica) {
                        duration(replica.seconds), amount.empty() ? "" : " (" + amount + ")");
   }
   if (!amount.empty()) return amount + " behind";
+  if (replica.lower_bound == 1.0 && replica.link_up != 0.0) return "no lag detected";
   const bool is_known = (replica.seconds || replica.bytes || replica.entries) && replica.lower_bound != 1.0;
   return is_known ? "no lag" : "lag unknown";
 }
