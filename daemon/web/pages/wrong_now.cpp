@@ -40,8 +40,9 @@ void write_incident_link(Html& html, const journal::IncidentRecord* incident) {
   if (incident == nullptr) return;
   const auto note = html.in("span", {{"class", "since"}});
   html.text(" ");
-  html.leaf("a", {{"href", path_of(*incident)}}, "View incident");
-  html.text(fmt::format(" ({})", incident->notification()));
+  const auto link = html.in("a", {{"href", path_of(*incident)}});
+  html.leaf("span", {{"class", "optional"}}, "View incident ");
+  html.text(fmt::format("({})", incident->notification()));
 }
 
 void write_condition(Html& html, const Condition& condition, WallTime now) {
