@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 import yaml
 
 from replay.corpus_test import regressions
-from support.multi_host.campaign import grouping, judge
+from support.multi_host.campaign import grouping, judge, outages
 from support.paths import ROOT
 
 MACHINES = {"node-1": "10.0.0.1", "node-2": "10.0.0.2", "node-3": "10.0.0.12"}
@@ -33,9 +33,10 @@ WARNING = page(400, 510, "HostUnreachable", severity="warning", target="", host=
 
 
 def cluster(failing=(), kind="write", machine="outside", **fields):
-    attempts = [(at, at + 0.1, at not in failing) for at in range(700)]
+    attempts = [(at, at, at not in failing) for at in range(700)]
     return {
         "machines": list(MACHINES),
+        "system": "postgres",
         "write_check": True,
         "failover_seconds": 10,
         "lost_writes": 0,
@@ -111,6 +112,10 @@ class Outages(unittest.TestCase):
         self.assertEqual(misses(page(120, 570), flapping(20, 40)), [])
         self.assertEqual(misses(page(120, 571), flapping(20, 40)), ["page ended late"])
 
+    def test_a_failure_lasts_until_a_request_has_succeeded_or_the_client_stops(self):
+        attempts = [(0, 2, False), (3, 13, True), (20, 22, False), (90, 91, True)]
+        self.assertEqual(outages.failures([{"attempts": attempts}], 0, 100), [(0, 13), (20, 22)])
+
     def test_a_second_symptom_must_not_page_again(self):
         self.assertEqual(misses(page(120, 500) + page(150, 500, "TargetDown"), OUTAGE), ["several pages"])
 
@@ -149,6 +154,10 @@ class OtherScores(unittest.TestCase):
         self.assertEqual(misses(page(130, None, "DivergedWrites"), **loss), [])
         self.assertEqual(misses(page(130, None, "DivergedWrites")), ["false page", "still firing"])
         self.assertEqual(misses([], warning=WARNING[:1]), ["still firing"])
+
+    def test_only_rabbitmq_can_split_without_two_writers(self):
+        self.assertEqual(misses(page(130, 500, "SplitBrain"), system="rabbitmq"), [])
+        self.assertEqual(misses(page(130, 500, "SplitBrain")), ["false page"])
 
     def test_a_lasting_backlog_needs_an_alert(self):
         self.assertEqual(misses([], OUTAGE, kind="consume"), ["no alert for a backlog"])

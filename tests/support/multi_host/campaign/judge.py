@@ -32,7 +32,6 @@ _LOST_DATA = {
 _RISKS = {
     "DiskFault": {"disk"},
     "IsolatedLeader": {"link", "path", "port"},
-    "MetadataSplit": {"link", "path", "port", "host", "process"},
     **{name: {"clock"} for name in ("ClockSkewed", "ClocksApart", "HostClockSkewed")},
 }
 # The parts of a cause that name its witnesses, or that leave open which side is at fault.
@@ -213,6 +212,14 @@ class _Judge:
                 alerted = any(one.concerns(name) and one.start <= end and one.end > start for one in self._incidents)
                 self._check("consumers", alerted, Miss("no alert for a backlog", name, self._period(start, end)))
 
+    def _reports_mnesia_split(self, name: str, page: Incident) -> bool:
+        """Such a split outlasts its fault, and the clients' quorum queue does not notice it."""
+        return (
+            self._clusters[name]["system"] == "rabbitmq"
+            and page.names <= {"SplitBrain", "MetadataSplit"}
+            and any(fault["began"] <= page.start <= (self._record["recovered"] or math.inf) for fault in self._faults)
+        )
+
     def _is_harmed(self, name: str, page: Incident, faults: list[Json]) -> bool:
         """Whether clients were failing, or data was at risk, when the page arrived."""
         machines = set(self._clusters[name]["machines"])
@@ -228,6 +235,7 @@ class _Judge:
         return (
             any(start <= page.start <= end + LATE_PAGE_SECONDS for start, end in outages.bursts(failed))
             or self._reports_lost_data(page)
+            or self._reports_mnesia_split(name, page)
             or len(machines) / 2 < len(down & machines) < len(machines)
         )
 

@@ -47,11 +47,11 @@ def _duration(periods: list[Period]) -> float:
 
 
 def failures(clients: Iterable[dict[str, Any]], first: float, last: float) -> list[Period]:
-    """Returns the periods in which any of the clients failed. A failed attempt counts until the next one starts."""
+    """Returns the periods in which any of the clients failed. A failed attempt counts until the next one ends."""
     failed = [
-        (start, min(following[0], end + _LONGEST_PAUSE_SECONDS))
+        (start, following[1] if following[0] - end <= _LONGEST_PAUSE_SECONDS else end)
         for client in clients
-        for (start, end, is_ok), following in itertools.pairwise([*client["attempts"], [last]])
+        for (start, end, is_ok), following in itertools.pairwise([*client["attempts"], [last, last]])
         if not is_ok
     ]
     return _within(merged(failed), first, last)
