@@ -123,7 +123,7 @@ constexpr std::string_view kClientSession =
 // A bulk statement on an unlogged table can be in the same wait at every poll while it makes progress.
 constexpr std::string_view kDataWait =
     "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')"
-    " AND query !~* '^[[:space:]]*(copy|create|alter|vacuum|cluster|reindex|insert.*select)'";
+    " AND query !~* '^[[:space:]]*(copy|create|alter|vacuum|cluster|reindex|insert.*select.*from)'";
 
 }  // namespace
 
