@@ -493,8 +493,9 @@ TEST_F(RedisProbe, SaysWhyAServerClosedAtOnce) {
   auto& server = serve(script);
   const Facts facts = ask(*make({{"members", {server.address()}}}));
   ASSERT_EQ(facts.unanswered.size(), 1u);
-  EXPECT_EQ(facts.unanswered[0].error,
-            Error(ErrorKind::rejected, "ERR max number of clients reached", "ERR").at(ErrorStep::request));
+  EXPECT_EQ(
+      facts.unanswered[0].error,
+      Error(ErrorKind::rejected, "ERR max number of clients reached", "SERVER_FULL").at(ErrorStep::request));
 }
 
 TEST_F(RedisProbe, EndsAtTheDeadlineWhateverTheServerDoes) {
