@@ -40,7 +40,10 @@ def path(name):
 
 def for_seconds(name):
     period = "" if name in SETTINGS["without_for"] else replaying.RULES["Quorumwatch" + name].get("for", "")
-    return sum(int(count) * {"s": 1, "m": 60, "h": 3600}[unit] for count, unit in re.findall(r"(\d+)([smh])", period))
+    wait = replaying.WAITS.get("Quorumwatch" + name, 0)
+    return wait + sum(
+        int(count) * {"s": 1, "m": 60, "h": 3600}[unit] for count, unit in re.findall(r"(\d+)([smh])", period)
+    )
 
 
 def rounds(recording):
@@ -143,7 +146,7 @@ def without_first_step():
         rule["alert"].removeprefix("Quorumwatch")
         for rule in rules
         if not rule["annotations"].get("first_step")
-        and (rule["labels"]["severity"] == "critical" or re.search(r"quorumwatch_cause(_level)?\{", rule["expr"]))
+        and (rule["labels"]["severity"] == "critical" or "host=%q" in rule["annotations"]["description"])
     }
 
 
