@@ -99,6 +99,10 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
 
 double calm_needed(const Episode& episode, const Problem& headline) {
   if (headline.code->calm == 0) return 0;
+  // One healthy round may be an error of measurement. A longer gap shows flapping, whose next gap is unknown.
+  if (headline.code->severity == Severity::critical &&
+      episode.longest_gap + kJitter >= headline.code->calm / 2)
+    return kMaxCalm;
   return std::max(headline.is_restored ? 0 : headline.code->calm,
                   std::min(2 * episode.longest_gap, kMaxCalm));
 }
