@@ -150,7 +150,7 @@ struct Verdict::Impl {
   bool update(const TargetId& id, Step step, SteadyTime at);
   static void begin_watching(Subject& target, SteadyTime at);
   bool seems_isolated() const;
-  const Problem* apply_blindness(const TargetId& id, Problems& found);
+  const Problem* apply_blindness(Survey& survey, Problems& found);
   bool needs_disk_page(const causes::Cause& cause) const;
   bool has_cause_ended(const Problem& problem) const;
   bool update_causes();
@@ -202,15 +202,22 @@ bool Verdict::Impl::seems_isolated() const {
 }
 
 /// Marks the problems that may exist only in the daemon's view. Returns the reported cause of that, if any.
-const Problem* Verdict::Impl::apply_blindness(const TargetId& id, Problems& found) {
+const Problem* Verdict::Impl::apply_blindness(Survey& survey, Problems& found) {
   if (found.empty()) return nullptr;
+  const auto& id = survey.round().target;
   auto& target = subjects[id];
   // A restarted daemon has yet to find the cause again.
   const bool may_continue = now < target.blind_until || now - target.watched_since < kRejoining;
   bool is_blind = may_continue && find_problem(*target.episodes, is_doubted) != nullptr;
   for (const auto& cause : causes) {
     const auto* const affected = cause.find(id);
-    if (affected == nullptr || !affected->blind) continue;
+    if (affected == nullptr) continue;
+    // A path that only the daemon uses hides a member, but cannot harm its cluster.
+    const bool is_own_path = !own_host.empty() && !cause.peer.empty() &&
+                             (cause.host == own_host || cause.peer == own_host) &&
+                             survey.select(metric::kMemberUp, "host", own_host).empty();
+    if (is_own_path && !affected->obstructed.empty()) is_blind = true;
+    if (!affected->blind) continue;
     is_blind = true;
     target.blind_until = now + kRejoining;
     if (const auto problem = problem_of(cause, cause.critical))
@@ -318,7 +325,7 @@ bool Verdict::on_round(const Round& round) {
       round.finished - target.watched_since >= kSignalsWarmUp && round.number > kWarmUpRounds;
   Step step;
   step.observed = std::move(survey.found());
-  step.blinding = self.apply_blindness(round.target, step.observed);
+  step.blinding = self.apply_blindness(survey, step.observed);
   step.has_ended = [&](const Problem& problem) {
     const bool could_be_found = is_warm || !problem.is_restored || !problem.code->needs_history;
     return (could_be_found || is_disproved(problem, survey)) && survey.shows_end_of(problem);
