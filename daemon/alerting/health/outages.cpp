@@ -66,9 +66,6 @@ void find_target_down(Survey& survey) {
                     : " The state of the target is unknown.";
 
     auto& problem = survey.add(is_down ? "target_down" : "target_unobserved", sample, std::move(text));
-    // A failover can only help if the address of a single member moves to another server.
-    if (is_down && (failures.size() > 1 || !survey.round().facts->traits.failover_time))
-      problem.wait = kConfirmation;
     if (is_down) within_failover(survey, problem);
     if (!is_unreachable) {
       problem.first_step =
@@ -77,6 +74,8 @@ void find_target_down(Survey& survey) {
     } else if (std::ranges::all_of(failures, [](const auto& failure) {
                  return failure.error.kind() == ErrorKind::refused;
                })) {
+      // Unlike a timeout, a refusal is no sign of a passing overload.
+      if (is_down && !survey.round().facts->traits.failover_time) problem.wait = kConfirmation;
       problem.first_step =
           "Check whether the servers are running. If they are not, read their logs and start them with their "
           "existing data. Do not start a primary that was replaced or has lost its data.";

@@ -16,7 +16,7 @@ TEST(Verdict, AnElectionEveryTwoMinutesDoesNotPage) {
 
 TEST(Verdict, ASteadyOutageEndsSoonerThanAFlappingOne) {
   SimulatedCluster cluster;
-  EXPECT_EQ(cluster.run(10, {Symptom::down}), Alerts());
+  EXPECT_EQ(cluster.run(15, {Symptom::down}), Alerts());
   EXPECT_EQ(cluster.run(5, {Symptom::down}), Alerts{"TargetDown"});
   EXPECT_EQ(cluster.run(25), Alerts());
   cluster.run(25);
@@ -72,7 +72,7 @@ TEST(Verdict, AnAlertThatRelabellingDropsHidesNothing) {
 
 TEST(Verdict, ARestartKeepsTheWaitAndEndsAPageAtTheFirstHealthyRound) {
   SimulatedCluster cluster;
-  cluster.run(10, {Symptom::down});
+  cluster.run(15, {Symptom::down});
   cluster.restart();
   EXPECT_EQ(cluster.run(5, {Symptom::down}), Alerts()) << "the downtime does not count";
   EXPECT_EQ(cluster.run(5, {Symptom::down}), Alerts{"TargetDown"});
