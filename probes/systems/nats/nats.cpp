@@ -49,7 +49,7 @@ bool is_nats_peer_active(const wire::NatsPeer& peer) {
 }
 
 /// /varz costs the server about as much as a probe round.
-constexpr ConnectionCheck::Pace kNatsVarzPace{std::chrono::seconds(75), 15};
+constexpr ConnectionCheck::Pace kNatsVarzPace{std::chrono::seconds(100), 20};
 
 /// The monitoring port shares the file descriptors of the client port, but not its limit or its firewall
 /// rules.

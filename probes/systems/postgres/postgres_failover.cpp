@@ -28,6 +28,8 @@ void PostgresFailover::observe_signs(const Result<PostgresTable>& signs, SteadyT
   is_known_ = is_known_ || row[0] == "1";
   has_manager_ = has_manager_ || row[1] == "1";
   is_service_ = is_service_ || row[2] == "1";
+  // The statement costs the server about as much as a probe round, and its result rarely changes.
+  next_ = now + std::chrono::minutes(10);
 }
 
 std::optional<Nanoseconds> PostgresFailover::failover_time(bool has_other_members) const {
