@@ -52,6 +52,10 @@ std::string_view part_of(const Event& event) {
   return {};
 }
 
+std::uint64_t symptom_hash(const Event& event) {
+  return stable_hash(fmt::format("{} {} {}", event.target.name, event.what, event.subject));
+}
+
 /// At equal severity and impact, a lasting condition says more than an alert, and an alert more than a cause.
 auto rank_of(const Event& event) {
   // An outage that ended within the failover time says less than the dead member behind it.
@@ -113,9 +117,18 @@ struct IncidentIndex::Entry {
   std::size_t problems = 0, alerts = 0;  ///< that are open; causes count as problems
   WallTime changed = {};
   std::set<std::string, std::less<>> links = {};  ///< other IDs that lead to it
+  std::set<std::uint64_t> symptoms = {};          ///< as symptom_hash()
   EntryPtr merged_into = nullptr;
 
   bool is_open() const { return problems + alerts > 0; }
+
+  /// Whether a problem returns after this time without a change. A diagnosed fault that returns later is
+  /// joined by its cause.
+  bool is_relapse(const Event& event, Nanoseconds quiet) const {
+    if (quiet > kBefore) return false;
+    if (record.causes.empty() && about(record.worst) == about(event)) return true;
+    return symptoms.contains(symptom_hash(event)) && (is_open() || (!record.alert && quiet <= kOnset));
+  }
 
   void add_target(const TargetId& target) {
     const auto place = std::ranges::lower_bound(record.targets, target);
@@ -164,6 +177,7 @@ struct IncidentIndex::Entry {
       if (const auto cause = trim(evidence_named(event, "cause")); !cause.empty())
         record.cause_in_alert = cause;
     }
+    if (symptoms.size() < kMaxLinks) symptoms.insert(symptom_hash(event));
     if (!lasts) return;
     const auto known = std::ranges::find(record.ongoing, about(event), about);
     if (known != record.ongoing.end()) record.ongoing.erase(known);
@@ -310,12 +324,8 @@ IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const E
     const auto& record = entry->record;
     const auto quiet = std::chrono::abs(event.at - latest->second.changed);
     const bool is_its_alert = event.kind == Kind::alert && entry->is_open() && quiet <= kAlertWait;
-    const bool is_alike = part.empty() ? about(record.worst) == about(event) : part_of(record.worst) == part;
-    // A diagnosed fault that returns later is joined by its cause.
-    const bool recurs =
-        is_alike && (record.causes.empty() ? quiet <= kBefore : !record.alert && quiet <= kOnset);
     const auto explains = [&event](const AttachedCause& cause) { return accounts_for(cause, event); };
-    if (continues(latest->second, event.at) || is_its_alert || recurs ||
+    if (continues(latest->second, event.at) || is_its_alert || entry->is_relapse(event, quiet) ||
         std::ranges::any_of(record.causes, explains))
       return entry;
   }
@@ -424,6 +434,7 @@ IncidentIndex::EntryPtr IncidentIndex::merge(EntryPtr first, EntryPtr second) {
   kept.merged_ids.merge(other.merged_ids);
   kept.merged_ids.insert(other.id);
   first->links.merge(second->links);
+  first->symptoms.merge(second->symptoms);
   first->problems += second->problems;
   first->alerts += second->alerts;
   second->merged_into = first;

@@ -126,6 +126,15 @@ TEST_F(IncidentsInJournal, TheAftermathOfAFaultIsNeitherItsCauseNorAnIncident) {
   EXPECT_EQ(latest()[0].cause(), "Host a was unreachable.");
 }
 
+TEST_F(IncidentsInJournal, ACrashLoopIsOneIncidentWhicheverSymptomAProbeCatches) {
+  end(5, begin(0, "member_silent", "a:1"));
+  end(10, begin(5, "link_down", "b:1"));
+  end(45, begin(40, "link_down", "b:1"));
+  end(95, begin(90, "member_silent", "a:1"));
+  ASSERT_EQ(latest().size(), 1U);
+  EXPECT_EQ(latest()[0].episodes, 3U);
+}
+
 TEST_F(IncidentsInJournal, ALateWarningBelongsToItsMember) {
   begin(0, "member_silent", "a:1");
   diagnose(5, 0, "a");
