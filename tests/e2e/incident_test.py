@@ -77,12 +77,11 @@ def check_pages(said):
 
 
 def check_report(report):
-    cause, start, duration, affected, at_risk = report.splitlines()[3:8]
-    assert re.match(r"\* \*\*Cause:\*\* .*\bpath\b.* node-\d", cause), report
-    assert start.startswith("* **Start:** 2") and "ongoing" in duration, report
-    assert "consul discovery" in affected and "kafka events" in affected and "instance acts as leader" in at_risk, (
-        report
-    )
+    headline, _, start, duration, _, at_risk = report.splitlines()[2:8]
+    assert "(critical, paged)" in headline and start.startswith("* **Start:** 2") and "ongoing" in duration, report
+    incidents = report.partition("## Incidents")[2].partition("\n## ")[0]
+    assert re.search(r"\bpath\b.* node-\d", incidents) and "consul discovery" in incidents, report
+    assert "kafka events" in incidents and "instance acts as leader" in at_risk, report
     assert re.search(r"round-trip time is 5\d\d(\.\d)? ms", report), report
     assert "lock delay" not in report.partition("## Events before")[2].partition("\n## ")[0], report
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
