@@ -30,12 +30,14 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
             are gone, and the group had unconsumed messages.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
-      # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, unless `causes.explain` is set.
+      # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, or with `causes.explain` for the
+      # minute until QuorumwatchConsumerStopped fires.
       - alert: QuorumwatchConsumerStalled
         expr: >-
           max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
           or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
-          unless on () quorumwatch_causes_explain)
+          unless ignoring (status) (quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} offset 1m == 1
+          and on () quorumwatch_causes_explain))
         for: 2m
         labels: {severity: warning}
         annotations:
