@@ -80,7 +80,7 @@ class Service(Watching):
         self.variables = {"NATS_HOST": hosts[0]}
         self.paste("nats-write-check")
         daemon.expect_values('q_service_up{operation="write"}', 1)
-        delete = BLOCKS["sh nats-write-check"].replace("STREAM.CREATE", "STREAM.DELETE").replace("created", "success")
+        delete = BLOCKS["sh nats-write-check"].replace("CREATE UPDATE", "DELETE").replace("created", "success")
         self.shell(delete.replace("exec 3", "stream=; exec 3"))
         daemon.expect_values('q_target_incomplete{part="write_check", reason="missing"}', 1)
         daemon.expect_values("q_service_outage_seconds")
