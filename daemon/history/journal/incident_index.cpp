@@ -60,7 +60,8 @@ std::uint64_t symptom_hash(const Event& event) {
 auto rank_of(const Event& event) {
   // An outage that ended within the failover time says less than the dead member behind it.
   const auto impact = event.severity == Severity::critical ? impact_of(event) : health::Impact::degraded;
-  return std::tuple(event.kind != Kind::cause, event.severity, impact, event.kind == Kind::split_brain,
+  return std::tuple(event.kind != Kind::cause, event.severity, impact,
+                    event.kind == Kind::split_brain || event.subject.starts_with("QuorumwatchSplitBrain"),
                     event.what == "member_silent", event.change == Change::began, event.kind != Kind::alert);
 }
 
