@@ -134,6 +134,12 @@ class OtherScores(unittest.TestCase):
             self.assertEqual(misses(page(120, 500, cause=cause), OUTAGE), ["blames a healthy machine"])
         self.assertEqual(misses(page(120, 500, cause="Host node-1 is cut off from node-2 and node-3."), OUTAGE), [])
 
+    def test_a_wipe_affects_all_members(self):
+        self.assertNotIn(
+            "blames a healthy machine",
+            misses(page(120, 500, cause="Host node-2 is down."), OUTAGE, fault={"mode": "wiped", "machines": []}),
+        )
+
     def test_every_message_counts_whatever_its_target(self):
         firing, resolved = page(200, 500, "PacketLoss", severity="warning", target="mesh")
         self.assertEqual(misses([firing] * 9 + [resolved]), ["too many messages"])

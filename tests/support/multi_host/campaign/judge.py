@@ -291,6 +291,9 @@ class _Judge:
     def score_diagnoses(self) -> None:
         events = [*self._faults, *filter(None, [self._record["routine"]])]
         faulty = {machine for event in events for machine in event["machines"]}
+        for fault in self._faults:
+            if fault["mode"] == "wiped":
+                faulty.update(self._clusters[fault["target"]]["machines"])
         wrong, has_diagnosis = "", False
         for alert in (alert for incident in self._incidents for alert in incident.alerts):
             # Only in an alert about a cause does the label `host` blame that host.
