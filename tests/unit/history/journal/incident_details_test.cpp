@@ -170,9 +170,7 @@ TEST_F(IncidentsInJournal, AStepOfTheClockChangesNoLinkAndJoinsNothing) {
 TEST_F(IncidentsInJournal, AnIncidentOfAnEarlierReleaseKeepsTheIdOfItsCause) {
   begin(0, "member_silent", "a:1");
   diagnose(5, 1, "a");
-  for (auto& [fact, value] : events.back().evidence) {
-    if (fact == kFaultEvidence) fact = "incident";
-  }
+  std::erase_if(events.back().evidence, [](const auto& fact) { return fact.first == kFaultEvidence; });
   EXPECT_EQ(latest().at(0).id, "a");
   EXPECT_EQ(latest().at(0).since, wall(1));
   EXPECT_EQ(details("a").events.size(), 2U);
