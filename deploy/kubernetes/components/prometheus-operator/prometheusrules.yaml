@@ -12,27 +12,23 @@ spec:
   groups:
     - name: quorumwatch-clock
       rules:
-        # First in the group and without `for`, so that it fires before the critical alerts that it replaces (docs/causes.md). The cause
-        # itself takes two probe rounds.
         - alert: QuorumwatchHostClockSkewed
-          expr: max without (instance, node, pod) (quorumwatch_cause{cause="clock_skewed"})
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clock_skewed"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A host's clock disagrees with the majority of hosts.
             description: >-
-              {{ with printf "quorumwatch_cause_info{cause='clock_skewed',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Leases, timestamps and TLS on that host are unreliable. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='clock_skewed',host=%q})" $labels.host
-              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
+              $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check the time service on {{ $labels.host }}, for example with `chronyc tracking`.
-              Do not step the clock under a running database.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
+              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
         # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
         - record: quorumwatch:folded:critical
           expr: >-
             quorumwatch_cause_symptom_seconds{kind="clock"}
-            and on (cause, host, peer) ALERTS{alertstate="firing", severity="critical", cause!="", target=""}
+            and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
           labels: {kind: clock}
         - alert: QuorumwatchClockSkewed
           expr: >-
@@ -62,10 +58,9 @@ spec:
             summary: Clock skew between two members exceeds the system's tolerance.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
-              {{- $offsets := printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,instance=%q,source='all'}" $labels.system $labels.target $labels.instance }}
-              {{- range $ahead := printf "topk(1, %s)" $offsets | query }}
-              {{- range printf "bottomk(1, %s < scalar(max(%[1]s)))" $offsets | query }}
-              By the measured offsets, {{ $ahead.Labels.member }} is furthest ahead and {{ .Labels.member }} is furthest behind.{{ end }}{{ end }}
+              {{- $ends := printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,instance=%q,source='all'}" $labels.system $labels.target $labels.instance
+              | printf "sort_desc(topk(1, %s) or bottomk(1, %[1]s))" | query }}{{ if eq (len $ends) 2 }}
+              By the measured offsets, {{ index $ends 0 | label "member" }} is furthest ahead and {{ index $ends 1 | label "member" }} is furthest behind.{{ end }}
             first_step: >-
               Compare the time sources of the members, for example with `chronyc sources`.
               Do not step the clock under a running database.
@@ -168,9 +163,11 @@ spec:
           annotations:
             summary: Consumer group has a backlog and no active members.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog
-              {{- if and (eq $labels.system "redis") (not $labels.consumer_group) }}, and no job is seen to leave it. Its workers are dead or stuck
-              {{- else }} and no active consumer{{ with $labels.consumer_group }} in group {{ . }}{{ end }}{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
             first_step: >-
               Check why the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} stopped,
               and start them. Do not purge the backlog.
@@ -186,25 +183,31 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
               are gone, and the group had unconsumed messages.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
-        # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, unless `causes.explain` is set.
+        # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, or with `causes.explain` for the
+        # minute until QuorumwatchConsumerStopped fires.
         - alert: QuorumwatchConsumerStalled
           expr: >-
             max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
             or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
-            unless on (system, target, consumer_group, topic)
-            (ALERTS{alertname="QuorumwatchConsumerStopped", alertstate="firing"} and on () quorumwatch_causes_explain))
+            unless ignoring (status) (quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} offset 1m == 1
+            and on () quorumwatch_causes_explain))
           for: 2m
           labels: {severity: warning}
           annotations:
             summary: Consumer group is not making progress.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} has committed nothing
-              {{- else }}consumers have made no progress{{ end }} on {{ $labels.topic }} for several minutes, despite a backlog.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
             cause: >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
               {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
               {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+            first_step: >-
+              Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
         - alert: QuorumwatchConsumerBlocked
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
@@ -213,8 +216,13 @@ spec:
           annotations:
             summary: Consumer group is blocked by an open transaction.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} has consumed all committed messages of
-              {{ $labels.topic }}. An open transaction blocks the rest.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+            first_step: >-
+              Find the producer that has the open transaction, and read its log.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
         - alert: QuorumwatchConsumerSlow
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="slow"}) == 1
@@ -223,30 +231,35 @@ spec:
           annotations:
             summary: Consumer lag keeps growing.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: for 10 minutes, {{ or $labels.consumer_group "the consumer" }} has been consuming
-              {{ $labels.topic }} more slowly than messages are produced.
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
+              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
+              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
+              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
+              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+            first_step: >-
+              Check whether the producers have become faster or the consumers slower.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
         # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
         # With `causes.explain`, a queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
         - alert: QuorumwatchConsumerLagging
           expr: >-
             max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
-            or (quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
-            unless on (system, target, consumer_group, topic) (quorumwatch_consumer_status{status="ok"} == 1
-            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0)
-            unless on (system, target, consumer_group, topic)
-            (ALERTS{system!="kafka", alertstate="firing",
-            alertname=~"Quorumwatch(ConsumerStopped|ConsumerStalled|ConsumerPoisoned|QueueUnattended|MessagesAbandoned)"}
-            and on () quorumwatch_causes_explain)))
+            or quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
+            unless quorumwatch_consumer_lag_seconds < quorumwatch_consumer_allowed_pause_seconds
+            unless ignoring (status) (quorumwatch_consumer_status{status="ok"} == 1
+            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0
+            or quorumwatch_consumer_status{status=~"stopped|stalled|poison|unattended|abandoned", system!="kafka"} == 1
+            and on () quorumwatch_causes_explain))
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: Consumer lag exceeds the warning threshold.
             description: >-
+              {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
+              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
               {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-              {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
-              behind on {{ $labels.topic }}.
+              {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
+              {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
             cause: >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -261,10 +274,11 @@ spec:
           annotations:
             summary: Consumer lag exceeds the critical threshold.
             description: >-
+              {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
+              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
               {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-              {{ if printf "quorumwatch_consumer_lag_error_seconds{system=%q,target=%q,consumer_group=%q,topic=%q,method='at_least'}"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}at least {{ end }}{{ $value | humanizeDuration }}
-              behind on {{ $labels.topic }}.
+              {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
+              {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
             cause: >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -339,48 +353,35 @@ spec:
     - name: quorumwatch-kafka
       rules:
         - alert: QuorumwatchPartitionsLeaderless
-          expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_leaderless or quorumwatch_shards_leaderless) > 0
-          for: 30s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Partitions or shards are offline (no leader).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }}
-              {{ if eq $labels.system "kafka" }}partition(s) have no live leader{{ else }}shard(s) have no active primary{{ end }}
-              and cannot be read or written.
-              {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='shards_leaderless'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} Affected indices: {{ . | first | label "reason" }}.{{ end }}
-              {{- if ne $labels.system "kafka" }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              This affects {{ .Value }} partition(s) or shard(s).{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if eq $labels.system "kafka" }}Start the brokers that are down, with their existing data. Do not force an unclean election, which loses
-              messages.
-              {{- else }}Start the nodes that are down, with their existing data. Do not allocate a stale or empty primary, which loses data.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
         - alert: QuorumwatchPartitionsUnderMinIsr
-          expr: max without (instance, node, pod) (quorumwatch_kafka_partitions_under_min_isr) > 0
-          for: 30s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_min_isr"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Kafka partitions are below min ISR and reject acks=all writes.
             description: >-
-              kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than min.insync.replicas. Writes with acks=all
-              fail.
-              {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              This affects {{ .Value }} partition(s).{{ end }}
             first_step: >-
-              Start the brokers that are down, or find out why their replicas are out of sync. Do not lower min.insync.replicas without the
-              data's owner.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
         - alert: QuorumwatchPartitionsUnderReplicated
           expr: >-
@@ -438,307 +439,195 @@ spec:
   groups:
     - name: quorumwatch-daemon
       rules:
-        # The alerts for causes come first, so that the rules below see them fire in the same evaluation (docs/causes.md).
-        # This one must fire before the critical alerts that it replaces: after 30 s, ahead of QuorumwatchTargetDown, or earlier if a
-        # member on the daemon's own host is about to raise QuorumwatchNoLeader or QuorumwatchQuorumLost. It keeps firing for up to
-        # 1 minute while that member rejoins, or if the isolation has ended twice in 3 minutes.
         - alert: QuorumwatchMonitorIsolated
-          expr: >-
-            quorumwatch_cause{cause="monitor_isolated"} and on (instance) (
-            quorumwatch_cause{cause="monitor_isolated"} offset 30s
-            or (quorumwatch_leader_absent_seconds > 0) > quorumwatch_leader_absent_limit_seconds - 10
-            or quorumwatch_quorum_failures_tolerated offset 15s < 0)
-            or last_over_time(quorumwatch_cause{cause="monitor_isolated"}[1m])
-            and on (instance) ALERTS{alertname="QuorumwatchMonitorIsolated", alertstate="firing"}
-            and on (instance) (quorumwatch_leader_absent_seconds > 0 or quorumwatch_quorum_failures_tolerated < 0
-            or resets((1 * quorumwatch_cause{cause="monitor_isolated"}
-            or 0 * last_over_time(quorumwatch_cause{cause="monitor_isolated"}[1m]))[3m:5s]) > 1)
-          keep_firing_for: 15s
+          expr: max without (code) (quorumwatch_problem{code="monitor_isolated"}) == 2
           labels: {severity: critical}
           annotations:
             summary: quorumwatch cannot reach any other host.
             description: >-
-              {{ with printf "quorumwatch_cause_info{cause='monitor_isolated',host=%q,instance=%q}" $labels.host $labels.instance | query }}{{ . | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Their state is unknown to this daemon. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='monitor_isolated',host=%q,instance=%q})" $labels.host $labels.instance
-              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
+              $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check from another host whether the clusters are up, then check the network of the quorumwatch host
-              {{- with $labels.host }} {{ . }}{{ end }}. Do not fail over because of this alert.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
+              $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
-        # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself. 5 minutes allow for a reboot.
+        # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
         - alert: QuorumwatchHostUnreachable
-          expr: max without (instance, node, pod) (quorumwatch_cause{cause="host_unreachable"})
-          for: 5m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="host_unreachable"}) == 2
           labels: {severity: warning}
           annotations:
             summary: A host is unreachable.
             description: >-
-              {{ with printf "quorumwatch_cause_info{cause='host_unreachable',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              None of its endpoints has responded for 5 minutes. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_unreachable',host=%q})" $labels.host
-              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='host_unreachable',host=%q})"
+              $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check whether {{ $labels.host }} is running and connected, and start it or repair its network. If it ran a primary that was
-              replaced manually, keep clients away from it first.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='host_unreachable',host=%q})"
+              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
-        # Critical, because clients that still reach the host get stale data or write to a former leader. A partition that has ended
-        # twice in 3 minutes is flapping, and the alert then keeps firing for 1 minute.
+        # Critical, because clients that still reach the host get stale data or write to a former leader.
         - alert: QuorumwatchHostPartitioned
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_cause{cause="host_partitioned"}
-            or last_over_time(quorumwatch_cause{cause="host_partitioned"}[1m])
-            and on (host) ALERTS{alertname="QuorumwatchHostPartitioned", alertstate="firing"}
-            and resets((1 * quorumwatch_cause{cause="host_partitioned"}
-            or 0 * last_over_time(quorumwatch_cause{cause="host_partitioned"}[1m]))[3m:5s]) > 1)
-          for: 1m
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="host_partitioned"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A host is cut off from its peers (network partition).
             description: >-
-              {{ with printf "quorumwatch_cause_info{cause='host_partitioned',host=%q}" $labels.host | query }}{{ . | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Its members may serve stale data. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (quorumwatch_cause_info{cause='host_partitioned',host=%q})" $labels.host
-              | query | sortByLabel "target" }}{{ if $i }}, {{ end }}{{ $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='host_partitioned',host=%q})"
+              $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check the firewall and the routes of {{ $labels.host }}. Leave it in service, because it may run the only primary of a cluster.
-              If there is a split brain, follow that runbook before you repair the network.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='host_partitioned',host=%q})"
+              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
-        # Each of the next three alerts is a page or a warning, by the level that the daemon gives its cause.
-        # A path pages at the loss at which QuorumwatchHeavyPacketLoss does, and must fire before that alert.
         - alert: QuorumwatchLinkFault
-          expr: max without (instance, node, pod) (quorumwatch_cause_level{cause="link_fault"}) == 2
-          for: 30s
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_failing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A network path loses more than 20% of its packets.
             description: >-
-              {{ $info := printf "quorumwatch_cause_info{cause=%q,host=%q,peer=%q}" $labels.cause $labels.host $labels.peer -}}
-              {{ with query $info }}{{ . | sortByLabel "reason" | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (%s)" $info | query | sortByLabel "target" }}{{ if $i }}, {{ end }}
-              {{- $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
+              $labels.host $labels.peer | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ if printf "quorumwatch_cause_info{cause='link_fault',host=%q,peer=%q,reason=~'.*(is slow|loses packets|intermittently).*'}"
-              $labels.host $labels.peer | query }}Check the network interfaces for errors, drops and saturation
-              {{- else }}Check the latest changes to the firewall, the routes and the MTU{{ end }}
-              on {{ or $labels.host "the quorumwatch host" }}{{ with $labels.peer }} and {{ . }}{{ end }}.
-              If there is a split brain, follow that runbook before you repair the network.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
+              $labels.host $labels.peer | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchLinkFault
-          expr: max without (instance, node, pod) (quorumwatch_cause_level{cause="link_fault"}) == 1
-          for: 1m
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_degraded"}) == 2
           labels: {severity: warning}
           annotations:
             summary: A network path is cut, unstable or degraded.
             description: >-
-              {{ $info := printf "quorumwatch_cause_info{cause=%q,host=%q,peer=%q}" $labels.cause $labels.host $labels.peer -}}
-              {{ with query $info }}{{ . | sortByLabel "reason" | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (%s)" $info | query | sortByLabel "target" }}{{ if $i }}, {{ end }}
-              {{- $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
+              $labels.host $labels.peer | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ if printf "quorumwatch_cause_info{cause='link_fault',host=%q,peer=%q,reason=~'.*(is slow|loses packets|intermittently).*'}"
-              $labels.host $labels.peer | query }}Check the network interfaces for errors, drops and saturation
-              {{- else }}Check the latest changes to the firewall, the routes and the MTU{{ end }}
-              on {{ or $labels.host "the quorumwatch host" }}{{ with $labels.peer }} and {{ . }}{{ end }}.
-              If there is a split brain, follow that runbook before you repair the network.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
+              $labels.host $labels.peer | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
-        # A disk pages if its host runs a leader, whose writes may fail without a check that shows it.
         - alert: QuorumwatchDiskFault
-          expr: max without (instance, node, pod) (quorumwatch_cause_level{cause="disk_fault"}) == 2
-          for: 30s
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="leader_disk_fault"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A disk is faulty on a host that runs a leader.
             description: >-
-              {{ $info := printf "quorumwatch_cause_info{cause=%q,host=%q,peer=%q}" $labels.cause $labels.host $labels.peer -}}
-              {{ with query $info }}{{ . | sortByLabel "reason" | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              The leaders on this host may be unable to write. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (%s)" $info | query | sortByLabel "target" }}{{ if $i }}, {{ end }}
-              {{- $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
+              $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check the free space and the kernel log on {{ $labels.host }}, and extend the disk if it is full. Never delete a WAL or
-              transaction log manually.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
+              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchDiskFault
-          expr: max without (instance, node, pod) (quorumwatch_cause_level{cause="disk_fault"}) == 1
-          for: 1m
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="disk_fault"}) == 2
           labels: {severity: warning}
           annotations:
-            summary: A disk is faulty on a host that runs no leader.
+            summary: A disk is faulty.
             description: >-
-              {{ $info := printf "quorumwatch_cause_info{cause=%q,host=%q,peer=%q}" $labels.cause $labels.host $labels.peer -}}
-              {{ with query $info }}{{ . | sortByLabel "reason" | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (%s)" $info | query | sortByLabel "target" }}{{ if $i }}, {{ end }}
-              {{- $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
+              $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check the free space and the kernel log on {{ $labels.host }}, and extend the disk if it is full. Never delete a WAL or
-              transaction log manually.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
+              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
-        # The page fires ahead of QuorumwatchTargetDown. The warning leaves 3 of the 5 minutes for which cached addresses are used.
         - alert: QuorumwatchProbingBlocked
-          expr: max without (instance, node, pod) (quorumwatch_cause_level{cause=~"resolver_failing|login_rejected"}) == 2
-          for: 15s
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="probing_blocked"}) == 2
           labels: {severity: critical}
           annotations:
             summary: quorumwatch cannot probe its targets.
             description: >-
-              {{ $info := printf "quorumwatch_cause_info{cause=%q,host=%q,peer=%q}" $labels.cause $labels.host $labels.peer -}}
-              {{ with query $info }}{{ . | sortByLabel "reason" | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              The state of at least one cluster is unknown. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (%s)" $info | query | sortByLabel "target" }}{{ if $i }}, {{ end }}
-              {{- $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
+              $labels.cause $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ if eq $labels.cause "login_rejected" }}Check the password or certificate that quorumwatch uses, update it and reload the daemon.
-              {{- else }}Check the DNS servers that the quorumwatch host uses.{{ end }}
-              Do not fail over because of this alert.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
+              $labels.cause $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         - alert: QuorumwatchProbingBlocked
-          expr: max without (instance, node, pod) (quorumwatch_cause_level{cause=~"resolver_failing|login_rejected"}) == 1
-          for: 2m
-          keep_firing_for: 15s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="probing_at_risk"}) == 2
           labels: {severity: warning}
           annotations:
             summary: quorumwatch may soon be unable to probe its targets.
             description: >-
-              {{ $info := printf "quorumwatch_cause_info{cause=%q,host=%q,peer=%q}" $labels.cause $labels.host $labels.peer -}}
-              {{ with query $info }}{{ . | sortByLabel "reason" | first | label "reason" }}{{ else }}The fault is no longer observed.{{ end }}
-              Most members are still probed. Affected targets:
-              {{ range $i, $t := printf "count by (system, target) (%s)" $info | query | sortByLabel "target" }}{{ if $i }}, {{ end }}
-              {{- $t.Labels.system }} {{ $t.Labels.target }}{{ else }}none at the moment{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
+              $labels.cause $labels.host | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ if eq $labels.cause "login_rejected" }}Check the password or certificate that quorumwatch uses, update it and reload the daemon.
-              {{- else }}Check the DNS servers that the quorumwatch host uses.{{ end }}
-              Do not fail over because of this alert.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
+              $labels.cause $labels.host | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
         # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
         - record: quorumwatch:folded:reported
           expr: >-
-            quorumwatch_cause_symptom_seconds and on (cause, host, peer) max_over_time(ALERTS{alertstate="firing", cause!="", target=""}[150s])
+            quorumwatch_cause_symptom_seconds and on (cause, host, peer) last_over_time(quorumwatch_problem_info{severity!="", target=""}[150s])
             or quorumwatch_cause_symptom_seconds{cause="process_unresponsive"}
-            and on (system, target, host) max_over_time(ALERTS{alertname="QuorumwatchMemberUnanswered", alertstate="firing"}[150s])
-        # A warning waits 5 minutes for the alert of its cause, and 30 s more while that alert is pending. So folding never produces silence.
+            and on (system, target, host) last_over_time(quorumwatch_problem_info{code="member_unanswered", severity!=""}[150s])
+        # A warning waits 5.5 minutes for the alert of its cause, so folding never produces silence.
         - record: quorumwatch:folded:warning
-          expr: >-
-            quorumwatch:folded:reported or quorumwatch_cause_symptom_seconds < 300
-            or quorumwatch_cause_symptom_seconds < 330 and on (host) ALERTS{alertstate="pending", host!=""}
-        # A page is folded only under another page. clock.rules.yml records the same for clocks.
+          expr: quorumwatch:folded:reported or quorumwatch_cause_symptom_seconds < 330
+        # A page is folded only under another page, except for the lag and the lost packets of a member that is down.
+        # clock.rules.yml records the same for clocks.
         - record: quorumwatch:folded:critical
           expr: >-
             quorumwatch_cause_symptom_seconds{kind!="clock"}
-            and on (cause, host, peer) ALERTS{alertstate="firing", severity="critical", cause!="", target=""}
-        # The alert is the same whichever daemon probes the target (placement: one_node).
+            and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
+            or quorumwatch:folded:warning{cause=~"host_unreachable|process_unresponsive", kind=~"reachability|redundancy", member!=""}
+        # The targets in the second clause have no clients, so the alert for their host is enough.
         - alert: QuorumwatchTargetDown
           expr: >-
-            min without (instance, node, pod) (quorumwatch_probe_success
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) == 0
-            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
-            and on (system, target) quorumwatch_service_checked{operation="write"})
-          for: 1m
+            max without (code, instance, node, pod) (quorumwatch_problem{code=~"target_down|target_unobserved"}
+            unless on (instance, system, target) quorumwatch:folded:warning{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
           labels: {severity: critical}
           annotations:
             summary: All members of the target are unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: every probe has failed for more than 1 minute
-              {{- with printf `(topk by (member) (1, sum by (member, host, reason) (increase(quorumwatch_member_probe_failures_total{%[1]s}[2m])) > 0)
-              or on (member) count by (member, host) (quorumwatch_member_up{%[1]s})) and on (member) quorumwatch_member_up{%[1]s} == 0`
-              (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- with .Labels.reason }} ({{ . }}){{ end }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}{{ end }}.
-              {{- range $i, $one := printf "count by (reason) (quorumwatch_fault_info{system=%q,target=%q,what='member_up'})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ if lt $i 2 }} Error: {{ .Labels.reason }}.{{ end }}{{ end }}
-              {{- range printf "topk(1, sum by (reason) (increase(quorumwatch_member_probe_failures_total{system=%q,target=%q}[2m])) > 0)"
-              $labels.system $labels.target | query }}
-              {{- if eq .Labels.reason "refused" }} Connections are refused, so clients that use these addresses probably fail too.
-              {{- else if eq .Labels.reason "timeout" }} The servers hang or the network drops packets. Clients may be affected too.
-              {{- else if eq .Labels.reason "unreachable" }} The hosts have no route or no address. Clients may be affected too.
-              {{- else if eq .Labels.reason "protocol" }} The responses are not the expected ones. Check the port and the TLS settings.
-              {{- else if eq .Labels.reason "credentials" }} quorumwatch cannot obtain an OAuth token or AWS credentials, so it has not contacted the members.
-              {{- else if eq .Labels.reason "rejected" }} The login or a certificate is rejected, or the servers accept no more clients.{{ end }}{{ end }}
-              Other alerts for this target cannot be evaluated until a member responds.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'target_down|target_unobserved',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ $reason := "" }}{{ range printf "topk(1, sum by (reason) (increase(quorumwatch_member_probe_failures_total{system=%q,target=%q}[2m])) > 0)"
-              $labels.system $labels.target | query }}{{ $reason = .Labels.reason }}{{ end -}}
-              {{ if eq $reason "refused" }}Check whether the servers are running. If they are not, read their logs and start them with their existing data.
-              Do not start a primary that was replaced or has lost its data.
-              {{- else if eq $reason "rejected" "protocol" "credentials" }}Connect with the system's own client from the quorumwatch host. If that
-              works, compare its address, credentials and TLS settings with those of quorumwatch.
-              {{- else }}Connect with the system's own client from another host. If that works, check the network of the quorumwatch host, and
-              otherwise the servers and their hosts.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'target_down|target_unobserved',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
-        # The threshold is 25% of the rounds at any interval, or any share if the member fails anew twice in every 2 minutes.
-        # QuorumwatchTargetDown covers a target that is completely unreachable, but not one whose rounds fail intermittently. A finished
-        # outage stays in the window for 5 minutes and must not fire the alert.
-        # Counters catch every round, whereas scrapes of quorumwatch_member_up could miss all failures. That series shows flapping, and ends
-        # the alert for a removed member and 30 s after a single outage. A flapping member must respond for 90 s.
-        # The reason is not a label, because a change of reason would start a new alert.
         - alert: QuorumwatchMemberUnanswered
           expr: >-
-            max without (instance, node, pod) (
-            sum without (reason) (increase(quorumwatch_member_probe_failures_total[5m]))
-            / increase(quorumwatch_member_probes_total[5m]) > 0.25 * (changes(quorumwatch_member_up[2m]) < bool 3)
-            unless sum without (reason) (increase(quorumwatch_member_probe_failures_total[90s])) == 0
-            unless (sum without (reason) (increase(quorumwatch_member_probe_failures_total[30s])) == 0
-            and quorumwatch_member_up == 1 and changes(quorumwatch_member_up[10m]) < 3)
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"})
-            unless on (system, target) max_over_time(quorumwatch_probe_success[5m]) == 0
-          for: 5m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="member_unanswered"}
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: A member of the target is unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }}
-              {{- if and $labels.host (ne $labels.host (stripPort $labels.member)) }} on {{ $labels.host }}{{ end }}
-              failed {{ $value | humanizePercentage }} of its probes in the last 5 minutes
-              {{- with printf "topk(1, increase(quorumwatch_member_probe_failures_total{system=%q,target=%q,member=%q}[5m]))"
-              $labels.system $labels.target $labels.member | query }} (reason: {{ . | first | label "reason" }}){{ end }}.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_up',member=%q}"
-              $labels.system $labels.target $labels.member | printf "%[1]s or on () last_over_time(%[1]s[1m])" | query | sortByLabel "reason" }}
-              Error: {{ . | first | label "reason" }}.{{ else }} The target's status page shows the full error.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
-        # Also for a gap that ends twice in every 2 minutes, which would otherwise restart the wait. Requests that wait for an unreachable
-        # member time out on the other members too.
+        # Requests that need an unreachable member fail on the other members too.
         - alert: QuorumwatchMonitoringIncomplete
           expr: >-
-            max without (instance, node, pod) ((quorumwatch_target_incomplete > 0
-            or last_over_time(quorumwatch_target_incomplete[1m]) > 0
-            and resets((1 * quorumwatch_target_incomplete or 0 * last_over_time(quorumwatch_target_incomplete[1m]))[2m:5s]) > 1)
-            unless (last_over_time(quorumwatch_target_incomplete{reason="timeout"}[1m])
-            and on (instance, system, target) quorumwatch:folded:warning{kind="reachability"})
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"})
-          for: 5m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="monitoring_incomplete"}
+            unless (quorumwatch_problem{reason=~"timeout|unavailable"} and on (instance, system, target) quorumwatch:folded:warning{kind="reachability"})
+            unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: Monitoring of the target is incomplete.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: monitoring of {{ $labels.part | reReplaceAll "_" " " }} has been incomplete for more than
-              5 minutes, so related alerts may not fire.
-              {{ if eq $labels.reason "permission" }}The server denies access. Check the credentials and permissions of the monitoring account.
-              {{- else if eq $labels.reason "timeout" }}The server does not reply in time. Raise the target's timeout or reduce the server's load.
-              {{- else if eq $labels.reason "limit" }}A size limit was reached. Raise it, exclude what you do not need, or split the target.
-              {{- else if eq $labels.reason "missing" }}Something named in the configuration does not exist. Correct the name or remove it.
-              {{- else if eq $labels.reason "unreadable" }}The data cannot be read or parsed. Check its format and the target's configuration.
-              {{- else if eq $labels.reason "unsupported" }}The server's settings hide the data. Change the setting.
-              {{- else }}Requests for it fail. Check the server's health and logs.{{ end }}
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='target_incomplete',part=%q}"
-              $labels.system $labels.target $labels.part | printf "%[1]s or on () last_over_time(%[1]s[1m])" | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.
-              {{- else }} The warning on the target's status page has the details.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q})"
+              $labels.system $labels.target $labels.part $labels.reason | query }}{{ .Labels.text }}{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
+        # Fires only in Prometheus, for a daemon that is older than these rules.
+        - alert: QuorumwatchMonitoringIncomplete
+          expr: >-
+            count without (system, target) (quorumwatch_probe_success unless on (instance, system, target) quorumwatch_health)
+          for: 5m
+          labels: {severity: warning, part: verdict, reason: unsupported}
+          annotations:
+            summary: The daemon is older than the alert rules.
+            description: >-
+              The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules
+              cannot report an outage of its targets. Upgrade the daemon, or load the rules of its release.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
         # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
         - alert: QuorumwatchLoopLag
@@ -775,8 +664,9 @@ spec:
           annotations:
             summary: quorumwatch configuration reload failed.
             description: >-
-              The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail. The log
-              shows the error.
+              The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail.
+              {{ with printf "quorumwatch_config_last_reload_error_info{instance=%q}" $labels.instance | query -}}
+              Error: {{ . | first | label "reason" }}{{ else }}The log shows the error.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded
         # Two reads of a file, or a few DNS lookups, can fail while the file or record is being replaced.
         - alert: QuorumwatchMembersNotFound
@@ -887,7 +777,7 @@ spec:
         # The second part is a node of the mesh that replies to ICMP or TCP, but whose daemon has gone.
         - alert: QuorumwatchPeersSilent
           expr: >-
-            quorumwatch_placement_silent_peers > 0
+            quorumwatch_placement_silent_peers > 0 unless on (instance) quorumwatch:folded:reported{cause="host_unreachable"}
             or max without (instance, node, pod) (quorumwatch_member_up == 1
             and on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
             unless on (instance, system, target, member) quorumwatch:folded:reported{kind="reachability"})
@@ -913,24 +803,18 @@ spec:
   groups:
     - name: quorumwatch-databases
       rules:
-        # A starting node syncs within seconds. A Mnesia partition never heals by itself.
         - alert: QuorumwatchMetadataSplit
-          expr: >-
-            max without (instance, node, pod, member) (quorumwatch_rabbitmq_metadata_split
-            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
-            and on (instance) quorumwatch_causes_explain)) == 1
-          for: 2m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="metadata_split"}) == 2
           labels: {severity: critical}
           annotations:
             summary: RabbitMQ cluster is partitioned (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the nodes are running as separate partitions, each with its own classic queues and
-              bindings.
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-              $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check which partition has the clients, and choose the one to keep. Drain the classic queues of the other partition
-              before you repair the network or restart its nodes.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
         # One alert per network partition, although both sides see it.
@@ -947,12 +831,9 @@ spec:
             summary: Running nodes report each other as down (possible network partition).
             description: >-
               {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node(s).
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-              $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}
-              {{- else }}
-              {{- with printf "count by (member) (quorumwatch_members_unseen{system=%q,target=%q} > 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Reported by
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}{{ end }}
+              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on () quorumwatch_members_unseen{%[1]s} > 0)"
+              (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
+              {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
 
         # All members must report the node as down, for longer than a restart takes. QuorumwatchMemberUnanswered covers a member whose probes
@@ -971,75 +852,47 @@ spec:
               $labels.system $labels.target | query | sortByLabel "reason" }} Down: {{ . | first | label "reason" }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
-        # Draining and joining take less than 5 minutes. A Galera donor counts as serving.
         - alert: QuorumwatchMemberNotServing
           expr: >-
-            min without (instance, node, pod) (quorumwatch_member_serving
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}
-            unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}
-            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-            and on (instance) quorumwatch_causes_explain)) == 0
-            unless on (system, target, member) quorumwatch_replication_link_up{system="zookeeper"} == 0
-          for: 5m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="member_not_serving"}
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: A member is reachable but not serving clients.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is not serving clients.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_serving',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Reason: {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
-        # Galera takes 5 s to detect a network partition, and a few more to form a new view.
         - alert: QuorumwatchNoMajority
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_mysql_primary_components
-            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-            and on (instance) quorumwatch_causes_explain)
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) == 0
-            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
-            and on (system, target) quorumwatch_service_checked{operation="write"})
-          # Longer than that of QuorumwatchQuorumLost, which must fire first.
-          for: 45s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="no_majority"}) == 2
           labels: {severity: critical}
           annotations:
             summary: MySQL cluster has lost quorum (no primary component).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no reachable node is in a partition with a majority, so writes to these
-              nodes fail. Unreachable nodes may still be serving.
-              {{- with printf "count by (member) (quorumwatch_member_serving{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Not serving clients:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             first_step: >-
-              Start the nodes that are down, or repair the network between the nodes. Do not bootstrap a new primary component unless the
-              other nodes are definitely down.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
-        # Members briefly report different views at every membership change.
         - alert: QuorumwatchGroupSplit
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_mysql_primary_components
-            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchSplitBrain", alertstate="firing", severity="critical"}
-            and on (instance) quorumwatch_causes_explain)) > 1
-          for: 30s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="group_split"}) == 2
           labels: {severity: critical}
           annotations:
             summary: MySQL cluster has several primary components (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} partitions of the cluster each claim a majority. Writes accepted by one
-              of them will be lost.
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-              $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
-              {{- with printf "max by (member) (quorumwatch_mysql_group_size{system=%q,target=%q})" $labels.system $labels.target | query | sortByLabel
-              "member" }}
-              Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check which partition has the clients, and choose the one to keep. Move all clients there, and dump the data of the
-              other partition before its nodes rejoin.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
         # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -1082,6 +935,8 @@ spec:
             summary: Cassandra nodes disagree on the schema version.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
+              {{- range printf "topk(1, quorumwatch_fault_info{system=%q,target=%q,what='cassandra_schema_odd',member=%q})"
+              $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
         # A replacement node that is still streaming has a heartbeat and is not counted.
@@ -1112,28 +967,19 @@ spec:
               {{ $value | humanizeDuration }} ago.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
-        # A lease moves within 10 s.
         - alert: QuorumwatchRangesUnavailable
-          expr: >-
-            max without (instance, node, pod, member) (quorumwatch_cockroachdb_unavailable_ranges
-            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-            and on (instance) quorumwatch_causes_explain)
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}) > 0
-          for: 2m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="ranges_unavailable"}) == 2
           labels: {severity: critical}
           annotations:
             summary: CockroachDB ranges are unavailable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: at least {{ $value }} range(s) have no quorum or no leaseholder.
-              {{- with printf "count by (member) (quorumwatch_cockroachdb_unavailable_ranges{system=%q,target=%q} > 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Reported by
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              This affects at least {{ .Value }} range(s).{{ end }}
             first_step: >-
-              Bring back the nodes that are down, with their disks. Do not decommission any node in the meantime.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
         # A leftover replica of a merged range trips its breaker in a healthy cluster.
@@ -1210,33 +1056,33 @@ spec:
               Run `stonith_admin --confirm` only when you are certain that it is off.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
-        # As long as a resource gets to fail over: the default fencing timeout, and 1 minute to start.
         - alert: QuorumwatchCloneStopped
-          expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_clone_instances) == 0
-          for: 2m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clone_stopped"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Pacemaker clone is not running on any node.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the cloned resource {{ $labels.scope }} is enabled but has no working instance.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
+              $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Run `crm_mon --one-shot` on a node, and fix the error that the failed action of {{ $labels.scope }} reports.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
+              $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
-        # Nodes that start one at a time briefly have no quorum. Only a warning, because a partition with quorum keeps running.
+        # Only a warning, because a partition with quorum keeps running.
         - alert: QuorumwatchPartitionWithoutQuorum
           expr: >-
-            min without (instance, node, pod) (quorumwatch_pacemaker_quorate
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}
-            unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}
-            unless on (instance, system, target) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", scope=""}
-            and on (instance) quorumwatch_causes_explain)) == 0
-          for: 5m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="member_without_quorum"}
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: Pacemaker node is in a partition without quorum.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is in a partition without quorum and will not start resources.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
         # Without this alert, the problem goes unnoticed until the first node failure.
@@ -1266,27 +1112,18 @@ spec:
               $labels.system $labels.target | query | sortByLabel "reason" }} In maintenance mode: {{ . | first | label "reason" }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
-        # Does not fire if all servers are disabled or the backend has never been used. QuorumwatchNoLeader covers one_up without a server.
-        # The value is 0 without a usable server, and 1 if the usable ones fail every request.
         - alert: QuorumwatchBackendDown
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_backend_usable_servers) == 0
-            and on (system, target, member, backend) quorumwatch_backend_expected_servers{expect!="one_up"} > 0
-            or max without (instance, node, pod) (quorumwatch_backend_all_requests_failing) == 1
-          for: 45s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="backend_down"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Load balancer backend cannot serve requests.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }}
-              {{ if eq $value 0.0 }}has no usable server{{ else }}fails every request{{ end }}.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_failure_ratio',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
+              $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check whether the servers of backend {{ $labels.backend }} are running and respond to requests. If the failure began with a
-              deployment, roll it back.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
+              $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
         # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -1352,19 +1189,18 @@ spec:
               $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
-        # Servers are queried every 30 s, so one answer between the deletion and the creation of a record does not fire.
         - alert: QuorumwatchDnsNameMissing
-          expr: max without (instance, node, pod) (quorumwatch_dns_name_missing) == 1
-          for: 45s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="name_missing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: DNS name does not resolve.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no resolver returns an address for {{ $labels.name }}.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='dns_name_missing',name=%q}"
-              $labels.system $labels.target $labels.name | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
+              $labels.system $labels.target $labels.name | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Query the authoritative servers for {{ $labels.name }}. If they have no record, create it, and otherwise check the resolvers.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
+              $labels.system $labels.target $labels.name | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
         # No `for`, because the value is already a proven duration.
@@ -1557,53 +1393,21 @@ spec:
   groups:
     - name: quorumwatch-leadership
       rules:
-        # No `for`, because two leaders that both accept writes lose data immediately.
         - alert: QuorumwatchSplitBrain
-          expr: quorumwatch_split_brain{kind="unfenced"} == 1
+          expr: max without (code) (quorumwatch_problem{code="split_brain"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Two leaders are accepting writes at the same time (split brain).
             description: >-
-              {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
-              {{ $cluster := printf "%s,scope=%q,instance=%q" $target $labels.scope $labels.instance -}}
-              {{ $leaders := printf "count by (member) (quorumwatch_leader_claim{%s} == 1)" $cluster | query | sortByLabel "member" -}}
-              {{ $ordered := printf `sort(max by (member) (quorumwatch_split_brain_leader_order{%[1]s}) > 0
-              unless on (member) quorumwatch_leader_claim{%[1]s} == 0)` $cluster | query -}}
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: two members are confirmed to accept writes
-              independently of each other, and neither is fenced.
-              {{- if eq (len $ordered) 2 }}{{ range $one := $ordered }} The {{ if eq .Value 1.0 }}old{{ else }}new{{ end }} leader is {{ .Labels.member }}
-              {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
-              | query }} on {{ . | first | label "host" }}{{ end }}.{{ end }}{{ end }}
-              {{- if or (gt (len $leaders) 2) (and (eq (len $leaders) 2) (ne (len $ordered) 2)) }} The leaders are
-              {{ range $i, $one := $leaders }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
-              | query }} on {{ . | first | label "host" }}{{ end }}{{ end }}.{{ end }}
-              {{- range printf "quorumwatch_split_brain_side_info{%s,state!~'kept|rejoined'}" $cluster | query | sortByLabel "member" }}
-              {{ .Labels.member }} {{ .Labels.reason }}.{{ end }}
-              {{- if lt (len $leaders) 2 }}
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='members_unseen'})"
-              $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} cannot reach {{ .Labels.reason }}.{{ end }}{{ end }}
-              {{- with printf "max by (member) (quorumwatch_mysql_group_size{system=%q,target=%q})" $labels.system $labels.target | query | sortByLabel
-              "member" }}
-              Nodes in each member's partition: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }} ({{ .Value }}){{ end }}.{{ end }}{{ end }}
-              Clients see different data on each side, and the writes accepted by one of them will be lost.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ $sides := printf "quorumwatch_split_brain_side_info{system=%q,target=%q,scope=%q,instance=%q"
-              $labels.system $labels.target $labels.scope $labels.instance -}}
-              {{ $keep := printf "count by (member, reason) (%s,state='keep'})" $sides | query -}}
-              {{ $other := printf "count by (member, state) (%s,state=~'stop|save'})" $sides | query -}}
-              {{ $unreachable := printf "%s,state='unreachable'}" $sides | query | sortByLabel "member" -}}
-              {{ if and (eq (len $keep) 1) (eq (len $other) 1) }}Keep {{ $keep | first | label "member" }}
-              {{- if eq ($other | first | label "state") "stop" }}, which {{ $keep | first | label "reason" }}.
-              Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
-              {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
-              {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
-              Until then, leave the other side in service and do not repair the network.
-              {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
-              either side or repair the network.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
         # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
@@ -1621,17 +1425,14 @@ spec:
           annotations:
             summary: Daemons on different sides of a partition see different leaders (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} members are leaders at the same
-              time, and none is fenced.
-              {{- $cluster := printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope }}
-              {{- range printf "count by (member, peer) (quorumwatch_rival_leader{%s})" $cluster | query | sortByLabel "member" }}
-              {{ .Labels.member }} is the leader as seen from {{ .Labels.peer }}.{{ else }}
-              {{- range printf "quorumwatch_leader_unfenced{%s}" $cluster | query | sortByLabel "instance" }}
-              {{ .Labels.member }} is the leader as seen from
-              {{ or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "" }}.{{ end }}{{ end }}
-              {{- range printf `ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
-              and on (member) quorumwatch_leader_claim{%[1]s} == 1` $cluster | query | sortByLabel "member" }}
-              {{ .Labels.member }} was promoted within the last {{ .Value }} min.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ $value }} members are leaders at the same time, and none is fenced.
+              {{- range printf `(count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s})
+              or ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
+              and on (member) quorumwatch_leader_claim{%[1]s} == 1`
+              (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
+              {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
+              {{- else }}was promoted within the last {{ .Value }} min{{ end }}.{{ end }}
               Clients on each side see different data. Only one leader's writes will survive the end of the partition.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
@@ -1641,51 +1442,37 @@ spec:
               either side or repair the network.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
-        # A daemon on the minority side of a partition cannot see whether the leader was replaced. 5 s is one more probe round. A leader whose
-        # commits hang acknowledges no writes, and QuorumwatchCommitsHang pages for that.
+        # A daemon on the minority side of a partition cannot see whether the leader was replaced.
         - alert: QuorumwatchIsolatedLeader
-          expr: >-
-            quorumwatch_leader_isolated == 1
-            unless (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging) > 0
-          for: 5s
+          expr: max without (code) (quorumwatch_problem{code="isolated_leader"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A leader accepts writes while it is cut off from the majority.
             description: >-
-              {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: as seen from
-              {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
-              {{ $labels.member }}
-              {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $labels.member (stripPort $labels.member)
-              | query }} on {{ . | first | label "host" }}{{ end }}
-              accepts writes while it is cut off from the majority of its cluster. If the other members have promoted a
-              new leader, these writes will be lost. Check them from another host.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
+              {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              Check from another host whether the other members have a leader. If they do, choose the side to keep before you
-              stop {{ $labels.member }} or repair the network.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
-        # After a wiped disk or a restored backup, members of one target can form two clusters that each elect a leader.
         - alert: QuorumwatchClusterIdentitySplit
-          expr: quorumwatch_split_brain{kind="identity"} == 1
+          expr: max without (code) (quorumwatch_problem{code="identity_split"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Members of one target report different cluster IDs.
             description: >-
-              {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
-              {{ $cluster := printf "%s,scope=%q" $target $labels.scope -}}
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members belong to different clusters.
-              {{- with printf "count by (member) (quorumwatch_leader_claim{%s,instance=%q} == 1)" $cluster $labels.instance | query | sortByLabel "member" }}
-              Current leaders: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}
-              {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
-              | query }} on {{ . | first | label "host" }}{{ end }}{{ end }}.{{ end }}
-              Each cluster can elect its own leader, and their data will diverge.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check the members' addresses, and find out which cluster the clients use. Do not empty a data directory, because it may hold
-              the only copy of the data.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
         # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
@@ -1715,102 +1502,53 @@ spec:
           annotations:
             summary: A former leader still claims leadership (stale leader).
             description: >-
-              {{ $order := printf "quorumwatch_split_brain_leader_order{system=%q,target=%q,scope=%q,instance=%q}"
-              $labels.system $labels.target $labels.scope $labels.instance -}}
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader
-              {{- with printf "%s == 1" $order | query }} ({{ . | first | label "member" }}){{ end }} has claimed leadership alongside the new leader
-              {{- with printf "%s == 2" $order | query }} ({{ . | first | label "member" }}){{ end }} for more than 30 seconds.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has claimed leadership alongside
+              the new leader for more than 30 seconds.
+              {{- range printf "sort(quorumwatch_split_brain_leader_order{system=%q,target=%q,scope=%q,instance=%q} > 0)"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}
+              The {{ if eq .Value 1.0 }}former{{ else }}new{{ end }} leader is {{ .Labels.member }}.{{ end }}
               The stale leader cannot commit, but its clients get stale responses or none.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
-        # With `causes.explain`, this alert and QuorumwatchNoLeader page once: the first to fire hides the other, so no page is delayed.
-        # In Redis they are separate faults, because the primary does not need the Sentinels' quorum.
         - alert: QuorumwatchQuorumLost
-          expr: >-
-            quorumwatch_quorum_failures_tolerated < 0
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}
-            unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", severity="critical", system!="redis"}
-            and on () quorumwatch_causes_explain)
-            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member="", system!="redis"}
-            and on (system, target) quorumwatch_service_checked{operation="write"})
-          for: 30s
+          expr: max without (code) (quorumwatch_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Cluster has lost quorum.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ with printf `(topk by (member) (1, sum by (member, host, reason) (increase(quorumwatch_member_probe_failures_total{%[1]s}[2m])) > 0)
-              or on (member) count by (member, host) (quorumwatch_member_up{%[1]s})) and on (member) quorumwatch_member_up{%[1]s} == 0`
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query | sortByLabel "member" -}}
-              as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
-              fewer than a majority of the voters are up and can reach each other. No response from
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- with .Labels.reason }} ({{ . }}){{ end }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.
-              Unless they are running and have a majority, the cluster cannot
-              {{- else }}fewer than a majority of the voters are up and can reach each other. The cluster cannot{{ end }}
-              {{ if eq $labels.system "redis" }}fail over{{ else }}commit writes{{ end }}.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
+              {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if eq $labels.system "redis" }}Start the Sentinels or cluster nodes that are down, or repair the network between them. Do not promote a
-              replica while its
-              primary is running.
-              {{- else }}Start the members that are down, with their existing data, or repair the network between the members. Do not force a
-              recovery unless a majority is permanently gone.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-        # The threshold is the expected failover time of this cluster, shard or lock, plus 15 s. Older daemons do not export it; for them, 45
-        # s covers the slowest default, Redis Sentinel's 30 s.
+        # In Prometheus, the description also says whether another daemon sees a leader.
         - alert: QuorumwatchNoLeader
-          expr: >-
-            (quorumwatch_leader_absent_seconds > quorumwatch_leader_absent_limit_seconds
-            or (quorumwatch_leader_absent_seconds > 45 unless quorumwatch_leader_absent_limit_seconds))
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}
-            unless on (instance, system, target, scope) (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", severity="critical", system!="redis"}
-            and on () quorumwatch_causes_explain)
+          expr: max without (code) (quorumwatch_problem{code=~"no_leader|lock_not_held"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Cluster has no leader.
             description: >-
-              {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
-              {{ $cluster := printf "%s,scope=%q" $target $labels.scope -}}
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ with printf "quorumwatch_split_brain_unchecked{%s,instance=%q} unless ignoring (member) quorumwatch_leaders{%s} == 0"
-              $cluster $labels.instance $cluster | query | sortByLabel "member" -}}
-              as seen from {{ or $labels.node $labels.instance $externalURL "this daemon" | reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" }},
-              there has been no known leader for {{ $value | humanizeDuration }}. No response from
-              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.
-              {{ with printf "quorumwatch_leader_claim{%s} == 1" $cluster | query | sortByLabel "instance" -}}
-              Another daemon reports that {{ . | first | label "member" }} is the leader, so do not promote another member.
-              {{- else }}Before you promote a member, make sure that the old leader has stopped.{{ end }}
-              {{- else }}there has been no known leader for {{ $value | humanizeDuration }}, so
-              {{ if or $labels.scope (eq $labels.system "application") }}the leader's work is not being done{{ else }}writes fail{{ end }}.
-              {{- with printf "max by (member, host) (quorumwatch_member_up{%s}) == 0" $target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}{{ end }}
-              {{- if printf "quorumwatch_quorum_failures_tolerated{%s,instance=%q} < 0" $cluster $labels.instance | query }}
-              Fewer than a majority of the voters are available.{{ end }}
-              {{- range printf "topk(1, max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%s,instance=%q} == 1)[15m:5s])))"
-              $cluster $labels.instance | query }} The last known leader was {{ .Labels.member }}
-              {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target .Labels.member (stripPort .Labels.member)
-              | query }} on {{ . | first | label "host" }}{{ end }}
-              {{- with printf `topk(1, increase(quorumwatch_member_probe_failures_total{%s,member=%q,instance=%q}[2m]) > 0
-              and ignoring (reason) quorumwatch_member_up == 0)` $target .Labels.member $labels.instance
-              | query }}, whose probes fail ({{ . | first | label "reason" }}){{ end }}.{{ end }}
+              {{ range printf `sort_desc(topk(1, quorumwatch_problem_info{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q})
+              or -topk(1, quorumwatch_leader_claim{%[1]s,instance!=%[2]q} == 1))`
+              (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance | query }}
+              {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
+              {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
+              {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if eq $labels.system "postgres" "mysql" }}Check whether the last primary is running and writable, and read its log. Before you promote
-              a replica, make sure
-              that the old primary is down and stays down.
-              {{- else if eq $labels.system "redis" }}Check whether the last leader is running, and read its log. Before you promote a replica, make sure that the old primary is down.
-              Do not start a primary that has replicas and no persistence.
-              {{- else }}Check the {{ if $labels.scope }}processes that can lead {{ $labels.scope }}{{ else }}members{{ end }} and the network between
-              them. Start those that are down, and restart any that hang.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
         # Above 10 per minute, leadership changes faster than clients can follow.
@@ -1827,10 +1565,9 @@ spec:
               Recent leaders: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.{{ end }}
               Check the members' network and disk latency first.
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-              {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
-              The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
+              {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
+              | query | sortByLabel "reason" }}{{ or .Labels.reason (printf "The round-trip time to %s is too long for the election timeout." .Labels.member) }} {{ end }}
             first_step: >-
               Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and
               a majority remains without it.
@@ -1842,14 +1579,18 @@ spec:
 
         # Each lost leader counts once, however many epochs its replacement took. An election of unknown cause counts only if there was
         # also a failed one. Planned elections (leadership transfer, switchover) do not count.
+        - record: quorumwatch:elections:repeated
+          expr: >-
+            sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
+            + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
+            unless ignoring (cause) (last_over_time(quorumwatch:elections:rapid[15m]) == quorumwatch_leader_elections_total{cause="unplanned"}
+            unless ignoring (cause) changes(quorumwatch_leader_elections_total{cause!="planned"}[100s]) > 0)
+
         # A lock that its own holder keeps losing has no elections. It is reported here unless QuorumwatchLeaderWithoutLock names the holder
         # within a minute.
         - alert: QuorumwatchUnplannedElections
           expr: >-
-            (sum without (cause) (increase(quorumwatch_leader_elections_total{cause="unplanned"}[15m]))
-            + min without (cause) (increase(quorumwatch_leader_elections_total{cause=~"unknown|failed"}[15m])) > 2.5
-            unless ignoring (cause) (last_over_time(quorumwatch:elections:rapid[15m]) == quorumwatch_leader_elections_total{cause="unplanned"}
-            unless ignoring (cause) changes(quorumwatch_leader_elections_total{cause!="planned"}[100s]) > 0)
+            (quorumwatch:elections:repeated
             or max without (reason) (min_over_time(quorumwatch_lock_risk{reason="lapses"}[1m])) == 1
             unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
             unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
@@ -1862,21 +1603,15 @@ spec:
               {{ if gt $value 2.5 }}about {{ $value | printf "%.0f" }} unplanned leader elections in the last 15 minutes.
               {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the
               holder keeps pausing or restarting.{{ end }}
-              {{- with printf "quorumwatch_leader_elections_total{system=%q,target=%q,scope=%q,cause!='planned'}" $labels.system $labels.target $labels.scope
-              | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-              The latest was within the last {{ . | first | value }} min.{{ end }}
-              {{- with printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=%q} == 1)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Current leader:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
+              {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
+              or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})`
+              (printf "quorumwatch_leader_elections_total{%s,scope=%q,cause!='planned'}" $target $labels.scope) $target $labels.scope | query }}
+              {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0f min." .Value) }}{{ end }}{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-              {{- with printf "bottomk(1, quorumwatch_election_timeout_margin_ratio{system=%q,target=%q} < 1)" $labels.system $labels.target | query -}}
-              The round-trip time to {{ . | first | label "member" }} is too long for the election timeout.{{ end }}
+              {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
+              | query | sortByLabel "reason" }}{{ or .Labels.reason (printf "The round-trip time to %s is too long for the election timeout." .Labels.member) }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
         # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -1888,38 +1623,29 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
               The cause is a restored backup, a wiped disk or a different cluster.
-              {{- with printf "count by (member) (quorumwatch_member_epoch_regressions_total{system=%q,target=%q,scope=%q} > 0)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Members whose epoch has decreased since the daemon started:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "quorumwatch_leader_epoch_regressions_total{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope
-              | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[30m:15s]))) / 60)" | query }}
-              The latest decrease was within the last {{ . | first | value }} min.{{ end }}
+              {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}
+              {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[30m:15s]))) / 60)
+              or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`
+              (print "quorumwatch_leader_epoch_regressions_total" $cluster) $cluster | query | sortByLabel "member" }}
+              {{ with .Labels.member }}The epoch of {{ . }} has decreased since the daemon started.
+              {{- else }}The latest decrease was within the last {{ .Value }} min.{{ end }}{{ end }}
             first_step: >-
               Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of
               the data that later writes are missing.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
-        # Clusters of one or two voters tolerate no failure by design. This alert is for clusters that normally tolerate at least one,
-        # including a Consul datacenter whose dead server was removed by autopilot.
         - alert: QuorumwatchQuorumAtRisk
           expr: >-
-            quorumwatch_quorum_failures_tolerated == 0 and (quorumwatch_quorum_members > 2 or quorumwatch_quorum_expected_members > 2)
-            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
-          for: 5m
+            max without (code) (quorumwatch_problem{code="quorum_at_risk"}
+            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: Cluster will lose quorum if one more voter fails.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: for more than 5 minutes, the cluster has
-              been unable to tolerate another voter failure.
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "count by (member) (quorumwatch_replication_link_up{system=%q,target=%q,scope=%q} == 0 unless on (system, target, member)
-              quorumwatch_member_up == 0)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Not replicating:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -1934,87 +1660,54 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different
               leaders for the latest epoch.
-              {{- with printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=%q} == 1)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Members that claim leadership:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{- range printf "quorumwatch_leader_dissent_info{%s} or topk(5, quorumwatch_leader_claim{%[1]s} == 1)"
+              (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance)
+              | query | sortByLabel "member" }} {{ or .Labels.reason (print .Labels.member " claims leadership.") }}{{ end }}
+            first_step: >-
+              Compare the configuration and the log of the dissenting member with those of the others.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
-        # Fires if CKQUORUM fails on every reachable Sentinel, or if all are in TILT mode, which ends by itself after 30 s.
-        # QuorumwatchQuorumLost covers a lost majority, so that one fault causes one page.
         - alert: QuorumwatchNoFailOver
-          expr: >-
-            (max without (member) (quorumwatch_sentinel_quorum_reachable) == 0
-            or min without (member) (quorumwatch_sentinel_tilt) == 1)
-            unless on (system, target) quorumwatch_quorum_failures_tolerated < 0
-          for: 1m
+          expr: max without (code) (quorumwatch_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Redis Sentinel cannot perform a failover.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no Sentinel can reach enough other Sentinels, or all are in TILT mode. The primary
-              may be healthy, but it will not be replaced if it fails.
-              {{- with printf "count by (member) (quorumwatch_sentinel_quorum_reachable{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Sentinels that cannot reach a quorum:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "count by (member) (quorumwatch_sentinel_tilt{system=%q,target=%q} == 1)"
-              $labels.system $labels.target | query | sortByLabel "member" }} In TILT mode:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their port to the others.
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
-        # No `for`, because writes are already being rejected.
         - alert: QuorumwatchAlarmActive
-          expr: max without (member) (quorumwatch_alarm_active) == 1
+          expr: max without (code) (quorumwatch_problem{code=~"alarm_active|shard_alarm_active"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the {{ $labels.alarm }} alarm is active
-              {{- with printf "count by (member) (quorumwatch_alarm_active{system=%q,target=%q,alarm=%q,member!=''} == 1)"
-              $labels.system $labels.target $labels.alarm | query | sortByLabel "member" }} on
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}{{ end }}.
-              {{ if eq $labels.alarm "NOSPACE" }}The database has reached its quota, and writes fail until the alarm is disarmed.
-              {{- else if eq $labels.alarm "CORRUPT" }}Members hold different data, and writes fail until the alarm is disarmed.
-              {{- else if eq $labels.system "rabbitmq" }}A node has reached its {{ $labels.alarm }} limit, so all publishers are blocked.
-              {{- else if eq $labels.alarm "stream_full" }}A stream has reached its limit and rejects new messages.
-              {{- else if eq $labels.alarm "flood_stage" }}A disk has exceeded the flood-stage watermark, so its indices reject writes.
-              {{- else if eq $labels.alarm "read_only" }}The cluster was set to read-only and rejects writes.
-              {{- else }}A server has reached its {{ $labels.alarm }} limit and rejects writes.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ if eq $labels.alarm "NOSPACE" }}Compact the database, defragment one member at a time with the leader last, and disarm the alarm.
-              {{- else if eq $labels.alarm "CORRUPT" }}Compare the members with `etcdctl endpoint hashkv`, and save a snapshot from a member that matches
-              the majority.
-              {{- else if eq $labels.system "rabbitmq" }}{{ if eq $labels.alarm "disk" }}Free disk space on the node, or start{{ else }}Start{{ end }}
-              consumers for the largest queues.
-              {{- else if eq $labels.alarm "flood_stage" }}Add disk space to the node, or delete indices that are no longer needed.
-              {{- else if eq $labels.alarm "read_only" }}Find out why the cluster was set to read-only before you remove the setting.
-              {{- else }}Start the consumers of the largest streams, or raise the limit. Purging a stream deletes its messages.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
-        # Slots count as unserved once their master is suspected (PFAIL). A replica takes over within seconds, and retries after 1 minute.
         - alert: QuorumwatchSlotsUnserved
-          expr: >-
-            quorumwatch_slots_unserved > 0
-            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
-            and on (system, target) quorumwatch_service_checked{operation="write"})
-          for: 30s
+          expr: max without (code) (quorumwatch_problem{code="slots_unserved"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Redis Cluster hash slots have no master.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} of 16384 hash slots have no live master. Their keys cannot be read or
-              written.
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+              This affects {{ .Value }} of 16384 slots.{{ end }}
             first_step: >-
-              Start the nodes that are down, with their existing data. Force a replica to take over only if its master is permanently gone.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
         # 10 minutes leave time to restart a node, or to add the replica of a new shard.
@@ -2029,10 +1722,8 @@ spec:
             summary: A Redis Cluster shard has no replica.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the shard with slots {{ $labels.scope }} has no live replica and cannot fail over.
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
+              $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
         # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
@@ -2040,7 +1731,7 @@ spec:
           expr: >-
             max without (member) (quorumwatch_gossip_disputed_members) > 0
             unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
-            unless on (system, target) (ALERTS{alertname="QuorumwatchViewsDiffer"} and on () quorumwatch_causes_explain)
+            unless on (system, target) (quorumwatch_members_unseen > 0 and on () quorumwatch_causes_explain)
           for: 2m
           labels: {severity: warning}
           annotations:
@@ -2048,12 +1739,9 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are alive according to one server but not another. Their
               services may not be discoverable, and their locks are lost.
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{system=%q,target=%q,what='gossip_disputed_members'})"
-              $labels.system $labels.target | query | sortByLabel "member" }}{{ if lt $i 3 }} {{ .Labels.member }} has lost {{ .Labels.reason }}.{{ end }}
-              {{- else }}
-              {{- with printf "count by (member) (quorumwatch_gossip_disputed_members{system=%q,target=%q} > 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Reported by
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}{{ end }}
+              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on () quorumwatch_gossip_disputed_members{%[1]s} > 0)"
+              (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
+              {{ .Labels.member }} {{ with .Labels.reason }}has lost {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
         # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
@@ -2078,28 +1766,22 @@ spec:
               Do not delete the lock.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
-        # Locks usually have a TTL of 15 to 30 s, so after 1 minute every holder has lost its lock.
         - alert: QuorumwatchLocksUnavailable
-          expr: >-
-            count without (scope, reason) (quorumwatch_lock_unreadable{reason=~"timeout|unavailable"})
-            unless ignoring (scope) quorumwatch_lock_in_use
-            unless ignoring (scope) (quorumwatch_leader_absent_seconds > 0 or quorumwatch_quorum_failures_tolerated < 0)
-            unless quorumwatch_slots_unserved > 0
-          for: 1m
+          expr: max without (code) (quorumwatch_problem{code="locks_unavailable"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Lock reads are failing or timing out.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no lock has been readable for more than 1 minute because of timeouts or server
-              errors. Holders probably cannot renew their locks.{{ if eq $labels.system "kubernetes" }} Check the API servers' etcd.{{ end }}
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='target_incomplete',part='locks'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='locks_unavailable',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if eq $labels.system "kubernetes" }}Check the health of etcd, and the network and certificates between it and the API servers.
-              {{- else }}Read a lock with the system's own client, and check the load on the servers.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='locks_unavailable',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
         # Only a warning, because a wrong name looks the same as an application that is down.
@@ -2140,13 +1822,10 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
               failed in the last 15 minutes.
-              {{- with printf "quorumwatch_lock_canary_failures_total{system=%q,target=%q}" $labels.system $labels.target
-              | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-              The latest failure was within the last {{ . | first | value }} min.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
+              {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
+              or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
+              | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0f min." .Value) }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -2209,27 +1888,18 @@ spec:
               queue's purpose under `consumers`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
-        # 2 minutes is longer than a broker restart. A quorum queue or stream without a leader raises QuorumwatchNoLeader instead.
         - alert: QuorumwatchQueueUnavailable
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_consumer_status{status="leaderless", system!="kafka"}) == 1
-            unless on (system, target, topic) label_replace(quorumwatch_leader_absent_seconds{scope!=""} > 0, "topic", "$1", "scope", "(.*)")
-          for: 2m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="queue_unavailable"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Queue, consumer or mirror is down.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} cannot deliver
-              messages{{ with $labels.consumer_group }} to {{ . }}{{ end }}, because a queue process, server or link is down.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='members_down'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} Nodes that are down: {{ . | first | label "reason" }}.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Start the node or server that hosts {{ $labels.topic }}, or restore its link. Do not delete and recreate it, because that loses
-              its messages or its position.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
         # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
@@ -2304,25 +1974,16 @@ spec:
       rules:
         - alert: QuorumwatchReplicationLinkDown
           expr: >-
-            min without (instance, node, pod) (quorumwatch_replication_link_up
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 0
-          for: 1m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="link_down"}
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: Replication link from a replica to its leader is down.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} has received nothing
-              from its leader for more than 1 minute.
-              {{- $leaders := printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=%q,member!=%q} == 1)"
-              $labels.system $labels.target $labels.scope $labels.member | query }}
-              {{- if eq (len $leaders) 1 }} The current leader is {{ $leaders | first | label "member" }}.{{ end }}
-              {{- with printf "quorumwatch_replication_furthest_ahead{system=%q,target=%q,scope=%q} == 1" $labels.system $labels.target
-              $labels.scope | query }} No leader is reachable. No replica has applied more than
-              {{ . | sortByLabel "member" | first | label "member" }}.{{ end }}
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_up',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Its probes fail: {{ . | first | label "reason" }}.{{ end }}
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='mysql_replication_stopped',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Replication is stopped: {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
+              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}{{ end }}
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
@@ -2342,10 +2003,9 @@ spec:
             summary: Replication lag exceeds the warning threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-              {{ $member := printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member -}}
-              {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
-              {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
-              {{ $value | humanizeDuration }} behind its leader.
+              {{ range printf "sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1)"
+              (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
+              {{ if .Labels.member }}unreachable, and is{{ else }}at least{{ end }} {{ end }}{{ $value | humanizeDuration }} behind its leader.
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
@@ -2362,101 +2022,55 @@ spec:
             summary: Replication lag exceeds the critical threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-              {{ $member := printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member -}}
-              {{ if printf "max(quorumwatch_member_up{%s}) == 0" $member | query }}unreachable, and is {{ end -}}
-              {{ if printf "quorumwatch_replication_lag_is_lower_bound{%s,scope=%q} == 1" $member $labels.scope | query }}at least {{ end -}}
-              {{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
+              {{ range printf "sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1)"
+              (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
+              {{ if .Labels.member }}unreachable, and is{{ else }}at least{{ end }} {{ end }}{{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
             first_step: >-
               Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
               and do not fail over to it.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
-        # Keeps firing for 15 minutes after the split brain, by design: ending the split discards these writes, often within seconds.
+        # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
         - alert: QuorumwatchDivergedWrites
-          expr: max without (instance, node, pod) (quorumwatch_split_brain_diverged_bytes) > 0
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="diverged_writes"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Writes reached only one side of a split brain.
             description: >-
-              {{ $target := printf "system=%q,target=%q" $labels.system $labels.target -}}
-              {{ $cluster := printf "%s,scope=%q" $target $labels.scope -}}
-              {{ $order := printf "max by (member) (quorumwatch_split_brain_leader_order{%s})" $cluster -}}
-              {{ $side := printf "count by (member) (quorumwatch_split_brain_side_info{%s" $cluster -}}
-              {{ $former := printf "%s,state=~'save|rejoined'})" $side | query -}}
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value | humanize1024 }}B were written
-              {{ if eq (len $former) 1 }}only to {{ $former | first | label "member" }}, which is no longer a leader.
-              {{- range printf "%s,state=~'keep|kept'})" $side | query }} {{ .Labels.member }} does not have them.{{ end }}
-              {{- else }}only to the older of two leaders, so clients of the new leader do not see them.
-              {{- range $one := printf "sort(%s > 0)" $order | query }} The {{ if eq .Value 1.0 }}old{{ else }}new{{ end }} leader is {{ .Labels.member }}
-              {{- with printf "quorumwatch_member_up{%s,member=%q,host!='',host!=%q}" $target $one.Labels.member (stripPort $one.Labels.member)
-              | query }} on {{ . | first | label "host" }}{{ end }}.
-              {{- else }}{{ with query $order | sortByLabel "member" }} The leaders were
-              {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ end }}.{{ end }}{{ end }}{{ end }}
-              {{- with printf "floor((time() - min(ALERTS_FOR_STATE{alertname='QuorumwatchDivergedWrites',system=%q,target=%q,scope=%q})) / 60) > 0"
-              $labels.system $labels.target $labels.scope | query }} This was detected {{ . | first | value }} min ago.{{ end }}
-              A member discards such writes when it becomes a replica.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='diverged_writes',system=%q,target=%q,scope=%q})"
+              $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}
+              They amount to {{ .Value | humanize }}B.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ $sides := printf "quorumwatch_split_brain_side_info{system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope -}}
-              {{ $keep := printf "count by (member, reason) (%s,state='keep'})" $sides | query -}}
-              {{ $other := printf "count by (member, state) (%s,state=~'stop|save'})" $sides | query -}}
-              {{ $rejoined := printf "%s,state='rejoined'}" $sides | query | sortByLabel "member" -}}
-              {{ $unreachable := printf "%s,state='unreachable'}" $sides | query | sortByLabel "member" -}}
-              {{ if and (eq (len $keep) 1) (eq (len $other) 1) }}Keep {{ $keep | first | label "member" }}
-              {{- if eq ($other | first | label "state") "stop" }}, which {{ $keep | first | label "reason" }}.
-              Stop writes to {{ $other | first | label "member" }} and copy its data before you repair the network.
-              {{- else }}. Copy the data of {{ $other | first | label "member" }} before it becomes a replica.{{ end }}
-              {{- else if $rejoined }}{{ $rejoined | first | label "member" }} has rejoined the cluster, so no server needs a repair.
-              The discarded writes remain only in a copy, if one was made.
-              {{- else if $unreachable }}Find out whether {{ $unreachable | first | label "member" }} is running and serving clients.
-              Until then, leave the other side in service and do not repair the network.
-              {{- else }}The evidence does not show which side to keep, so you must choose. Compare the sides in the runbook before you stop
-              either side or repair the network.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='diverged_writes',system=%q,target=%q,scope=%q})"
+              $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
-        # PostgreSQL commits with synchronous_commit=local never wait, however few standbys there are.
         - alert: QuorumwatchCommitsHang
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_postgres_commits_hanging or quorumwatch_mysql_commits_hanging
-            or quorumwatch_commits_hanging) > 0
-            unless on (system, target) (ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""}
-            and on (system, target) quorumwatch_service_checked{operation="write"})
-          for: 30s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="commits_hang"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Commits on the database primary are hanging.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ if eq $labels.system "mysql" "postgres" }}{{ $value }} commit(s){{ else }}writes{{ end }} on {{ $labels.member }} are waiting for
-              {{ if eq $labels.system "mysql" }}a semi-synchronous replica, or for the binary log's disk.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='mysql_commits_hanging',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Reason: {{ . | first | label "reason" }}.{{ end }}
-              {{- else if eq $labels.system "postgres" }}synchronous standbys that are missing or not responding.
-              {{- else }}a majority of the voters, because too few members that hold data are replicating.{{ end }}
-              {{- with printf "count by (member) (quorumwatch_replication_link_up{system=%q,target=%q,scope=%q} == 0)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Not replicating:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
-              {{- with printf "max by (member, host) (quorumwatch_member_up{system=%q,target=%q}) == 0" $labels.system $labels.target
-              | query | sortByLabel "member" }} No response from {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q})"
+              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if eq $labels.system "postgres" }}Start or reconnect the synchronous standby, which completes the waiting commits. Do not turn off synchronous
-              replication without the data's owner.
-              {{- else if eq $labels.system "mysql" }}Check the semi-synchronous replicas, and the free disk space on {{ $labels.member }}. Do not
-              delete binary logs that
-              a replica still needs.
-              {{- else }}Bring back the members that are not replicating, or end a backup that locks them.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q})"
+              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
         - alert: QuorumwatchSemiSyncFallback
           expr: >-
-            min without (instance, node, pod) (quorumwatch_mysql_semi_sync_active) == 0
+            min without (instance, node, pod) (quorumwatch_mysql_semi_sync_active
+            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 0
             unless on (system, target, member) quorumwatch_leader_claim == 0
           for: 5m
           labels: {severity: warning}
@@ -2492,19 +2106,22 @@ spec:
               $labels.system $labels.target | query | sortByLabel "member" }} Affected members:
               {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-        # An inactive slot retains WAL until the disk is full. 10 GiB is more than accumulates during a restart.
+        # A slot retains WAL until the disk is full, so the size is never folded. 10 GiB is more than accumulates during a restart.
         - alert: QuorumwatchSlotHoldsLog
           expr: >-
-            max without (instance, node, pod) (quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
+            max without (instance, node, pod) ((quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
             or (quorumwatch_postgres_slot_retained_bytes > 10737418240 unless quorumwatch_threshold_slot_retained_bytes))
             and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
+            or quorumwatch_postgres_slot_retained_bytes and quorumwatch_postgres_slot_stalled_seconds > 60
+            unless quorumwatch_threshold_slot_retained_bytes
+            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""})
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: Inactive PostgreSQL replication slot is retaining WAL.
+            summary: PostgreSQL replication slot is not advancing and retains WAL.
             description: >-
-              postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is inactive and retains
-              {{ $value | humanize1024 }}B of WAL.
+              postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
+              {{ $value | humanize }}B of WAL.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -2532,10 +2149,10 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
               ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
             effects: >-
-              {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
-              {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
-              $labels.instance .Labels.host | query | sortByLabel "target" -}}
-              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
+              {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
+              and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
+              $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
+              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
         # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
         - alert: QuorumwatchHeavyPacketLoss
@@ -2550,10 +2167,10 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} were lost
               ({{ $labels.method }}, at least 100 packets in the last minute).
             effects: >-
-              {{ range printf "quorumwatch_member_up{instance=%q,system=%q,target=%q,member=%q}" $labels.instance $labels.system $labels.target $labels.member | query }}
-              {{- range printf "sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!='planned',instance=%q}[15m])) >= 1 and on (system, target) quorumwatch_cause_info{cause='bad_path',host=%q}"
-              $labels.instance .Labels.host | query | sortByLabel "target" -}}
-              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}{{ end }}
+              {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
+              and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
+              $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
+              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
             first_step: >-
               Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
               unless clients or other members are affected too.
@@ -2572,6 +2189,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the election timeout was only {{ $value | printf "%.1f" }} times the
               recommended minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
+              {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
+              $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: >-
@@ -2585,6 +2204,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the 99th percentile round-trip time to {{ $labels.member }} was
               longer than the heartbeat interval.
+              {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
+              $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
         # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
         - alert: QuorumwatchRoundTripSlow
@@ -2603,6 +2224,7 @@ spec:
         - alert: QuorumwatchMethodDegraded
           expr: >-
             quorumwatch_rtt_method_degraded == 1
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}
             unless on (instance, system, target, member) (quorumwatch_mesh_reflector_up == 0 and on (instance) quorumwatch_causes_explain)
           for: 15m
           labels: {severity: info}
@@ -2613,13 +2235,13 @@ spec:
               is available. The log shows which setting would enable a better one.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
         # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
-        # The third ends the alert soon after a repair. A peer is an address, so any reported link fault folds it.
+        # The third ends the alert soon after a repair. A peer is an address, so any reported link fault or dead host folds it.
         - alert: QuorumwatchTcpRetransmits
           expr: >-
             rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
             and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
             and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
-            unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault"}
+            unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable"}
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -2641,124 +2263,75 @@ spec:
   groups:
     - name: quorumwatch-service
       rules:
-        # The seconds without a successful write check, in a cluster that regains its leader or its quorum only for moments. Each of those
-        # moments restarts the wait of the other alerts, and the check rarely gets a chance to fail.
+        # No shipped rule reads this series. It stays for users' rules and dashboards.
         - record: quorumwatch:writes:interrupted
           expr: >-
             60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
+            and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
             unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
-            and on (instance, system, target) (resets(quorumwatch_leader_absent_seconds{scope=""}[2m]) > 1
-            or changes(quorumwatch_quorum_failures_tolerated{scope="", system!="redis"}[2m]) > 2
-            and min_over_time(quorumwatch_quorum_failures_tolerated{scope=""}[2m]) < 0)
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="visibility"}
 
-        # No `for`, because the limit includes the wait. The conditions after `unless` raise pages of their own. Some of those wait
-        # longer than a failed write check needs, so with the check this alert fires instead of them, unless they were first. The last clause
-        # keeps the page while a restarted daemon counts up to the limit again, and until QuorumwatchNoLeader takes over.
         - alert: QuorumwatchWritesFailing
-          expr: >-
-            max without (instance, node, pod) (
-            quorumwatch_service_outage_seconds{operation="write"} > quorumwatch_service_outage_limit_seconds
-            unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
-            or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
-            or quorumwatch_kafka_partitions_under_min_isr > 0 or quorumwatch_alarm_active == 1
-            or (quorumwatch_quorum_failures_tolerated{scope="", system!="redis"} < 0 or quorumwatch_mysql_primary_components == 0
-            or quorumwatch_slots_unserved > 0 or quorumwatch_commits_hanging > 0 or quorumwatch_postgres_commits_hanging > 0
-            or quorumwatch_mysql_commits_hanging > 0) unless on (instance, system, target) quorumwatch_service_checked{operation="write"})
-            unless on (system, target) (ALERTS{alertname=~"Quorumwatch(TargetDown|NoMajority|SlotsUnserved|CommitsHang)", alertstate="firing"}
-            or ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", system!="redis"})
-            or quorumwatch:writes:interrupted unless on (system, target) (
-            (ALERTS{alertname="QuorumwatchQuorumLost", alertstate="firing", scope="", system!="redis"}
-            or ALERTS{alertname="QuorumwatchNoLeader", alertstate="firing", scope=""})
-            unless on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
-            or (quorumwatch_service_outage_seconds{operation="write"} or last_over_time(quorumwatch_service_outage_seconds{operation="write"}[3m])
-            and on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0 <= quorumwatch_leader_absent_limit_seconds))
-            and on (system, target) ALERTS{alertname="QuorumwatchWritesFailing", alertstate="firing", member=""})
-          keep_firing_for: 20s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="writes_failing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Writes to the cluster fail.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: writes have been failing for at least {{ $value | humanizeDuration }}.
-              {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='write'}))"
-              $labels.system $labels.target | query | sortByLabel "member" }} {{ with .Labels.member }}{{ . }}: {{ end }}{{ .Labels.reason }}.{{ end }}
-              {{- if printf "quorumwatch:writes:interrupted{system=%q,target=%q}" $labels.system $labels.target | query }}
-              The cluster keeps losing its leader or its quorum.{{ end }}
-              {{- with printf "{__name__=~'quorumwatch_(postgres_|mysql_)?commits_hanging',system=%q,target=%q} > 0" $labels.system $labels.target
-              | query }} Commits are waiting for replicas{{ if eq $labels.system "mysql" }} or for the binary log{{ end }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              Check the log, the free disk space and the limits of the failing member. Never delete a WAL or transaction log manually, and
-              stop the old primary before any failover.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
-        # Also for a check that fails anew twice in every 2 minutes. QuorumwatchMemberUnanswered reports a member whose probes do that too.
         - alert: QuorumwatchWritesFailing
           expr: >-
-            min without (instance, node, pod) ((quorumwatch_service_up{operation="write"} == 0
-            or changes(quorumwatch_service_up{operation="write"}[2m]) > 2
-            unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2)
-            unless on (instance, system, target) (quorumwatch_service_outage_seconds{operation="write"}
-            or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
-            or quorumwatch_alarm_active == 1)
-            unless on (instance, system, target, member) (quorumwatch_member_serving == 0 or quorumwatch:folded:warning{kind="redundancy"}))
-          for: 5m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="member_writes_failing"}
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: A member cannot write, but other members serve the clients.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been unable to write, constantly or repeatedly, for more than 5 minutes
-              {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='write'}"
-              $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
-        # An outage of both operations is one page.
         - alert: QuorumwatchReadsFailing
-          expr: >-
-            max without (instance, node, pod) (
-            quorumwatch_service_outage_seconds{operation="read"} > quorumwatch_service_outage_limit_seconds
-            unless on (instance, system, target) (quorumwatch_leader_absent_seconds{scope=""} > 0
-            or quorumwatch_quorum_failures_tolerated{scope=""} < 0 or quorumwatch_mysql_primary_components == 0
-            or quorumwatch_slots_unserved > 0 or quorumwatch_shards_leaderless > 0 or quorumwatch_kafka_partitions_leaderless > 0
-            or quorumwatch_alarm_active{alarm="CORRUPT"} == 1 or quorumwatch_service_outage_seconds{operation="write"})
-            or quorumwatch_service_outage_seconds{operation="read"}
-            and on (system, target) ALERTS{alertname="QuorumwatchReadsFailing", alertstate="firing", member=""})
-          keep_firing_for: 20s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="reads_failing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: The cluster responds, but reads fail.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: reads have been failing for at least {{ $value | humanizeDuration }}.
-              {{- range printf "topk(3, count by (member, reason) (quorumwatch_service_failure_info{system=%q,target=%q,operation='read'}))"
-              $labels.system $labels.target | query | sortByLabel "member" }} {{ .Labels.member }}: {{ .Labels.reason }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              Check the log of the failing member and its connections to the others. Do not restart a server that is loading its data.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
-        # A member that has lost its leader is already reported as that.
         - alert: QuorumwatchReadsFailing
           expr: >-
-            min without (instance, node, pod) ((quorumwatch_service_up{operation="read"} == 0
-            or changes(quorumwatch_service_up{operation="read"}[2m]) > 2
-            unless on (instance, system, target, member) changes(quorumwatch_member_up[2m]) > 2)
-            unless on (instance, system, target) (quorumwatch_service_outage_seconds
-            or quorumwatch_leader_absent_seconds{scope=""} > 0 or quorumwatch_quorum_failures_tolerated{scope=""} < 0
-            or quorumwatch_slots_unserved > 0)
-            unless on (instance, system, target, member) (quorumwatch_member_serving == 0 or quorumwatch_replication_link_up == 0
-            or quorumwatch_service_up{operation="write"} == 0 or quorumwatch:folded:warning{kind="redundancy"}))
-          for: 5m
+            max without (code, instance, node, pod) (quorumwatch_problem{code="member_reads_failing"}
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
+          for: 30s
           labels: {severity: warning}
           annotations:
             summary: A member cannot serve reads, but other members can.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: reads through {{ $labels.member }} have been failing, constantly or repeatedly, for more than 5 minutes
-              {{- with printf "quorumwatch_service_failure_info{system=%q,target=%q,member=%q,operation='read'}"
-              $labels.system $labels.target $labels.member | query }}: {{ . | first | label "reason" }}{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -2775,11 +2348,10 @@ spec:
             summary: The cluster serves reads or writes slowly.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: for 4 minutes, at least a third of the checks have taken longer than 400 ms.
-              {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67,
-              quorumwatch_service_duration_seconds{system=%q,target=%q}[2m])) > 0.4)` $labels.system $labels.target | query | sortByLabel "member" }}
-              A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.{{ end }}
-              {{- with printf "count by (member) (quorumwatch_leader_claim{system=%q,target=%q,scope=''} == 1)" $labels.system $labels.target | query }}
-              {{- if eq (len .) 1 }} The leader is {{ . | first | label "member" }}.{{ end }}{{ end }}
+              {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67, quorumwatch_service_duration_seconds{%s}[2m])) > 0.4)
+              or count by (member) (quorumwatch_leader_claim{%[1]s,scope=""} == 1)` (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
+              {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.
+              {{- else }}The leader is {{ .Labels.member }}.{{ end }}{{ end }}
               Check the members' disk latency and CPU, and the network between them.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
@@ -2820,36 +2392,30 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
         - alert: QuorumwatchClusterReset
-          expr: max without (instance, node, pod) (quorumwatch_cluster_reset) == 1
-          for: 10s
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="cluster_reset"}) == 2
           labels: {severity: critical}
           annotations:
             summary: The cluster has a new identity or has lost its log.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ if eq $labels.reason "identity" }}the members report a different cluster identity than before
-              {{- else }}the cluster's log is less than half as long as before{{ end }}. Unless the cluster was rebuilt or restored on purpose, its
-              data is missing.
-              {{- with printf "floor((time() - min(ALERTS_FOR_STATE{alertname='QuorumwatchClusterReset',system=%q,target=%q,scope=%q})) / 60) > 0"
-              $labels.system $labels.target $labels.scope | query }} This was detected {{ . | first | value }} min ago.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
+              $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.text }}
+              This was detected {{ .Value | humanizeDuration }} ago.{{ end }}
             first_step: >-
-              Unless the reset was intended, stop the applications that write to the cluster, and pause the jobs that overwrite or expire
-              backups. Copy the old data directories before you start a server on them.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
+              $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
-        # The signal needs three rounds, also after a restart of the daemon.
         - alert: QuorumwatchMemberDiverged
-          expr: max without (instance, node, pod) (quorumwatch_member_diverged) == 1
-          for: 1m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_diverged"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A member holds different data than its peers.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has applied the same log as its peers, but its revision differs
-              from theirs. Clients get different results depending on the member that they use.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='member_diverged',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Observed: {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check that the other members agree with each other and form a quorum without {{ $labels.member }}. Save a snapshot from one of
-              them before you remove any member.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
