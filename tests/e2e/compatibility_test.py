@@ -232,7 +232,7 @@ class SinceDiscovery(SinceRecordings):
         self.assertGreater(self.measured("quorumwatch_consumer_lag_seconds"), started - self.stored["saved_at"] + 5)
 
     def test_the_report_names_the_stored_cause(self):
-        self.assertRegex(self.history("report"), r"\*\*Cause:\*\* .*db-1")
+        self.assertIn("| Host db-1 is unreachable. |", self.history("report"))
 
 
 class SinceHistory(SinceDiscovery):
