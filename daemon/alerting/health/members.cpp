@@ -85,13 +85,13 @@ void find_quorums_at_risk(Survey& survey) {
     if (survey.select(metric::kQuorumMembers, "scope", scope, is_redundant).empty() &&
         survey.select(metric::kQuorumExpectedMembers, "scope", scope, is_redundant).empty())
       continue;
-    auto detached = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
-    std::erase_if(detached,
+    auto unlinked = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
+    std::erase_if(unlinked,
                   [&survey](const Sample* link) { return is_zero_for(survey, metric::kMemberUp, link); });
     survey.add(
         "quorum_at_risk", sample,
         fmt::format("{}; one more failure loses quorum.{}{}", describe_voters(survey.leadership(scope)),
-                    survey.unreachable(), sentence("Not replicating:", detached)));
+                    survey.unreachable(), sentence("Not replicating:", unlinked)));
   }
 }
 

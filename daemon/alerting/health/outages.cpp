@@ -160,11 +160,11 @@ void find_hanging_commits(Survey& survey) {
   for (const auto& [name, step] : kSteps) {
     for (const auto* sample : survey.select(name, is_positive)) {
       const auto member = label(sample, "member");
-      const auto detached =
+      const auto unlinked =
           survey.select(metric::kReplicationLinkUp, "scope", label(sample, "scope"), is_zero);
       const auto text =
           fmt::format("on {}, {}{}{}{}", member, fault_text(sample), survey.reason("Reason:", name, member),
-                      sentence("Not replicating:", detached), survey.unreachable());
+                      sentence("Not replicating:", unlinked), survey.unreachable());
       within_failover(survey, survey.add("commits_hang", sample, text)).first_step = step;
     }
   }
