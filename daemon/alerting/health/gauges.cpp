@@ -24,7 +24,8 @@ constexpr MetricFamily kProblemFamily{
     .type = MetricType::gauge,
     .help =
         "2 while the problem is reported, and 1 while it is too recent or another alert covers it. It has "
-        "the labels of its alert, so a cause has no system or target.",
+        "the labels of its alert, so a cause has no system or target. A configured label named code becomes "
+        "exported_code.",
     .labels =
         "code backend consumer_group name status topic scope member operation alarm kind reason part cause "
         "host peer"};
@@ -81,6 +82,7 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       const bool is_reported = problem.stage == Stage::reported;
       if (!is_reported && problem.presence == Presence::recovered) continue;
       auto of_problem = problem.labels;
+      if (const auto own = problem.labels.get("code"); !own.empty()) of_problem.set("exported_code", own);
       of_problem.set("code", problem.code->name);
       if (!problem.code->alert.empty()) {
         add(kProblemFamily, of_problem, is_reported ? 2 : 1);

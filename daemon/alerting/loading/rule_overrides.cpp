@@ -13,6 +13,7 @@
 #include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw {
 namespace {
@@ -92,6 +93,26 @@ rules::RulePtr with_override(const rules::Rule& rule, const config::RuleOverride
   return out;
 }
 
+bool has_code_label(const config::TargetConfig& target) {
+  const auto has_it = [](const auto& labelled) { return !labelled.labels.get("code").empty(); };
+  const auto& tuning = target.common.tuning;
+  return tuning && (has_it(*tuning) || std::ranges::any_of(tuning->consumers, has_it));
+}
+
+/// The verdict's gauges rename a user's label `code`, by which Alertmanager may route.
+void restore_code_label(rules::RuleGroup& group) {
+  for (auto& rule : group.rules) {
+    if (rules::codes_of(*rule).empty()) continue;
+    auto restored = std::make_shared<rules::Rule>(*rule);
+    set_expression(
+        *restored,
+        fmt::format(
+            R"*(max without (exported_code) (label_replace({}, "code", "$1", "exported_code", "(.+)")))*",
+            rule->text));
+    rule = std::move(restored);
+  }
+}
+
 std::vector<config::Problem> check_overrides(const config::Config& config,
                                              const std::vector<rules::RuleGroup>& groups) {
   const auto names = alert_names(groups);
@@ -121,7 +142,9 @@ std::vector<config::Problem> check_overrides(const config::Config& config,
 std::vector<config::Problem> apply_overrides(const config::Config& config,
                                              std::vector<rules::RuleGroup>& groups) {
   const auto& overrides = config.rules.overrides;
-  if (overrides.empty()) return {};
+  const bool uses_code = std::ranges::any_of(config.targets, has_code_label) ||
+                         std::ranges::any_of(config.templates, has_code_label);
+  if (overrides.empty() && !uses_code) return {};
   auto problems = check_overrides(config, groups);
   const auto names = alert_names(groups);
   std::vector<rules::RuleGroup> kept;
@@ -140,6 +163,7 @@ std::vector<config::Problem> apply_overrides(const config::Config& config,
         add_or_merge(group.rules, with_override(*rule, found->second));
       }
     }
+    if (uses_code) restore_code_label(group);
     // A reload replaces only the groups whose fingerprint changed.
     group.fingerprint = rules::fingerprint_of(group);
     if (before.empty() || !group.rules.empty()) kept.push_back(std::move(group));
