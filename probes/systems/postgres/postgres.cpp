@@ -135,6 +135,7 @@ class PostgresProbe final : public Probe {
     PostgresUnsupported unsupported = {};
     PostgresWrites writes = {};
     std::shared_ptr<PostgresRenewal> renewal = nullptr;
+    bool has_subscriptions = true;
 
     void renew() {
       if (renewal && std::exchange(renewal->is_due, false)) connection.take_session(renewal->connection);
@@ -206,7 +207,7 @@ class PostgresProbe final : public Probe {
   Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
     const SteadyTime since = context_.clock.steady();
     const PostgresStatements statements = [&member, second_look](int version) {
-      return member.unsupported.filter(postgres::statements(version, second_look));
+      return member.unsupported.filter(postgres::statements(version, second_look, member.has_subscriptions));
     };
     member.renew();
     auto exchange = co_await member.connection.exchange(statements, deadline);
@@ -214,6 +215,7 @@ class PostgresProbe final : public Probe {
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
     if (said) said->writes = member.writes.observe(*said, write_check_.uses(member.name));
     if (said) member.started = said->started;
+    if (said && !second_look) member.has_subscriptions = said->activity.has_subscriptions;
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
                               .asked = said ? said->asked : RequestTimes{since, context_.clock.steady()},

@@ -192,7 +192,8 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .write_checks = row.number(Column::write_checks).value_or(0),
                    .cluster_name = row.name(Column::cluster_name),
                    .connections_exhausted = row.flag(Column::connections_exhausted),
-                   .stopped_subscriptions = sanitize(row.text(Column::stopped_subscriptions).value_or(""))};
+                   .stopped_subscriptions = sanitize(row.text(Column::stopped_subscriptions).value_or("")),
+                   .has_subscriptions = row.flag(Column::has_subscriptions)};
 }
 
 struct PartReader {

@@ -69,6 +69,7 @@ struct PostgresActivity {
   std::string cluster_name = {};
   bool connections_exhausted = false;      ///< only reserved connections are left
   std::string stopped_subscriptions = {};  ///< the names of those that are enabled and receive nothing
+  bool has_subscriptions = true;           ///< also true if that is unknown
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.

@@ -75,8 +75,8 @@ constexpr std::string_view kSlots =
 // A procedure commits many times in one statement, and a transaction may be much older than its commit.
 constexpr std::string_view kCommits =
     "SELECT pid, (extract(epoch FROM greatest(query_start, xact_start)) * 1000000)::bigint"
-    " FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND current_setting('synchronous_standby_names') <> "
-    "''"
+    " FROM pg_stat_get_activity(NULL)"
+    " WHERE wait_event = 'SyncRep' AND current_setting('synchronous_standby_names') <> ''"
     " ORDER BY 2 LIMIT {}";
 
 // Wait events changed their case in versions 13 and 17. The server stops assigning IDs at a fixed distance
@@ -103,7 +103,8 @@ constexpr std::string_view kActivity =
     "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'), {subscriptions},"
     " (count(*) FILTER (WHERE backend_type = 'client backend') >= current_setting('max_connections')::int"
     "  - current_setting('superuser_reserved_connections')::int"
-    "  - coalesce(current_setting('reserved_connections', true)::int, 0))::int"
+    "  - coalesce(current_setting('reserved_connections', true)::int, 0))::int,"
+    " EXISTS (SELECT FROM pg_subscription)::int"
     " FROM pg_stat_get_activity(NULL)";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =
@@ -127,7 +128,7 @@ constexpr std::string_view kDataWait =
 
 }  // namespace
 
-std::vector<std::string> statements(int server_version, bool is_confirmation) {
+std::vector<std::string> statements(int server_version, bool is_confirmation, bool has_subscriptions) {
   std::vector<std::string> out;
   for (const auto text : {kRole, kLog, kIdentity, kReceiver}) out.emplace_back(text);
   if (is_confirmation) return out;
@@ -139,7 +140,7 @@ std::vector<std::string> statements(int server_version, bool is_confirmation) {
   out.push_back(fmt::format(kCommits, kMaxRows));
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
-                            fmt::arg("subscriptions", kStoppedSubscriptions),
+                            fmt::arg("subscriptions", has_subscriptions ? kStoppedSubscriptions : "NULL"),
                             fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),

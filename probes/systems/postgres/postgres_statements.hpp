@@ -73,14 +73,16 @@ struct ActivityColumn {
     write_checks,
     cluster_name,
     stopped_subscriptions,
-    connections_exhausted
+    connections_exhausted,
+    has_subscriptions
   };
 };
 
 /// The limit on the rows that are read of senders and slots.
 inline constexpr std::size_t kMaxRows = 64;
 
-std::vector<std::string> statements(int server_version, bool is_confirmation);
+/// The query for the state of subscriptions is costly to plan, so it is omitted for a server that has none.
+std::vector<std::string> statements(int server_version, bool is_confirmation, bool has_subscriptions = true);
 
 /// Selects the position at which the oldest segment in pg_wal begins.
 std::string oldest_wal_statement();

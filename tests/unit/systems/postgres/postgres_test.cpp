@@ -29,6 +29,8 @@ TEST(PostgresStatements, AskEachVersionOnlyForWhatItHas) {
     // Of pg_stat_wal_receiver: 12 has received_lsn, 13 and later have written_lsn and flushed_lsn.
     EXPECT_FALSE(names("received_lsn") || names("written_lsn") || names("flushed_lsn"));
     EXPECT_FALSE(names("set_config")) << "what is set for a statement is set with it";
+    EXPECT_TRUE(names("pg_stat_subscription"));
+    EXPECT_FALSE(postgres::statements(version, false, false).back().contains("pg_stat_subscription"));
     const auto second = postgres::statements(version, true);
     EXPECT_EQ(second, std::vector(all.begin(), all.begin() + postgres::senders));
   }
