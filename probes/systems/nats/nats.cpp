@@ -454,6 +454,7 @@ class Nats final : public Probe {
           std::make_shared<NatsWriter>(client_ports_.at(member), client_tls_, login_, check_stream_));
     };
     co_await write_check_.run(WriteRoute::any_of(std::move(servers)), connect, into, deadline);
+    check_stream_->excuse_own_failure(into);
   }
 
   NatsServers servers_;

@@ -1,9 +1,13 @@
 #include "probes/systems/nats/nats_write_check.hpp"
 
+#include <algorithm>
 #include <array>
+#include <set>
+#include <utility>
 
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/random.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/starttls.hpp"
 #include "probes/common/service/write_check.hpp"
 
@@ -15,6 +19,28 @@ constexpr const char* kNatsStreamMissing =
     "manual";
 /// A server with `handshake_first: true` sends no greeting, and waits 2 s for the handshake.
 constexpr Nanoseconds kNatsGreetingWait = std::chrono::milliseconds(700);
+
+/// The sum of the last sequences of the replicated streams. Unknown if any stream has no responding leader.
+std::optional<std::uint64_t> count_stored_messages(std::span<const Answer<NatsState>> answers) {
+  std::set<std::string_view> responding;
+  for (const auto& answer : answers) responding.insert(answer.state.name);
+
+  std::uint64_t stored = 0;
+  for (const auto& answer : answers) {
+    for (const auto& stream : answer.state.jetstream.streams) {
+      const auto& group = stream.group;
+      if (!group) continue;
+      if (!responding.contains(group->leader)) return std::nullopt;
+      if (answer.state.leads(group) && !group->peers.empty()) stored += stream.last;
+    }
+  }
+  return stored;
+}
+
+bool leads_check_stream(const Answer<NatsState>& answer) {
+  const auto& stream = answer.state.check_stream;
+  return stream && answer.state.leads(stream->group);
+}
 
 }  // namespace
 
@@ -33,6 +59,10 @@ NatsWriteOptions read_nats_write_options(config::Fields& fields) {
 }
 
 void NatsCheckStream::observe(std::span<const Answer<NatsState>> answers, bool all_listed) {
+  const auto before = std::exchange(
+      stored_by_clients, all_listed && !answers.empty() ? count_stored_messages(answers) : std::nullopt);
+  fails_alone = before && stored_by_clients > before && std::ranges::none_of(answers, leads_check_stream);
+
   mistake = all_listed && !answers.empty() ? kNatsStreamMissing : "";
   for (const auto& answer : answers) {
     const auto& stream = answer.state.check_stream;
@@ -46,6 +76,20 @@ void NatsCheckStream::observe(std::span<const Answer<NatsState>> answers, bool a
                   ? "the check's stream has too few replicas to tolerate a stopped server: give it 3 replicas"
                   : "";
     if (!is_fragile) return;
+  }
+}
+
+void NatsCheckStream::excuse_own_failure(Facts& facts) const {
+  if (!fails_alone || facts.unanswered.empty()) return;
+  for (auto& result : facts.service) {
+    const bool has_failed =
+        result.outcome == ServiceOutcome::refused || result.outcome == ServiceOutcome::unavailable;
+    if (result.operation != Operation::write || result.reported || !has_failed) continue;
+    result.outcome = ServiceOutcome::skipped;
+    result.disk = DiskFault::none;
+    result.reason = "only the check's stream has no responding leader: " + result.reason;
+    facts.warnings.push_back(
+        gap(GapPart::write_check, GapReason::unavailable, "write_check: " + result.reason, result.member));
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -29,9 +30,14 @@ struct NatsCheckStream {
   /// Why a failed write is no evidence of an outage, with the fix; empty if it is.
   std::string mistake;
   bool has_responded = false;  ///< to this daemon; kept in bookmarks across a restart
+  /// Only this stream lacks a responding leader, and the monitored streams have stored new messages.
+  bool fails_alone = false;
+  std::optional<std::uint64_t> stored_by_clients;  ///< as of the last round
 
   /// `all_listed`: these answers include their streams.
   void observe(std::span<const Answer<NatsState>> answers, bool all_listed);
+  /// Turns a failed check into a gap if a failed server affects only this stream.
+  void excuse_own_failure(Facts& facts) const;
 };
 
 /// The write check's connection to one server's client port.

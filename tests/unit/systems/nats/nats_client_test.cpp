@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "probes/systems/nats/nats_write_check.hpp"
+
 namespace qw::wire {
 namespace {
 
@@ -40,6 +42,39 @@ TEST(NatsClient, AnotherStreamOnTheSubjectStoresNothing) {
       nats_operation("MSG i 1 58\r\n{\"error\":{\"description\":\"expected stream does not match\"}}\r\n")
           .kind,
       Kind::unsuitable_stream);
+}
+
+/// The outcome of a refused check after two rounds in which only the server "up" responds.
+ServiceOutcome nats_check_outcome(const std::string& check_leader, const std::string& idle_leader,
+                                  std::uint64_t new_messages) {
+  const auto led_by = [](const std::string& leader) {
+    NatsStream stream;
+    stream.group = NatsGroup{.id = "", .leader = leader, .peers = {{.name = "down"}}};
+    return stream;
+  };
+  probes::Answer<probes::NatsState> answer{};
+  answer.state.name = "up";
+  answer.state.jetstream.meta.emplace();
+  answer.state.jetstream.streams = {led_by("up"), led_by(idle_leader)};
+  answer.state.check_stream = led_by(check_leader);
+
+  probes::NatsCheckStream check;
+  check.observe({&answer, 1}, true);
+  answer.state.jetstream.streams.front().last += new_messages;
+  check.observe({&answer, 1}, true);
+
+  Facts facts;
+  facts.unanswered.push_back({"down", {}, Error(ErrorKind::rejected, "JetStream is disabled")});
+  facts.service.push_back({.member = "", .operation = Operation::write, .outcome = ServiceOutcome::refused});
+  check.excuse_own_failure(facts);
+  return facts.service.front().outcome;
+}
+
+TEST(NatsWriteCheck, AFailedServerThatLeadsOnlyTheChecksStreamIsNoOutage) {
+  EXPECT_EQ(nats_check_outcome("down", "up", 1), ServiceOutcome::skipped);
+  EXPECT_EQ(nats_check_outcome("down", "up", 0), ServiceOutcome::refused);
+  EXPECT_EQ(nats_check_outcome("down", "down", 1), ServiceOutcome::refused);
+  EXPECT_EQ(nats_check_outcome("up", "up", 1), ServiceOutcome::refused);
 }
 
 }  // namespace
