@@ -308,10 +308,12 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
   // Unlike the message, the name of the server's function is not translated.
   const bool is_of_role = said.contains("for role") || said.contains("InitializeSessionUserId");
   if (error.code() == kTooManyConnections && (is_of_role || said.contains("CheckMyDatabase"))) {
-    return {error.kind(),
-            fmt::format("{}: probe this target from fewer daemons, or raise the {}'s CONNECTION LIMIT",
-                        error.message(), is_of_role ? "role" : "database"),
-            kPostgresOwnLimit};
+    // errors-lint: allow: the new code distinguishes these limits from max_connections
+    return Error(error.kind(),
+                 fmt::format("{}: probe this target from fewer daemons, or raise the {}'s CONNECTION LIMIT",
+                             error.message(), is_of_role ? "role" : "database"),
+                 kPostgresOwnLimit)
+        .at(error.step());
   }
   if (error.code() == kTooManyConnections) {
     return error.reworded(
