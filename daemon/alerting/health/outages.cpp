@@ -14,6 +14,7 @@ namespace {
 constexpr double kConfirmation = 10;
 /// For a missing leader or quorum while the write check succeeds, as it does without a Kafka controller.
 constexpr double kWaitWhileServing = 60;
+constexpr double kWaitForNewLeader = 30;
 constexpr std::size_t kMaxLeadersKept = 1024;
 
 std::string fault_text(const Sample* sample) {
@@ -87,6 +88,13 @@ void find_target_down(Survey& survey) {
   }
 }
 
+/// A leader that is cut off reports a lost quorum until the other voters have replaced it.
+bool can_replace_leader(Survey& survey, std::string_view scope) {
+  const auto unreachable = static_cast<double>(survey.round().facts->unanswered.size());
+  return !survey.select(metric::kLeaderClaim, "scope", scope, is_positive).empty() &&
+         2 * (unreachable + 1) < survey.leadership(scope).voters.value_or(0);
+}
+
 void find_lost_quorum(Survey& survey) {
   for (const auto* sample :
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
@@ -101,7 +109,9 @@ void find_lost_quorum(Survey& survey) {
           "Start the Sentinels or cluster nodes that are down, or repair the network between them. Do not "
           "promote a replica while its primary is running.";
     } else {
-      within_failover(survey, survey.add("quorum_lost", sample, text)).first_step =
+      auto& problem = survey.add("quorum_lost", sample, text);
+      if (can_replace_leader(survey, label(sample, "scope"))) problem.wait = kWaitForNewLeader;
+      within_failover(survey, problem).first_step =
           "Start the members that are down, with their existing data, or repair the network between the "
           "members. Do not force a recovery unless a majority is permanently gone.";
     }
