@@ -1,6 +1,16 @@
 # The alerts that present the verdict. Each fires only for a reported problem, with the labels of earlier releases and the daemon's texts.
 # tests/unit/app/problem_table checks when a problem is reported, and how it is worded.
-rule_files: [../*.rules.yml]
+rule_files:
+  - ../clock.rules.yml
+  - ../consumers.rules.yml
+  - ../daemon.rules.yml
+  - ../databases.rules.yml
+  - ../infrastructure.rules.yml
+  - ../leadership.rules.yml
+  - ../queues.rules.yml
+  - ../replication.rules.yml
+  - ../round_trip.rules.yml
+  - ../service.rules.yml
 evaluation_interval: 30s
 tests:
   - name: two daemons see every problem
