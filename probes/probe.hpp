@@ -43,6 +43,10 @@ struct Question {
   /// Where this is not empty, nothing else is asked: these packets are sent, and only `round_trips`,
   /// `trains`, `clocks` (and `unanswered`) of the facts are filled.
   std::vector<TrainQuestion> trains;
+  /// Also report `requirements` and `risky_settings`. Set only in the first poll of some rounds.
+  bool risks = false;
+  /// Set while `ok-to-stop` waits. Cached settings and listings from before this time must be read again.
+  std::optional<SteadyTime> fresh_since;
 
   Look::About about() const {
     if (!offsets.empty()) return Look::About::offsets;

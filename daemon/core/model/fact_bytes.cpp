@@ -15,6 +15,7 @@ std::size_t fact_bytes(const Facts& facts) {
   for (const auto& topic : facts.topics) bytes += bytes_of(topic.partitions);
   for (const auto& view : facts.views) bytes += bytes_of(view.peers);
   for (const auto& backend : facts.backends) bytes += bytes_of(backend.servers);
+  for (const auto& requirement : facts.requirements) bytes += bytes_of(requirement.members);
   return bytes;
 }
 

@@ -19,6 +19,7 @@
 #include "daemon/core/model/packet_facts.hpp"
 #include "daemon/core/model/queue_facts.hpp"
 #include "daemon/core/model/request_times.hpp"
+#include "daemon/core/model/risk_facts.hpp"
 #include "daemon/core/model/round_facts.hpp"
 #include "daemon/core/model/service_facts.hpp"
 #include "daemon/core/model/shard_facts.hpp"
@@ -372,6 +373,7 @@ struct Traits {
   bool listing_deferred = false;
   /// Replicated queues without facts in this round, because the probe reports only those that are worst off.
   std::uint32_t omitted_scopes = 0;
+  bool lists_risks = false;  ///< Question::risks was set in this round. Set by Target, not by probes.
 };
 
 /// All that one look at a target found out.
@@ -420,6 +422,9 @@ struct Facts {
   /// What no other fact expresses, and what other daemons have shared. daemon/alerting/causes derives the
   /// rest.
   Observations observations = {};
+  std::vector<Requirement> requirements = {};     ///< only if Question::risks is set
+  std::vector<RiskySetting> risky_settings = {};  ///< likewise
+  std::vector<Headroom> headroom = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -434,7 +439,8 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::lock_claims, &Facts::backlogs, &Facts::views, &Facts::writers, &Facts::names,
     &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded, &Facts::peer_traffic,
     &Facts::service, &Facts::pending_work, &Facts::processes, &Facts::histories, &Facts::replaced_histories,
-    &Facts::applied_states, &Facts::observations);
+    &Facts::applied_states, &Facts::observations, &Facts::requirements, &Facts::risky_settings,
+    &Facts::headroom);
 
 /// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
 template <class Fact>

@@ -92,15 +92,52 @@ inline constexpr Words<2> kWordsOf<Fencing>{"fenced", "unfenced"};
 template <>
 inline constexpr Words<5> kWordsOf<ConsumerState>{"unknown", "stable", "rebalancing", "empty", "dead"};
 template <>
+inline constexpr Words<5> kWordsOf<Readiness>{"derived", "ready", "behind", "down", "unknown"};
+template <>
+inline constexpr Words<3> kWordsOf<IfUnmet>{"harm", "unknown", "notice"};
+template <>
+inline constexpr Words<3> kWordsOf<Takeover>{"none", "lossless", "asynchronous"};
+template <>
 inline constexpr Words<4> kWordsOf<Look::About>{"members", "offsets", "reads", "trains"};
 
 /// The first word of a fact's line, in the order of kFactLists.
 inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLists)>> kFactWords{
-    "claim",      "members", "position", "group",   "topic",   "offset",      "readable",         "trip",
-    "train",      "clock",   "state",    "clocks",  "reading", "warning",     "unanswered",       "grant",
-    "lock_claim", "backlog", "view",     "writer",  "name",    "name_answer", "backend",          "shards",
-    "responded",  "traffic", "service",  "pending", "process", "history",     "replaced_history", "applied",
-    "observation"};
+    "claim",
+    "members",
+    "position",
+    "group",
+    "topic",
+    "offset",
+    "readable",
+    "trip",
+    "train",
+    "clock",
+    "state",
+    "clocks",
+    "reading",
+    "warning",
+    "unanswered",
+    "grant",
+    "lock_claim",
+    "backlog",
+    "view",
+    "writer",
+    "name",
+    "name_answer",
+    "backend",
+    "shards",
+    "responded",
+    "traffic",
+    "service",
+    "pending",
+    "process",
+    "history",
+    "replaced_history",
+    "applied",
+    "observation",
+    "requirement",
+    "risky_setting",
+    "headroom"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. A list element begins with a field
 // that is never missing.
@@ -168,6 +205,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("skips_epochs", x.skips_epochs);
   io("listing_deferred", x.listing_deferred);
   io("omitted_scopes", x.omitted_scopes);
+  io("lists_risks", x.lists_risks);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
@@ -683,6 +721,41 @@ void fields(auto& io, Is<Observation> auto& x) {
     io("at", x.at);
   }
   io("value", x.value);
+  io.text("detail", x.detail, Text::other);
+}
+
+void fields(auto& io, Is<RequiredMember> auto& x) {
+  io("readiness", x.readiness);
+  io.text("member", x.member, Text::member);
+  io("weight", x.weight, 1U);
+}
+
+void fields(auto& io, Is<Requirement> auto& x) {
+  io.text("scope", x.scope, Text::scope);
+  io("members", x.members);
+  io("needed", x.needed, 1U);
+  io.text("trigger", x.trigger, Text::member);
+  io("if_unmet", x.if_unmet);
+  io.text("consequence", x.consequence, Text::other);
+  io.text("remedy", x.remedy, Text::other);
+  io("takeover", x.takeover);
+  io("redundant", x.redundant, true);
+  io.text("store_system", x.store_system, Text::word);
+  io.text("store_target", x.store_target, Text::target);
+  io("more_scopes", x.more_scopes);
+  io("as_of", x.as_of);
+}
+
+void fields(auto& io, Is<RiskySetting> auto& x) {
+  io.text("setting", x.setting, Text::word);
+  io.text("text", x.text, Text::other);
+}
+
+void fields(auto& io, Is<Headroom> auto& x) {
+  io.text("member", x.member, Text::member);
+  io.text("resource", x.resource, Text::word);
+  io("used", x.used);
+  io("limit", x.limit);
   io.text("detail", x.detail, Text::other);
 }
 
