@@ -27,6 +27,7 @@ class MemberProbe : public Probe {
   MemberProbe(const Clock& clock, std::deque<Client> clients) : clock_(clock), clients_(std::move(clients)) {}
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) final {
+    question_ = question;
     const bool is_confirmation = !question.only.empty();
     // A hanging member must leave time for query_cluster().
     const bool more = !is_confirmation && queries_cluster();
@@ -70,6 +71,7 @@ class MemberProbe : public Probe {
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
     if (!is_confirmation) co_await check_service(answers, facts, deadline);
     if (!is_confirmation) co_await add_history(facts);
+    if (question.risks) add_risks(answers, facts);
     finish(facts, is_confirmation);
     co_return facts;
   }
@@ -98,9 +100,13 @@ class MemberProbe : public Probe {
   }
   /// Once per round, for facts that are kept in Bookmarks. Takes no time from the members.
   virtual Task<void> add_history(Facts& /*facts*/) { co_return; }
+  /// Adds requirements and risky settings, in the rounds that request them.
+  virtual void add_risks(std::span<const Answer<State>> /*answers*/, Facts& /*into*/) {}
   /// The last step of a poll. `facts` already lists the members that failed.
   virtual void finish(Facts& /*facts*/, bool /*is_confirmation*/) {}
 
+  /// Of the current poll.
+  const Question& question() const { return question_; }
   std::deque<Client>& clients() { return clients_; }
   Client& client_of(const std::string& member) { return *std::ranges::find(clients_, member, &Client::name); }
   Client& client_of(const Answer<State>& answer) { return client_of(answer.member); }
@@ -129,6 +135,7 @@ class MemberProbe : public Probe {
   const Clock& clock_;
   std::deque<Client> clients_;
   CheckReserve reserve_;
+  Question question_;
 };
 
 }  // namespace qw::probes
