@@ -111,7 +111,8 @@ groups:
       # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
       - alert: QuorumwatchBackendOnBackup
         expr: >-
-          max without (instance, node, pod) (quorumwatch_backend_on_backup) == 1
+          max without (instance, node, pod) (quorumwatch_backend_on_backup
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"}) == 1
           unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
         for: 1m
         labels: {severity: warning}
@@ -127,7 +128,9 @@ groups:
       # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
       - alert: QuorumwatchBackendDegraded
         expr: >-
-          max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
+          max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"})
+          < max without (instance, node, pod, expect) (
           quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
           unless on (system, target, member, backend) (quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
         for: 5m

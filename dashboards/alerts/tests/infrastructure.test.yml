@@ -341,3 +341,17 @@ tests:
               description: "multipath broken: paths of mpatha have failed 3 times in the last 10 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap"
               summary: "Multipath device had flapping paths in the last 10 minutes."
+  - name: the warnings of a load balancer are folded under the dead host of its servers
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch:folded:warning{system="haproxy",target="a",member="p",kind="redundancy",cause="host_unreachable",host="h"}', values: "1x9 stale"}
+      - {series: 'quorumwatch_backend_on_backup{system="haproxy",target="a",member="p",backend="api"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_usable_servers{system="haproxy",target="a",member="p",backend="web"}', values: "1x20"}
+      - {series: 'quorumwatch_backend_expected_servers{system="haproxy",target="a",member="p",backend="web",expect="all_up"}', values: "2x20"}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchBackendOnBackup"}', value: 1}
+          - {labels: '{alertname="QuorumwatchBackendDegraded"}', value: 1}
