@@ -31,13 +31,13 @@ class MetricsPage {
  public:
   explicit MetricsPage(PageFormat format) : format_(format), own_(format) {}
 
-  std::string write(const store::Snapshot& snapshot, SelfMetrics& self, SteadyTime now) {
+  std::string write(const store::Snapshot& snapshot, SelfMetrics& self, SteadyTime now, bool essential_only) {
     auto families = self.collect();
     std::unique_lock lock(mutex_);
     const auto own = own_.read_for_page(families);
     lock.unlock();
     self.leave({.at = now, .families = std::move(families)});
-    return write_page(snapshot, own, format_);
+    return write_page(snapshot, own, format_, essential_only);
   }
 
  private:
@@ -143,6 +143,7 @@ struct Site::Impl {
   std::shared_ptr<MetricsPage> open_metrics = std::make_shared<MetricsPage>(PageFormat::open_metrics);
   std::vector<BasicAuthUser> users;
   bool alerts = true;
+  bool essential_only = false;
 };
 
 Site::Site(store::Store& store, promql::StoreIndex& index, SelfMetrics& self, async::WorkerPool& pool,
@@ -155,6 +156,10 @@ void Site::set_users(std::vector<BasicAuthUser> users) {
   if (users != impl_->users) impl_->live.close_streams();
   impl_->users = users;
   impl_->auth.set_users(std::move(users));
+}
+
+void Site::export_essential_only(bool essential_only) {
+  impl_->essential_only = essential_only;
 }
 
 void Site::show_alerts(bool shown) {
@@ -214,8 +219,8 @@ SharedBuilds::Plan Site::Impl::plan(Page which, bool compressed) {
             }};
   }
   auto write = [&own = self, metrics = which == Page::text ? text : open_metrics,
-                snapshot = std::move(snapshot),
-                now = clock.steady()] { return metrics->write(*snapshot, own, now); };
+                snapshot = std::move(snapshot), essential = essential_only,
+                now = clock.steady()] { return metrics->write(*snapshot, own, now, essential); };
   SharedBuilds::Plan out(
       generation, [write = std::move(write), compressed] { return compressed ? gzip(write()) : write(); });
   out.small = store.series() <= kSeriesOnLoop;

@@ -40,6 +40,8 @@ class Site {
   /// Whether ALERTS and ALERTS_FOR_STATE are on /metrics. A Prometheus that evaluates the same rules writes
   /// series of the same names and labels itself, and one series cannot have two writers.
   void show_alerts(bool shown);
+  /// For `metrics: essential`.
+  void export_essential_only(bool essential_only);
   /// Nothing where the request has a user's password, or there are no users.
   Task<std::optional<net::ServerReply>> refuse(const net::ServerRequest& request);
 
