@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "daemon/core/model/round.hpp"
@@ -65,6 +66,17 @@ enum class Stage : std::uint8_t {
   reported,  ///< its alert fires, unless that is disabled
 };
 
+/// How the journal, the pages and the command line show an observed problem.
+struct JournalEntry {
+  journal::Kind kind = journal::Kind::target;
+  std::string statement;  ///< the main clause of the problem's text, followed by its measurements
+  std::vector<std::pair<std::string, std::string>> evidence;
+  std::optional<double> size;   ///< the journal gets an update when it grows
+  double delay = 0;             ///< seconds for which a waiting problem is not shown
+  bool flickers = false;        ///< as Fault::flickers
+  bool may_be_routine = false;  ///< it is only a warning while it waits
+};
+
 struct Problem {
   // Set by the finder.
   const Code* code = nullptr;
@@ -79,6 +91,7 @@ struct Problem {
   std::set<std::string> witnesses;  ///< of a cause: the members that it has affected
   double wait = 0;
   double lasted = 0;  ///< seconds without a break; a finder sets it if the signal knows the start
+  JournalEntry entry = {};
 
   // Set by the verdict.
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
