@@ -48,6 +48,9 @@ class Reach {
         out.members.push_back(member.name);
       } else if (degraded_hosts_.contains(member.host)) {
         out.delayed.push_back(member.name);
+      } else if (cause_->kind == Kind::host_unreachable && member.down_hosts.size() == 1 &&
+                 member.down_hosts.contains(cause_->host)) {
+        out.dependents.push_back(member.name);
       }
     }
     if (out.members.empty() || cause_->kind == Kind::clock_skewed) return out;
@@ -195,7 +198,7 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
     for (std::size_t i = 0; i < findings.size(); ++i) {
       auto& cause = findings[i].cause;
       auto found = reaches[i].in(*target);
-      if (found.members.empty()) continue;
+      if (found.members.empty() && found.dependents.empty()) continue;
       auto& affected = cause.affected.emplace_back(std::move(found));
       if (cause.kind == Kind::clock_skewed) {
         affected.whole = explains_skew(*target, affected);

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -116,6 +117,8 @@ struct MemberState {
   Streak bad_path, clean_path;
   Reported large_packets, disk;
   Streak failing_writes;
+  /// Of a load balancer: the hosts of its servers that are down, or two of them if there are more.
+  std::set<std::string> down_hosts;
 
   bool has_problem() const { return failure || upstream.broken || without_peers || standing.lacks_leader; }
 };

@@ -151,6 +151,20 @@ void read_paths(TargetState& target, const Round& round) {
                   });
 }
 
+void read_backends(TargetState& target, const Round& round) {
+  for (auto& member : target.members) member.down_hosts.clear();
+  for (const auto& backend : round.facts->backends) {
+    auto* const member = target.find(backend.member);
+    const bool may_be_down =
+        backend.expect == BackendExpectation::one_up || backend.expect == BackendExpectation::ignore;
+    if (member == nullptr || may_be_down) continue;
+    for (const auto& server : backend.servers) {
+      if (server.health == ServerHealth::down && member->down_hosts.size() < 2)
+        member->down_hosts.emplace(machine_of(round.tuning.get(), server.address));
+    }
+  }
+}
+
 Outcome disk_outcome(std::string_view kind) {
   if (kind == "full") return Outcome::disk_full;
   return kind == "stalled" ? Outcome::disk_stalled : Outcome::disk_failed;
@@ -364,6 +378,7 @@ bool TargetState::update(const Round& round) {
   update_member_links(*this, round);
   read_clocks(*this, round);
   read_paths(*this, round);
+  read_backends(*this, round);
   read_disks(*this, round);
   read_file_systems(*this, round);
   const auto flags = read_reports(*this, round);

@@ -115,12 +115,12 @@ TEST_F(Naming, AFrozenMachineIsNoDiskFault) {
 
 TEST_F(Naming, ASlowPathHasItsRoundTripTime) {
   probe("a", "b:1", Step::echo, Outcome::slow).value = 0.612;
-  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("The round-trip time is about 600 ms.")));
+  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("The round-trip time is about 600ms.")));
 }
 
 TEST_F(Naming, AClockOffsetHasNoFalsePrecision) {
   probe("a", "b:1", Step::clock, Outcome::skewed).value = 53 * 60 + 14;
-  EXPECT_THAT(summaries(), ElementsAre("The clock of host b is about 53 min ahead."));
+  EXPECT_THAT(summaries(), ElementsAre("The clock of host b is about 53m ahead."));
 }
 
 }  // namespace

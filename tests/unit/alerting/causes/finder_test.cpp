@@ -139,6 +139,24 @@ TEST_F(Estate, AnUnreachableHostIsACauseFromTheSecondRound) {
   EXPECT_THAT(explained(), ElementsAre("c:1", "c:2", "one", "two"));
 }
 
+TEST_F(Estate, ADeadHostExplainsALoadBalancerThatHasLostNoOtherServer) {
+  clusters_["edge"] = {"p:80", "q:80"};
+  run(2);
+  fail_host("c");
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    if (round.target.name != "edge") return;
+    auto& backend = round.facts->backends.emplace_back();
+    backend.member = member;
+    backend.servers = {
+        {.health = member == "p:80" ? ServerHealth::up : ServerHealth::down, .address = "b:8080"},
+        {.health = ServerHealth::down, .address = "c:8080"}};
+  };
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+  EXPECT_THAT(explained(), Contains("p:80"));
+  EXPECT_THAT(explained(), Not(Contains("q:80")));
+}
+
 TEST_F(Estate, ACauseOfDamageIsSaidToHaveEndedOnlyWhenItHas) {
   static constexpr auto kTolerated = gauge(metric::kQuorumFailuresTolerated);
   const auto reasons = [this] {
@@ -503,7 +521,7 @@ TEST_F(Estate, ASkewedClockNeedsAMajorityAndExplainsARejectedCertificate) {
   outlier = true;
   run(2);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host b is about 5 min.* behind."));
+              testing::MatchesRegex("The clock of host b is about 5m.* behind."));
   EXPECT_THAT(explained(), ElementsAre("b:1", "b:2", "one", "two"));
 }
 
@@ -518,7 +536,7 @@ TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
   own_host_ = "a";
   run(1);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host a is about 5 min.* ahead."));
+              testing::MatchesRegex("The clock of host a is about 5m.* ahead."));
   EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
 }
 
