@@ -76,7 +76,9 @@ class _Client(threading.Thread):
 
 
 class Writer(_Client):
-    """Writes a record once a second."""
+    """Writes a record every `period` seconds."""
+
+    period = 1
 
     def __init__(self, cluster, stopped, site, machine, *, reconnects):
         super().__init__(cluster, stopped)
@@ -87,7 +89,7 @@ class Writer(_Client):
     def run(self):
         if self._machine != "outside":
             self._site.move_thread_to(self._machine)
-        while not self._stopped.wait(1):
+        while not self._stopped.wait(self.period):
             if self._machine in self._site.offline:
                 continue
             start = time.time()

@@ -140,12 +140,15 @@ class Redis(redis.Redis, Cluster):
     def processes(self):
         return self.names + self.sentinels
 
+    def sentinel_addresses(self):
+        return self._member_addresses.values()
+
     def candidates(self, last_used):
         """The primary according to the Sentinel with the newest configuration."""
         if not self.sentinels:
             return super().candidates(last_used)
         views = []
-        for address in self._member_addresses.values():
+        for address in self.sentinel_addresses():
             with contextlib.suppress(ask.NotReady), ask.Redis(address, 26379, timeout=0.4) as sentinel:
                 fields = sentinel.ask("SENTINEL", "MASTER", "mymaster")
                 primary, _ = sentinel.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
