@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
 
-parts=(suite extended tidy optimised promql versions recipes conformance harmless long packages kubernetes platforms tsan asan fuzz)
+parts=(suite extended tidy optimised promql versions recipes conformance harmless stops long packages kubernetes platforms tsan asan fuzz)
 
 select_parts() {
   local part
@@ -98,6 +98,12 @@ deep_harmless() {
   might "SQL write checks" tests/deep/sql_write_checks
   might "silent faults" tests/deep/silent_faults
   might "write checks of brokers" tests/deep/broker_write_checks
+}
+
+deep_stops() {
+  check "Patroni and Ansible" tests/packages recipes
+  might "ok-to-stop on random installations" tests/deep/random_stops
+  might "the rolling reboot of the manual" tests/deep/rolling_reboot
 }
 
 deep_long() {

@@ -84,6 +84,7 @@ OWN_TEST = [
     (r"(docs/accounts|probes/(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/support/pasting.py", '("docs/accounts.md", *SYSTEM_PAGES)')),
     (r"docs/systems/\w+\.md", Elsewhere("tests/e2e/docs/generate", "readme_for_users(READMES[system])")),
     (r"dashboards/runbooks/Quorumwatch\w+\.md", Elsewhere("tests/e2e/runbooks_test.py", "runbook_pages.pages()")),
+    (r"docs/maintenance\.md", Elsewhere("tests/deep/rolling_reboot", '"docs/maintenance.md"')),
     (r"probes/README\.md", Elsewhere("tests/unit/toy/CMakeLists.txt", "extract.py ${PROJECT_SOURCE_DIR}/probes/README.md")),
 ]
 
@@ -135,7 +136,7 @@ COMMANDS = [
     (r"lab=tests/support/lab/lab$", Run()),
     (r"\$lab --dir /tmp/\w+ (up|show|cut|heal|down)\b", Run()),
     (r"(build/release/tests|tests)/bench/\w+$", ByHand("minutes on a quiet machine; docs/performance.md has the results")),
-    (r"tests/deep/(multi_host|campaign) ", ByHand("it breaks real clusters for minutes; `tests/run deep` runs it without arguments")),
+    (r"tests/deep/(multi_host|campaign|random_stops) ", ByHand("it breaks real clusters for minutes; `tests/run deep` runs it without arguments")),
     (r"deploy/image/build( --program \S+)?$", Elsewhere("tests/deep/image", '"deploy/image/build")')),
     (r"skopeo copy .* docker://YOUR-REGISTRY/", ByHand("a registry is yours to have")),
     (r"docker run .* YOUR-REGISTRY/", ByHand("it needs a container engine; tests/deep/image runs the image in runc")),
