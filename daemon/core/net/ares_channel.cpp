@@ -22,8 +22,6 @@ namespace asio = boost::asio;
 using asio::posix::stream_descriptor;
 using boost::system::error_code;
 
-/// An answer may hold more addresses than anybody will try; those beyond are dropped.
-constexpr std::size_t kMaxAddresses = 64;
 constexpr int kClassInternet = 1, kTypeSrv = 33;
 constexpr const char* kNoHost = "no such host";
 constexpr const char* kNoService = "no such service";
@@ -68,7 +66,7 @@ Result<Answer<Addresses>> read_answer(const ares_addrinfo* info) {
   for (const auto* node = info == nullptr ? nullptr : info->nodes; node != nullptr; node = node->ai_next) {
     answer.ttl = std::min<Nanoseconds>(answer.ttl, std::chrono::seconds(node->ai_ttl));
     auto address = to_address(*node);
-    if (address && answer.value.size() < kMaxAddresses) answer.value.push_back(*address);
+    if (address) answer.value.push_back(*address);
   }
   if (answer.value.empty()) return fail(ErrorKind::unreachable, kNoHost, "NODATA");
   return answer;
@@ -269,7 +267,8 @@ void AresChannel::Impl::ask(const std::string& name, std::unique_ptr<Call<Addres
 /// By the search domains, too, as addresses are: "_client._tcp.etcd.shop.svc" in Kubernetes.
 void AresChannel::Impl::ask(const std::string& name, std::unique_ptr<Call<Services>> call) {
   ++in_flight;
-  ares_search(
+  const auto send = name.ends_with('.') ? ares_query : ares_search;
+  send(
       channel, name.c_str(), kClassInternet, kTypeSrv,
       [](void* argument, int status, int, unsigned char* message, int length) {
         std::unique_ptr<Call<Services>> given(static_cast<Call<Services>*>(argument));
@@ -285,7 +284,10 @@ void AresChannel::Impl::ask(const std::string& name, std::unique_ptr<Call<Servic
 
 template <class Value>
 bool AresChannel::Impl::asks_as_it_is(int status, std::unique_ptr<Call<Value>>& call) {
-  if (!is_servers_fault(status) || call->as_it_is.empty() || channel == nullptr) return false;
+  // A search does not return an empty reply, whose flags may show that the list was too long.
+  const bool needs_reply = std::is_same_v<Value, Services> && status == ARES_ENODATA;
+  if (!(is_servers_fault(status) || needs_reply) || call->as_it_is.empty() || channel == nullptr)
+    return false;
   const auto name = std::exchange(call->as_it_is, {});
   ask(name, std::move(call));
   return true;
@@ -303,8 +305,9 @@ void AresChannel::Impl::answered(int status, std::string_view message, std::uniq
   --in_flight;
   if (asks_as_it_is(status, call)) return;
   const auto& done = call->done;
-  if (status != ARES_SUCCESS) return done(std::unexpected(failure(status, kNoService)));
   auto reply = read_srv_reply(message);
+  const bool is_truncated = !reply && reply.error().kind() == ErrorKind::too_large;
+  if (status != ARES_SUCCESS && !is_truncated) return done(std::unexpected(failure(status, kNoService)));
   if (!reply) return done(std::unexpected(reply.error()));
   Answer<Services> answer;
   answer.value = std::move(reply->services);

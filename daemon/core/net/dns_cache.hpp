@@ -32,6 +32,11 @@ class AnswerCache {
   };
   /// Nothing when the name is unknown, or older than its time and kStale.
   std::optional<Found> find(const std::string& name, SteadyTime now) const;
+  /// The answer if it arrived after `since`, whatever its TTL; otherwise null.
+  const Value* answered_since(const std::string& name, SteadyTime since) const {
+    const auto at = entries_.find(name);
+    return at != entries_.end() && at->second.answered > since ? &at->second.value : nullptr;
+  }
 
   struct Refresh {
     bool is_due = false, has_failed = false;

@@ -102,6 +102,7 @@ struct Resolver::Impl {
 
   Names<Addresses> hosts;
   Names<Services> services;
+  ServiceSource service_source;
   std::unique_ptr<AresChannel> channel;  // last: its end answers all that is under way
 };
 
@@ -123,6 +124,16 @@ bool Resolver::fails_to_refresh(std::string_view host) {
   const auto refresh = names.cache.refresh_of(name, now());
   if (refresh.is_due) impl_->ask(names, name);
   return refresh.has_failed;
+}
+
+Addresses Resolver::cached(const std::string& host, Nanoseconds age) const {
+  if (pinned_.contains(host)) return {};
+  const auto* known = impl_->hosts.cache.answered_since(lower_case(host), now() - age);
+  return known != nullptr ? *known : Addresses();
+}
+
+void Resolver::set_service_source(ServiceSource source) {
+  impl_->service_source = std::move(source);
 }
 
 std::size_t Resolver::lookups_in_flight() const {
@@ -160,6 +171,8 @@ Task<Result<Services>> Resolver::Impl::resolve_service(std::shared_ptr<Impl> sel
                                                        SteadyTime deadline) {
   if (name.empty() || name.size() > kMaxName)
     co_return fail_at(ErrorStep::resolve, Error(ErrorKind::unreachable, "no such service"));
+  if (auto listed = self->service_source ? self->service_source(name) : std::nullopt)
+    co_return std::move(*listed);
   auto services = co_await resolve(self, &self->services, lower_case(std::move(name)), deadline);
   if (!services) co_return fail_at(ErrorStep::resolve, services.error());
   co_return services;

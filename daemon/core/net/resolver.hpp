@@ -39,6 +39,12 @@ class Resolver {
   /// The SRV records of a service ("_stamp._udp.nodes.example"), sorted. Errors: unreachable (no such
   /// service), timeout.
   Task<Result<std::vector<Service>>> resolve_service(std::string name, SteadyTime deadline);
+  /// The cached addresses if they are younger than `age`, whatever their TTL. Sends no query.
+  std::vector<asio::ip::address> cached(const std::string& host, Nanoseconds age) const;
+
+  /// Answers resolve_service() in place of DNS, or returns nothing for a name that it does not serve.
+  using ServiceSource = std::function<std::optional<Result<std::vector<Service>>>(std::string_view name)>;
+  void set_service_source(ServiceSource source);
 
   /// Whether the DNS servers did not respond to the last lookup of a name that has resolved before. Starts
   /// another lookup in the background if the answer has expired, so that the result stays current.

@@ -1,6 +1,7 @@
 #include "daemon/core/net/srv_reply.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/net/dns_reader.hpp"
@@ -8,8 +9,8 @@
 namespace qw::net {
 namespace {
 
-constexpr std::size_t kHeader = 12;
-constexpr unsigned kSrv = 33, kInternet = 1;
+constexpr unsigned kIpv4Record = 1, kIpv6Record = 28, kSrv = 33, kInternet = 1;
+constexpr unsigned kTruncatedFlag = 0x200;
 
 /// A name as an administrator writes it. Others could not be looked up, nor shown as a label.
 bool is_host(std::string_view name) {
@@ -29,14 +30,41 @@ void read_service(DnsReader& reader, std::vector<Service>& out) {
   out.push_back(std::move(service));
 }
 
+/// Reads the records after the answers, and returns whether any was an address of the sorted `services`.
+bool read_addresses(DnsReader& reader, unsigned records, std::string_view message,
+                    std::vector<Service>& services) {
+  bool found = false;
+  for (unsigned i = 0; i < records && !reader.broken(); ++i) {
+    const auto host = lower_case(reader.name());
+    const unsigned type = reader.uint16();
+    reader.skip(6);
+    const unsigned length = reader.uint16();
+    DnsReader data = reader;
+    reader.skip(length);
+    const bool is_v6 = type == kIpv6Record && length == 16;
+    if (reader.broken() || !(is_v6 || (type == kIpv4Record && length == 4))) continue;
+
+    boost::asio::ip::address_v6::bytes_type bytes{};
+    std::ranges::copy(message.substr(data.at(), length), bytes.begin());
+    boost::asio::ip::address address = boost::asio::ip::address_v6(bytes);
+    if (!is_v6) address = boost::asio::ip::address_v4(data.uint32());
+    const auto service = std::ranges::lower_bound(services, host, {}, &Service::host);
+    if (service == services.end() || service->host != host) continue;
+    service->addresses.push_back(address);
+    found = true;
+  }
+  return found;
+}
+
 }  // namespace
 
 Result<SrvReply> read_srv_reply(std::string_view message) {
   DnsReader reader(message);
-  reader.skip(4);
+  reader.skip(2);
+  const unsigned flags = reader.uint16();
   const unsigned questions = reader.uint16();
   const unsigned answers = reader.uint16();
-  reader.skip(kHeader - 8);
+  const unsigned other_records = reader.uint16() + reader.uint16();
   for (unsigned i = 0; i < questions && !reader.broken(); ++i) {
     (void)reader.name();
     reader.skip(4);
@@ -57,10 +85,18 @@ Result<SrvReply> read_srv_reply(std::string_view message) {
     reply.ttl = std::min<Nanoseconds>(reply.ttl, std::chrono::seconds(ttl > 0x7fffffff ? 0 : ttl));
   }
   if (reader.broken()) return fail(ErrorKind::protocol, "malformed DNS message");
-  if (reply.services.empty()) return fail(ErrorKind::unreachable, "no such service");
-  std::ranges::sort(reply.services);
+  std::ranges::sort(reply.services, {}, [](const Service& one) {
+    return std::tie(one.host, one.port, one.priority, one.weight);
+  });
   const auto again = std::ranges::unique(reply.services);
   reply.services.erase(again.begin(), again.end());
+  // CoreDNS also sets the flag if it has only omitted some of the addresses after a complete list.
+  const bool has_addresses = read_addresses(reader, other_records, message, reply.services);
+  if ((flags & kTruncatedFlag) != 0 && !has_addresses)
+    return fail(ErrorKind::too_large,
+                "the SRV records do not fit into a DNS message: split the list, or use "
+                "--peers.kubernetes-service (Helm: mesh.discovery=api)");
+  if (reply.services.empty()) return fail(ErrorKind::unreachable, "no such service");
   return reply;
 }
 

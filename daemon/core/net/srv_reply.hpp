@@ -1,4 +1,5 @@
 #pragma once
+#include <boost/asio/ip/address.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -15,17 +16,21 @@ struct Service {
   std::uint16_t port = 0;
   std::uint16_t priority = 0;
   std::uint16_t weight = 0;
-  auto operator<=>(const Service&) const = default;
+  std::string node = {};                                 ///< known only to a source other than DNS
+  std::vector<boost::asio::ip::address> addresses = {};  ///< of `host`, if the reply includes them
+  bool operator==(const Service&) const = default;
 };
 
 struct SrvReply {
-  std::vector<Service> services;  ///< sorted; at most kMaxServices, the rest is dropped
+  std::vector<Service> services;  ///< sorted
   Nanoseconds ttl{};              ///< the least of all
 };
-inline constexpr std::size_t kMaxServices = 1024;
+/// More than fit into a DNS message.
+inline constexpr std::size_t kMaxServices = 4096;
 
 /// The SRV records of a DNS message (RFC 1035 4.1); other records, such as the CNAME before them, are passed
-/// over. Errors: unreachable when it has none (a target "." says that there is no such service), protocol.
+/// over. Errors: unreachable when it has none (a target "." says that there is no such service), too_large
+/// when the list is truncated, protocol.
 Result<SrvReply> read_srv_reply(std::string_view message);
 
 }  // namespace qw::net

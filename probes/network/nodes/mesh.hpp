@@ -42,6 +42,6 @@ struct MeshPlan {
 MeshPlan plan_mesh(std::span<const MeshNode> nodes, std::string_view self, const MeshOptions& options = {});
 
 /// More nodes than this are not worked out: those whose hash is lowest are taken, by every node the same.
-inline constexpr std::size_t kMaxMeshNodes = 1024;
+inline constexpr std::size_t kMaxMeshNodes = 10'000;
 
 }  // namespace qw::probes

@@ -42,6 +42,7 @@ std::vector<Peer> NodeNames::update(std::vector<Peer> peers, const std::set<Addr
       const auto known = before.find(address);
       auto& entry = listed_[address] = known != before.end() ? known->second : Listed{.since = now};
       entry.is_second_family = is_dual_stack && has_only_ipv6(peer);
+      if (entry.node.empty()) entry.node = peer.node;
       if (own.contains(address)) entry.node = own_;
     }
   }

@@ -39,13 +39,21 @@ struct Peer {
   /// Its name stands for several machines (a headless service, a round robin): this is one of their
   /// addresses, and `name` is that address. A machine with two families is there twice.
   bool shares_name = false;
+  std::string node = {};  ///< the name of its node, if the list includes it
 };
 
-/// Every node that the entries stand for, each once, in order of name; at most kMaxPeers. Names are asked for
-/// again when their time to live has passed (the resolver's cache), all at the same time, by `deadline`. A
-/// service without answer is a peer of that name with an error.
-Task<std::vector<Peer>> find_peers(net::Net& net, std::vector<PeerEntry> entries, SteadyTime deadline);
-inline constexpr std::size_t kMaxPeers = 1024;
+/// Every node that the entries stand for, each once, in order of name. A service that cannot be resolved is a
+/// peer with an error.
+///
+/// The rate of DNS queries does not grow with the list. A long list uses the addresses in the SRV reply, and
+/// keeps other addresses beyond their TTL, except for the peers that are named in `in_use`.
+Task<std::vector<Peer>> find_peers(net::Net& net, std::vector<PeerEntry> entries, SteadyTime deadline,
+                                   std::set<std::string> in_use = {});
+
+/// How long to reuse a list, so that reading it has the same average cost at any length.
+inline Nanoseconds list_lifetime(std::size_t peers) {
+  return peers < 64 ? Nanoseconds(0) : std::chrono::milliseconds(60) * static_cast<std::int64_t>(peers);
+}
 
 /// The addresses of this machine's interfaces, but for loopback and link-local ones.
 std::set<boost::asio::ip::address> own_addresses();

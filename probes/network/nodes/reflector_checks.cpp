@@ -5,8 +5,6 @@
 #include <set>
 #include <vector>
 
-#include "probes/network/nodes/peer_directory.hpp"
-
 namespace qw::probes {
 namespace {
 
@@ -33,7 +31,10 @@ Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* i
   const auto start = clock_->steady();
   deadline = std::min(deadline, start + kReflectorChecksWithin);
   const auto api = api_ && !reflectors.empty() ? api_() : nullptr;
-  const auto directory = co_await PeerDirectory::find(net_, api, start + (deadline - start) / 4);
+  if (api != directory_.api || start >= directory_expires_) {
+    directory_ = co_await PeerDirectory::find(net_, api, start + (deadline - start) / 4);
+    directory_expires_ = start + list_lifetime(directory_.peers.size());
+  }
 
   auto before = std::exchange(peers_, {});
   std::set<std::string_view> fetched;
@@ -43,7 +44,7 @@ Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* i
     if (auto known = before.extract(key)) peers_.insert(std::move(known));
     auto& checked =
         peers_.try_emplace(key, LargePackets(net_->executor(), reflector.member, reflector.to)).first->second;
-    const auto daemon = directory.daemon_at(reflector.to.address(), reflector.member);
+    const auto daemon = directory_.daemon_at(reflector.to.address(), reflector.member);
     const auto tcp_port = tcp_port_.value_or(daemon ? daemon->port : 0);
     tasks.push_back(add_large_packet_check(&checked.large, tcp_port, into, deadline));
 

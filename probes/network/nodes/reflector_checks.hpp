@@ -9,6 +9,7 @@
 #include "probes/network/nodes/large_packets.hpp"
 #include "probes/network/nodes/nodes_orders.hpp"
 #include "probes/network/nodes/peer_daemon.hpp"
+#include "probes/network/nodes/peer_directory.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -35,6 +36,8 @@ class ReflectorChecks {
   std::function<PeerApiPtr()> api_;  ///< empty: observations are not fetched
   std::optional<std::uint16_t> tcp_port_;
   std::map<std::pair<std::string, net::Endpoint>, Checked> peers_;
+  PeerDirectory directory_;
+  SteadyTime directory_expires_;
 };
 
 }  // namespace qw::probes

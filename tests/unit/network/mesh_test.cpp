@@ -175,7 +175,7 @@ TEST(Mesh, IsTheSameInEveryVersion) {
 }
 
 TEST(Mesh, IsBounded) {
-  const auto all = nodes(3000, 10);
+  const auto all = nodes(kMaxMeshNodes + 100, 10);
   const auto plan = plan_mesh(all, "watcher");
   EXPECT_EQ(plan.peers, kMaxMeshNodes);
   EXPECT_EQ(plan.zone_pairs_covered_ratio(), 1);

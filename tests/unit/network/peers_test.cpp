@@ -33,9 +33,9 @@ class PeersTest : public net::test::LoopbackTest {
     for (const auto& member : members) entries.push_back(PeerEntry::parse(member).value());
     return find_entries(entries);
   }
-  std::vector<Peer> find_entries(std::vector<PeerEntry> entries) {
+  std::vector<Peer> find_entries(std::vector<PeerEntry> entries, std::set<std::string> in_use = {}) {
     net::Net net(loop().executor(), *resolver_);
-    return loop().run(find_peers(net, std::move(entries), in(qw::test::kLongTimeout)));
+    return loop().run(find_peers(net, std::move(entries), in(qw::test::kLongTimeout), std::move(in_use)));
   }
 
  private:
@@ -113,6 +113,33 @@ TEST_F(PeersTest, OfAServiceAreItsTargets) {
   EXPECT_EQ(text(peers[1]), "n2.example:862 862 10.0.0.2");
   EXPECT_EQ(text(peers[2]), "n2.example:863 863 10.0.0.2");
   EXPECT_EQ(peers[1].zone, "east");
+}
+
+TEST_F(PeersTest, KubernetesEndpointsNeedNoAddressQuery) {
+  const std::string service = "_stamp._udp.q.n.svc.example";
+  dns().records()[service].services = {
+      {"127-0-0-2.q.n.svc.example", 862}, {"0--1.q.n.svc.example", 862}, {"pod-a-b-c.q.n.svc.example", 862}};
+  dns().records()["pod-a-b-c.q.n.svc.example"] = {{"127.0.0.3"}};
+  const auto peers = find({service});
+  ASSERT_EQ(peers.size(), 3U);
+  EXPECT_EQ(text(peers[0]), "0--1.q.n.svc.example 862 ::1");
+  EXPECT_EQ(text(peers[1]), "127-0-0-2.q.n.svc.example 862 127.0.0.2");
+  EXPECT_EQ(text(peers[2]), "pod-a-b-c.q.n.svc.example 862 127.0.0.3");
+  EXPECT_EQ(dns().questions(peers[1].name), 0);
+}
+
+TEST_F(PeersTest, OnlyThoseInUseAreResolvedAgainInALongList) {
+  std::vector<PeerEntry> entries;
+  for (int i = 0; i < 30; ++i) {
+    entries.push_back({.host = "n" + std::to_string(i) + ".example"});
+    dns().records()[entries.back().host] = {{"127.0.0.2"}, 1};
+  }
+  find_entries(entries);
+  const auto used = dns().questions("n1.example"), unused = dns().questions("n2.example");
+  loop().run(async::sleep_until(in(milliseconds(1100))));
+  for (const auto& peer : find_entries(entries, {"n1.example"})) EXPECT_EQ(peer.addresses.size(), 1U);
+  EXPECT_GT(dns().questions("n1.example"), used);
+  EXPECT_EQ(dns().questions("n2.example"), unused);
 }
 
 TEST_F(PeersTest, AServiceWithoutAnswerIsAPeerInError) {

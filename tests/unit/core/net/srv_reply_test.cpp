@@ -73,5 +73,23 @@ TEST(SrvReply, NamesAServiceOnceThatIsThereTwice) {
   EXPECT_EQ(read_srv_reply(head(2) + srv("\2n1\1x\0"s) + srv("\2N1\1x\0"s))->services.size(), 1U);
 }
 
+TEST(SrvReply, RefusesATruncatedList) {
+  for (auto reply : {head(0), head(1) + srv("\2n1\1x\0"s)}) {
+    reply[2] |= 2;
+    EXPECT_EQ(read_srv_reply(reply).error().kind(), ErrorKind::too_large);
+  }
+}
+
+TEST(SrvReply, ReadsTheAddressesEvenIfSomeWereOmitted) {
+  auto reply = head(2) + srv("\2n1\1x\0"s) + srv("\2n2\1x\0"s) + "\2N2\1x\0"s +
+               record('\1', kTtl, "\x7f\0\0\2"s).substr(2);
+  reply[2] |= 2;
+  reply[11] = 1;
+  const auto got = read_srv_reply(reply);
+  ASSERT_TRUE(got);
+  EXPECT_TRUE(got->services.at(0).addresses.empty());
+  EXPECT_EQ(got->services.at(1).addresses.at(0).to_string(), "127.0.0.2");
+}
+
 }  // namespace
 }  // namespace qw::net
