@@ -86,6 +86,7 @@ qw_library(qw_status daemon/web/pages LINK qw_rules qw_model qw_placement PRIVAT
 include(cmake/status_assets.cmake)
 qw_library(qw_export daemon/web EXCEPT pages LINK qw_peers qw_history qw_status prometheus-cpp::core PRIVATE_LINK Boost::json crypt)
 qw_runbooks(qw_export)
+include(cmake/used_metrics.cmake)
 qw_library(qw_systemd daemon/app/systemd LINK qw_async)
 qw_library(qw_app daemon/app EXCEPT commands systemd LINK qw_export qw_systemd qw_notify qw_members)
 qw_library(qw_commands daemon/app/commands EXCEPT discover LINK qw_app qw_discover)

@@ -75,6 +75,7 @@ class FileReader {
     journal_fields(root, config_.journal);
     recording_fields(root, config_.recording);
     placement_fields(root, config_.placement);
+    metrics_field(root, config_);
     root.finish();
     read_targets(reading_, document, targets);
     for (const auto& file : known_files_ != nullptr ? *known_files_ : find_target_files(root, patterns))
@@ -205,6 +206,14 @@ class FileReader {
 };
 
 }  // namespace
+
+void metrics_field(Fields& fields, Config& config) {
+  fields.optional(
+      "metrics", Choice{&config.metrics, {"all", "essential"}},
+      "With `essential`, `/metrics` has only what the shipped rules and dashboards use. In a mesh, only one "
+      "peer has a histogram, and most states and packet counters of the others are omitted while they are 0. "
+      "The daemon's own rules, pages and query API keep all series.");
+}
 
 Loaded load_file(const std::string& file, std::span<const Kind> kinds) {
   FileReader reader(file, kinds);

@@ -118,7 +118,11 @@ struct Config {
   std::vector<TargetConfig> templates = {};
   std::vector<TargetFile> target_files = {};
   std::vector<std::string> unmatched_target_files = {};  ///< patterns that match no file
+  std::string metrics = "all";                           ///< or "essential"
 };
+
+/// Declares the key `metrics`.
+void metrics_field(Fields& fields, Config& config);
 
 struct Loaded {
   Config config;

@@ -189,6 +189,8 @@ std::string print_reference(std::span<const Kind> kinds) {
   recording_fields(describer, recording);
   PlacementOptions placement;
   placement_fields(describer, placement);
+  Config exported;
+  metrics_field(describer, exported);
 
   out += "\n## Every target\n\n";
   describer.header();

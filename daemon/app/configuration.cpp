@@ -154,6 +154,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   const bool in_prometheus =
       !next.config.rules.scrape_labels.empty() || !next.config.alerting.prometheus.url.empty();
   parts_.site.show_alerts(!in_prometheus);
+  parts_.site.export_essential_only(next.config.metrics == "essential");
 
   config_ = std::move(next.config);
   web_ = std::move(next.web);

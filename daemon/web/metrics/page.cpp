@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "daemon/core/base/stable_sort.hpp"
+#include "daemon/web/metrics/essential.hpp"
 #include "daemon/web/metrics/number.hpp"
 
 namespace qw::exporting {
@@ -72,7 +73,8 @@ constexpr std::string_view kTotal = "_total";
 /// Finds the pieces of each family: in the order of the targets, and the daemon's own last.
 class Survey {
  public:
-  Survey(const store::Snapshot& snapshot, const Round& own) {
+  Survey(const store::Snapshot& snapshot, const Round& own, bool essential_only)
+      : essential_only_(essential_only) {
     for (const auto& round : snapshot.rounds) add(*round);
     for (const auto& round : snapshot.derived) add(*round);
     add(own);
@@ -83,17 +85,20 @@ class Survey {
 
  private:
   void add(const Round& round) {
-    const auto* layout = round.layout.get();
-    if (!layout) layout = made_.emplace_back(std::make_unique<PageLayout>(round.samples)).get();
+    const auto& samples =
+        essential_only_ ? selected_.emplace_back(essential_samples(round.samples)) : round.samples;
+    const auto* layout = essential_only_ ? nullptr : round.layout.get();
+    if (!layout) layout = made_.emplace_back(std::make_unique<PageLayout>(samples)).get();
     for (const auto& run : layout->runs()) {
       const auto [found, is_new] = index_.try_emplace(run.family, blocks.size());
       if (is_new) blocks.push_back({run.family->name, name(run.family->type), run.family->help, {}});
       blocks[found->second].pieces.push_back({layout->lines().subspan(run.begin, run.end - run.begin),
-                                              layout->prefixes().data(), run.prefix_begin,
-                                              round.samples.data()});
+                                              layout->prefixes().data(), run.prefix_begin, samples.data()});
     }
   }
 
+  bool essential_only_;
+  std::vector<std::vector<Sample>> selected_;
   std::unordered_map<const MetricFamily*, std::size_t> index_;
   std::vector<std::unique_ptr<const PageLayout>> made_;
 };
@@ -176,8 +181,9 @@ char* copy(char* to, std::string_view text) {
 
 }  // namespace
 
-std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format) {
-  const Survey survey(snapshot, own);
+std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format,
+                       bool essential_only) {
+  const Survey survey(snapshot, own, essential_only);
   const auto& blocks = survey.blocks;
 
   const Heads heads(blocks, format);

@@ -16,6 +16,7 @@ std::string_view content_type(PageFormat format);
 
 /// The whole page: the samples of the store and the daemon's own, sorted by name, each family once.
 /// Pure and safe on a worker; `own` must not contain a family of the store.
-std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format);
+std::string write_page(const store::Snapshot& snapshot, const Round& own, PageFormat format,
+                       bool essential_only = false);
 
 }  // namespace qw::exporting

@@ -52,6 +52,26 @@ store::Snapshot snapshot_of_two_targets() {
 
 const Round kNone;
 
+TEST(Page, EssentialKeepsWhatRulesNeedAndTheDetailsOfOnePeer) {
+  static constexpr MetricFamily kMedian{"quorumwatch_rtt_seconds", MetricType::gauge, "x", ""};
+  static constexpr MetricFamily kSlowPart{"quorumwatch_rtt_slow", MetricType::gauge, "x", ""};
+  static constexpr MetricFamily kLossy{"quorumwatch_rtt_loss_confirmed", MetricType::gauge, "x", ""};
+  RoundBuilder mesh("nodes", "mesh");
+  for (const std::string_view peer : {"a", "b", "c"}) {
+    mesh.add(kMedian, 1, {{"member", peer}}).add(kSlowPart, peer == "c", {{"member", peer}});
+    mesh.add(kLossy, 0, {{"member", peer}, {"direction", "any"}}).add(kOdd, 1, {{"member", peer}});
+    add_histogram(mesh, peer);
+  }
+  auto snapshot = snapshot_of_two_targets();
+  snapshot.rounds.push_back(mesh.build());
+  const auto page = write_page(snapshot, kNone, PageFormat::text, true);
+  for (const auto* kept : {R"(slow{member="a")", R"(slow{member="c")", R"(direction="any",member="b")",
+                           R"(count{member="a")", R"(count{member="10.0.0.2:2379")", "quorumwatch_leaders{"})
+    EXPECT_TRUE(page.contains(kept)) << kept;
+  for (const auto* omitted : {R"(slow{member="b")", R"(count{member="b")", "quorumwatch_odd"})
+    EXPECT_FALSE(page.contains(omitted)) << omitted;
+}
+
 TEST(Page, WritesTheTextFormatExactly) {
   store::Snapshot snapshot;
   RoundBuilder etcd("etcd", "a");
