@@ -41,6 +41,7 @@ void extensions(std::span<const std::byte> bytes) {
   const bool asked = wire::mark_stamp_extensions(reflected, said);
   const auto heard = wire::read_follow_up(reflected);
   if (heard && (!asked || *heard != said)) std::abort();
+  if (wire::read_drop_count(reflected).value_or(0) != 0) std::abort();
   const bool again = wire::mark_stamp_extensions(reflected, said);
   if (again != asked) std::abort();
 }

@@ -1,5 +1,6 @@
 #include "daemon/core/net/udp.hpp"
 
+#include <linux/sock_diag.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -171,6 +172,14 @@ std::optional<std::size_t> DatagramSocket::path_mtu() const {
       mtu <= 0)
     return std::nullopt;
   return static_cast<std::size_t>(mtu);
+}
+
+std::uint32_t DatagramSocket::drops() const {
+  std::array<std::uint32_t, SK_MEMINFO_VARS> info{};
+  socklen_t size = sizeof info;
+  return ::getsockopt(impl_->number(), SOL_SOCKET, SO_MEMINFO, info.data(), &size) == 0
+             ? info[SK_MEMINFO_DROPS]
+             : 0;
 }
 
 const DatagramOptions& DatagramSocket::options() const {

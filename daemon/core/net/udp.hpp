@@ -107,6 +107,8 @@ class DatagramSocket {
   const DatagramOptions& options() const;
   /// What the kernel knows of the path to the peer of a connected socket, in bytes with all headers.
   std::optional<std::size_t> path_mtu() const;
+  /// Datagrams that reached this host but found the socket's buffer full. The counter wraps.
+  std::uint32_t drops() const;
 
   /// Hands packets to the kernel, in one call for each batch, until one is refused.
   Sent send(std::span<const Outgoing> packets);

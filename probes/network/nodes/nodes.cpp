@@ -4,10 +4,9 @@
 // net.ipv4.ping_group_range, or CAP_NET_RAW) and any open TCP port. Cannot see the direction of a loss but by
 // STAMP, nor equal-cost paths that no source port of ours takes.
 //
-// Traffic: `packets` (250) of at most 64 bytes and as many answers to each address of each probed peer in a
-// round, which is 50 a second at the default interval; 16 peers in a full mesh, `degree` of them in a sparse
-// one. On suspicion of a loss at most 2000 packets more for all peers of the target together, 100 a second in
-// the long run (signals/burst_budget), and never more than 1000 a second to one address.
+// Traffic: packets of at most 72 bytes, at the rate of adaptive_rate.hpp or of `packets`. On suspicion of a
+// loss at most 2000 packets more for all peers of the target together, 100 a second in the long run
+// (signals/burst_budget), and never more than 1000 a second to one address.
 
 #include <algorithm>
 #include <set>
@@ -16,6 +15,7 @@
 #include "daemon/core/base/node_name.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/own_clock.hpp"
 #include "probes/network/nodes/departed_peers.hpp"
 #include "probes/network/nodes/icmp.hpp"
@@ -31,12 +31,12 @@
 namespace qw::probes {
 namespace {
 
-constexpr MetricFamily kPeers{.name = "quorumwatch_mesh_peers",
+constexpr MetricFamily kPeers{.name = metric::kMeshPeers,
                               .type = MetricType::gauge,
                               .help = "Number of other nodes in the mesh, from `members` and DNS.",
                               .labels = ""};
 constexpr MetricFamily kProbed{
-    .name = "quorumwatch_mesh_probed_peers",
+    .name = metric::kMeshProbedPeers,
     .type = MetricType::gauge,
     .help = "Number of peers that this node probes. In a sparse mesh, this is a subset of all peers.",
     .labels = ""};
@@ -100,8 +100,15 @@ class Nodes final : public Probe {
     }
     const SteadyTime start = context_.clock.steady();
     const auto resolved_by = start + (deadline - start) / 100 * kResolvePercent;
-    auto found = co_await find_peers(context_.net, options_.members, resolved_by);
-    auto peers = choose(std::move(found), facts);
+    if (start >= list_expires_) {
+      std::set<std::string> in_use;
+      for (const auto& peer : chosen_) in_use.insert(peer.name);
+      auto found = co_await find_peers(context_.net, options_.members, resolved_by, std::move(in_use));
+      list_expires_ = start + list_lifetime(found.size());
+      chosen_ = choose(std::move(found));
+    }
+    report_plan(facts);
+    auto peers = chosen_;
     auto own_member = own_name_;
     if (auto& exchange = kept_->exchange) {
       if (question.only.empty()) co_await exchange->fetch(peers, resolved_by);
@@ -111,6 +118,9 @@ class Nodes final : public Probe {
     keep_ways(peers, question, facts);
     // One slow peer must not use up the time for the checks of the others.
     co_await send_round(deadline - (deadline - start) / 8, facts);
+    // An unreachable peer may have left the list.
+    if (!facts.unanswered.empty())
+      list_expires_ = std::min(list_expires_, start + list_lifetime(nodes_.size()) / 8);
     if (question.only.empty()) co_await check_reflectors(deadline, facts);
     if (question.only.empty()) kept_->departed.leave_out_gone(facts, peers, context_.clock.steady());
     add_reflector_states(facts);
@@ -135,7 +145,7 @@ class Nodes final : public Probe {
   }
 
   /// The peers that this node probes.
-  std::vector<Peer> choose(std::vector<Peer> peers, Facts& facts) {
+  std::vector<Peer> choose(std::vector<Peer> peers) {
     const auto own = own_addresses();
     if (auto& exchange = kept_->exchange)
       peers = exchange->names().update(std::move(peers), own, context_.clock.steady());
@@ -145,14 +155,20 @@ class Nodes final : public Probe {
     std::vector<MeshNode> nodes;
     for (const auto& peer : peers) nodes.push_back({.name = peer.name, .zone = peer.zone});
     const auto& plan = plan_for(std::move(nodes), self ? peers[*self].name : options_.self);
-    facts.readings.push_back({&kPeers, {}, static_cast<double>(plan.peers)});
-    facts.readings.push_back({&kProbed, {}, static_cast<double>(plan.probed.size())});
-    facts.readings.push_back({&kZonePairs, {}, plan.zone_pairs_covered_ratio()});
     std::vector<Peer> probed;
     for (const auto index : plan.probed) {
       if (!peers[index].shares_name || !is_own(peers[index], own)) probed.push_back(peers[index]);
     }
     return probed;
+  }
+
+  void report_plan(Facts& facts) const {
+    facts.readings.push_back({&kPeers, {}, static_cast<double>(plan_->peers)});
+    facts.readings.push_back({&kProbed, {}, static_cast<double>(plan_->probed.size())});
+    facts.readings.push_back({&kZonePairs, {}, plan_->zone_pairs_covered_ratio()});
+    if (nodes_.size() > kMaxMeshNodes)
+      facts.warnings.push_back(gap(GapPart::round_trips, GapReason::limit,
+                                   "only 10,000 nodes take part in a mesh: split the target into several"));
   }
 
   void keep_ways(const std::vector<Peer>& probed, const Question& question, Facts& facts) {
@@ -171,7 +187,10 @@ class Nodes final : public Probe {
     if (!plan_ || nodes != nodes_ || self != own_name_) {
       nodes_ = std::move(nodes);
       own_name_ = std::move(self);
-      plan_ = plan_mesh(nodes_, own_name_, options_.mesh);
+      // Daemons that are not listed yet must not all choose the same peers.
+      std::string unlisted;
+      for (const auto& address : own_addresses()) unlisted += " " + address.to_string();
+      plan_ = plan_mesh(nodes_, own_name_.empty() ? unlisted : own_name_, options_.mesh);
     }
     return *plan_;
   }
@@ -217,6 +236,7 @@ class Nodes final : public Probe {
         facts.readings.push_back(
             {.family = &kPeerZone, .labels = {{"peer", name}, {"zone", zone}}, .value = 1});
     };
+    if (plan_->zone_pairs <= 1 && (nodes_.empty() || nodes_.front().zone.empty())) return;
     std::set<std::string_view> shared;
     for (const auto& one : facts.observations) {
       if (one.step == Step::echo) shared.insert({one.member, one.observer});
@@ -234,11 +254,17 @@ class Nodes final : public Probe {
 
   Task<void> send_round(SteadyTime deadline, Facts& facts) {
     std::vector<std::vector<NodeShare>> shares(pingers_.size());
+    const auto raised = static_cast<std::size_t>(
+        std::ranges::count_if(kept_->ways, &AdaptiveRate::is_raised, &NodesWay::rate));
     for (std::size_t i = 0; i < kept_->ways.size(); ++i) {
       if (!kept_->ways[i].probed) continue;
+      const auto limit = options_.pace.is_adaptive
+                             ? kept_->ways[i].rate.begin_round(kept_->ways.size(), raised)
+                             : kMostPackets;
       const auto plan = kept_->ways[i].ladder.plan();
       for (std::size_t m = 0; m < plan.size(); ++m) {
-        shares[m].push_back({.way = i, .packets = packets_of(pingers_[m]->method(), plan[m], options_.pace)});
+        shares[m].push_back(
+            {.way = i, .packets = packets_of(pingers_[m]->method(), plan[m], options_.pace), .limit = limit});
       }
     }
     const SteadyTime start = context_.clock.steady();
@@ -290,6 +316,7 @@ class Nodes final : public Probe {
       tasks.push_back(pingers_[m]->send(std::move(orders), deadline));
     }
     looked.outcomes = co_await async::all(std::move(tasks));
+    looked.adapt_rates(kept_->ways);
     co_return looked;
   }
 
@@ -330,6 +357,8 @@ class Nodes final : public Probe {
   std::optional<MeshPlan> plan_;                  ///< and what follows from both
   std::vector<std::unique_ptr<Pinger>> pingers_;  ///< by method
   std::shared_ptr<NodesState> kept_;
+  std::vector<Peer> chosen_;
+  SteadyTime list_expires_;
   bool is_found_in_dns_ = false;  ///< this node, as a member
 };
 

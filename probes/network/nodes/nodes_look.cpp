@@ -56,6 +56,14 @@ void NodesLook::judge(std::vector<NodesWay>& all, const LastHeard& last_heard, c
   }
 }
 
+void NodesLook::adapt_rates(std::vector<NodesWay>& all) const {
+  for (std::size_t m = 0; m < methods.size(); ++m) {
+    std::map<std::size_t, std::vector<const PacketTrain*>> by_way;
+    for (std::size_t k = 0; k < outcomes[m].size(); ++k) by_way[ways[m][k]].push_back(&outcomes[m][k].train);
+    for (const auto& [way, trains] : by_way) all[way].rate.observe(trains);
+  }
+}
+
 void NodesLook::append_all(Facts& facts) {
   for (auto& of_method : outcomes) {
     for (auto& outcome : of_method) append(facts, std::move(outcome));

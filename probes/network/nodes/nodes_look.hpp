@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "probes/network/nodes/adaptive_rate.hpp"
 #include "probes/network/nodes/nodes_orders.hpp"
 #include "probes/probe.hpp"
 
@@ -22,6 +23,7 @@ struct NodesWay {
   bool has_reflector = false;  ///< an SRV record lists one, or one has replied before
   /// Since when its reflector is silent: the end of the first train that nothing came back of.
   std::optional<SteadyTime> silent_since = std::nullopt;
+  AdaptiveRate rate = {};
 };
 
 /// What all methods brought from one look at the nodes, and what of it is a fact.
@@ -34,6 +36,8 @@ struct NodesLook {
   /// Each outcome is taken once.
   void judge(std::vector<NodesWay>& all, const LastHeard& last_heard, const RequestTimes& asked,
              Facts& facts);
+  /// Shows each address its losses. Call it before the outcomes are taken.
+  void adapt_rates(std::vector<NodesWay>& all) const;
   /// Everything as it is (trains that a signal asked for).
   void append_all(Facts& facts);
   /// Why a method may not be used by this process; empty: it may, or was not used.

@@ -28,7 +28,7 @@ struct Written {
   std::string self;
   std::vector<std::string> methods = {"stamp", "icmp"};
   std::uint64_t port = wire::kStampPort;
-  std::uint64_t packets = NodesPace().packets;
+  std::optional<std::uint64_t> packets;
   Nanoseconds spacing = NodesPace().spacing;
   std::uint64_t source_ports = NodesPace().source_ports;
   std::optional<std::uint64_t> tcp_port;
@@ -62,9 +62,10 @@ void declare(config::Fields& fields, Written& written) {
       "both ends), icmp, tcp (handshake on `tcp_port`). The first method that a peer responds to is used.");
   fields.optional("port", &written.port,
                   "UDP port of the reflectors, for members that do not specify a port.");
-  fields.optional("packets", &written.packets,
-                  "STAMP packets per address per probe round. icmp sends 50% of this number and tcp sends "
-                  "2%. With fewer packets, low loss rates take longer to detect.");
+  fields.optional(
+      "packets", &written.packets,
+      "Fixed number of STAMP packets per address per probe round. icmp sends 50% of this number and tcp "
+      "sends 2%. By default, the number adapts: 8 to 20 on a healthy path, and up to 250 after a loss.");
   fields.optional(
       "spacing", &written.spacing,
       "Time between packets to the same address. Reduced if the packets would not fit in a probe round.");
@@ -87,7 +88,7 @@ void declare(config::Fields& fields, Written& written) {
 
 void check_numbers(config::Fields& fields, const Written& written) {
   fields.check("port", written.port >= 1 && written.port <= kMostPort, "must be between 1 and 65535");
-  fields.check("packets", written.packets >= 1 && written.packets <= kMostPackets,
+  fields.check("packets", !written.packets || (*written.packets >= 1 && *written.packets <= kMostPackets),
                fmt::format("must be between 1 and {}", kMostPackets));
   fields.check("spacing",
                written.spacing >= std::chrono::milliseconds(1) && written.spacing <= std::chrono::seconds(1),
@@ -119,8 +120,8 @@ std::vector<PeerEntry> read_entries(config::Fields& fields, const Written& writt
   std::vector<PeerEntry> entries;
   std::set<std::string_view> seen;
   fields.check("members", written.finds_members || !written.members.empty(), "needs at least one address");
-  fields.check("members", written.members.size() <= kMostMembers,
-               fmt::format("has more than {} addresses", kMostMembers));
+  fields.check("members", written.members.size() <= kMaxMeshNodes,
+               fmt::format("has more than {} addresses", kMaxMeshNodes));
   for (const auto& text : written.members) {
     auto entry = PeerEntry::parse(text);
     fields.check("members", entry.has_value(),
@@ -151,9 +152,10 @@ NodesOptions read_nodes_options(config::Fields& fields) {
   options.methods = written.methods;
   options.self = written.self;
   options.port = static_cast<std::uint16_t>(written.port);
-  options.pace = {.packets = static_cast<std::uint32_t>(written.packets),
+  options.pace = {.packets = static_cast<std::uint32_t>(written.packets.value_or(NodesPace().packets)),
                   .spacing = written.spacing,
-                  .source_ports = static_cast<std::uint32_t>(written.source_ports)};
+                  .source_ports = static_cast<std::uint32_t>(written.source_ports),
+                  .is_adaptive = !written.packets};
   if (written.tcp_port) options.tcp_port = static_cast<std::uint16_t>(*written.tcp_port);
   options.tcp_reset = written.tcp_reset;
   options.peer_observations = written.peer_observations;

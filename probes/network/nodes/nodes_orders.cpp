@@ -42,9 +42,10 @@ std::vector<TrainOrder> make_orders(std::span<const NodeWay> ways, std::span<con
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(window / kShortestSpacing, 1, kMostPackets));
   for (std::size_t i = 0; i < shares.size(); ++i) {
     const auto& way = ways[shares[i].way];
-    const std::uint32_t packets = std::min(shares[i].packets, most);
-    if (packets == 0) continue;
-    const Nanoseconds step = std::min(spacing, window / packets);
+    const std::uint32_t full = std::min(shares[i].packets, most);
+    if (full == 0) continue;
+    const std::uint32_t packets = std::min(full, std::max(shares[i].limit, lanes));
+    const Nanoseconds step = std::min(spacing, window / full) * full / packets;
     const Nanoseconds phase = step * static_cast<std::int64_t>(i) / static_cast<std::int64_t>(shares.size());
     const auto address = way.to.address().to_string();
     for (std::uint32_t lane = 0; lane < std::min(lanes, packets); ++lane) {
@@ -53,7 +54,7 @@ std::vector<TrainOrder> make_orders(std::span<const NodeWay> ways, std::span<con
                         .to = net::Endpoint(way.to.address(), to_port != 0 ? to_port : way.to.port()),
                         .lane = lane,
                         .packets = packets / lanes + (lane < packets % lanes ? 1 : 0),
-                        .first = start + phase + lane * step,
+                        .first = packets < full ? start : start + phase + lane * step,
                         .every = step * lanes});
     }
   }

@@ -14,6 +14,7 @@ struct NodesPace {
   std::uint32_t packets = 250;  ///< to one address in one round, by STAMP; the other methods send fewer
   Nanoseconds spacing = std::chrono::milliseconds(4);
   std::uint32_t source_ports = 4;
+  bool is_adaptive = false;  ///< `packets` is only the limit of the raised rate
 };
 
 /// Packets that a signal asks for leave so far apart, whatever the schedule: the round has little time left.
@@ -30,6 +31,9 @@ struct NodeWay {
 struct NodeShare {
   std::size_t way = 0;
   std::uint32_t packets = 0;
+  /// If lower than `packets`, only this many are sent, over the same time. They leave together with those of
+  /// other ports and addresses, because a wake-up costs more than a packet.
+  std::uint32_t limit = kMostPackets;
 };
 
 /// How many packets a method sends for its share; never none for a share that is one.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <utility>
 
 #include "daemon/core/base/random.hpp"
 
@@ -106,6 +107,11 @@ void PacketLane::sending_done() {
   socket_->wake();
 }
 
+void PacketLane::count_drops() {
+  const auto before = std::exchange(drops_, socket_->drops());
+  for (const auto& [to, way] : ways_) way->own_drops.add(drops_ - before);
+}
+
 void PacketLane::send(std::span<const Departure> departures) {
   assert(departures.size() <= kBatch);
   packets_.clear();
@@ -189,6 +195,7 @@ void PacketLane::took(const net::Datagram& answer) {
   const auto returned = way.book.answered(sequence, answer.arrival, understood->reflected);
   outstanding_ -= std::min(outstanding_, before - way.book.outstanding());
   way.follow_up.answered(sequence, understood->follows_up);
+  if (understood->drops) way.own_drops.observe_reflector(*understood->drops);
   if (understood->followed_up) correct_sample(way.samples, *understood->followed_up);
   if (!returned || way.outcome == nullptr) return;
   way.samples.push_back(
@@ -217,6 +224,7 @@ void PacketWay::end(SteadyTime now) {
   }
   samples.clear();
   auto counted = book.end(now);
+  own_drops.discount(counted);
   counted.member = out.train.member;
   counted.method = out.train.method;
   counted.path = out.train.path;

@@ -3,6 +3,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "probes/network/nodes/own_drops.hpp"
 #include "probes/network/nodes/packet_follow_up.hpp"
 #include "probes/network/nodes/packet_pinger.hpp"
 
@@ -19,6 +20,7 @@ struct PacketWay {
   PacketMethod::Secret secret;
   TrainBook book;
   FollowUpAsk follow_up;
+  OwnDrops own_drops;
   std::uint64_t used;               ///< the train in which it was ordered last
   TrainOutcome* outcome = nullptr;  ///< of the train under way; null: it has none
 
@@ -52,6 +54,8 @@ class PacketLane {
   Task<bool> receive(SteadyTime deadline);
   void begin();
   void sending_done();
+  /// Reports overflows of the socket to its ways.
+  void count_drops();
 
   PacketWay& way(const net::Endpoint& to, std::uint64_t train);
   /// Forgets ways that were not used for long.
@@ -80,6 +84,7 @@ class PacketLane {
   std::vector<std::byte> bytes_;
   std::vector<net::Outgoing> packets_;
   std::vector<std::uint32_t> sequences_;
+  std::uint32_t drops_ = 0;
   bool sending_ = false;
   std::size_t outstanding_ = 0;
 };

@@ -79,6 +79,7 @@ Task<std::vector<TrainOutcome>> PacketPinger::send(std::vector<TrainOrder> order
   }
   tasks.push_back(self.depart(dues, used, deadline));
   co_await async::all(std::move(tasks));
+  for (auto* lane : used) lane->count_drops();
   const SteadyTime now = std::chrono::steady_clock::now();
   for (std::size_t i = 0; i < orders.size(); ++i) {
     const auto way = std::ranges::find(dues, &orders[i], &Due::order);
@@ -171,12 +172,16 @@ void PacketPinger::Impl::send_together(std::span<const Due> dues) {
   std::vector<const Due*> rest;
   for (const auto& due : dues) rest.push_back(&due);
   std::vector<PacketLane::Departure> batch;
+  const auto began = std::chrono::steady_clock::now();
   while (!rest.empty()) {
+    // The time spent on the other lanes is no sign of a starved host.
+    const auto spent = std::chrono::steady_clock::now() - began;
     auto* const lane = rest.front()->lane;
     batch.clear();
     std::erase_if(rest, [&](const Due* due) {
       if (due->lane != lane || batch.size() == PacketLane::kBatch) return false;
-      batch.push_back({.way = due->way, .to = due->order->to, .planned = due->at, .bearer = due->bearer});
+      batch.push_back(
+          {.way = due->way, .to = due->order->to, .planned = due->at + spent, .bearer = due->bearer});
       return true;
     });
     lane->send(batch);

@@ -36,12 +36,13 @@ class PacketMethod {
     std::optional<ClockState> state;
     bool follows_up = false;  ///< the peer was asked for second words and gives them
     std::optional<FollowedUp> followed_up = std::nullopt;
+    std::optional<std::uint32_t> drops = std::nullopt;  ///< the reflector's count of its own drops
   };
   /// An answer to a packet of this way; nothing: it is none.
   virtual std::optional<Understood> read(const net::DatagramSocket& socket, const Secret& secret,
                                          const net::Datagram& answer) = 0;
 
-  static constexpr std::size_t kLargest = 64;
+  static constexpr std::size_t kLargest = 72;
 };
 
 /// Sends trains of packets over sockets with kernel stamps, one a family and lane, and keeps the books of

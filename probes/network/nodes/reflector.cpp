@@ -48,6 +48,8 @@ std::string_view name(Refusal refusal) {
       return "source_limit";
     case Refusal::total_limit:
       return "total_limit";
+    case Refusal::overflow:
+      return "overflow";
     case Refusal::not_sent:
       break;
   }
@@ -77,6 +79,7 @@ struct Reflector::Impl {
     std::unique_ptr<net::DatagramSocket> socket;
     /// By the low bits of the packet's id.
     std::vector<std::optional<Followed>> followed{kUnderWay};
+    std::uint32_t overflows = 0;
   };
 
   static Task<void> serve(std::shared_ptr<Impl> self, std::size_t number);
@@ -92,7 +95,12 @@ struct Reflector::Impl {
   void refuse(Refusal why, std::uint64_t packets = 1) {
     stats.refused[static_cast<std::size_t>(why)] += packets;
   }
+  std::uint32_t& drops_of(const Datagram& question) {
+    return source_drops[std::hash<asio::ip::address>()(question.from.address()) % source_drops.size()];
+  }
 
+  /// By a hash of the address, so that a sender above its limit does not hide the losses of all others.
+  std::array<std::uint32_t, 1021> source_drops{};
   ReflectorLimits limits;
   ReflectorSessions sessions;
   std::function<wire::ErrorEstimate()> clock_bound;
@@ -165,6 +173,8 @@ void Reflector::Impl::reflect(Listener& listener) {
   std::size_t ready = 0;
   const auto arrivals = listener.socket->take();
   learn(listener, arrivals.transmitted);
+  const auto overflows = listener.socket->drops();
+  refuse(Refusal::overflow, overflows - std::exchange(listener.overflows, overflows));
   for (const auto& question : arrivals.datagrams) {
     if (!admit(question)) continue;
     if (waits_for(ready, question)) send(listener, std::exchange(ready, 0));
@@ -198,6 +208,7 @@ bool Reflector::Impl::admit(const Datagram& question) {
   }
   const auto admission = limits.admit(question.from.address(), question.arrival.read.steady);
   if (admission == Admission::admitted) return true;
+  ++drops_of(question);
   refuse(admission == Admission::source_limit ? Refusal::source_limit : Refusal::total_limit);
   return false;
 }
@@ -228,7 +239,10 @@ void Reflector::Impl::prepare(const Datagram& question, Answer& answer) {
                  .method = wire::StampMethod::software};
   }
   const auto extensions = std::span(answer.bytes).first(answer.size).subspan(wire::kStampSize);
-  answer.follows = wire::mark_stamp_extensions(extensions, follow_up) && number;
+  const auto overflows =
+      static_cast<std::uint32_t>(stats.refused[static_cast<std::size_t>(Refusal::overflow)]);
+  answer.follows =
+      wire::mark_stamp_extensions(extensions, follow_up, overflows + drops_of(question)) && number;
 }
 
 /// The kernel's stamps are mostly there when the call returns. Read at once, they do not wake us again.
@@ -253,6 +267,7 @@ void Reflector::Impl::send(Listener& listener, std::size_t count) {
     }
     if (!sent.error) break;
     refuse(Refusal::not_sent);
+    ++drops_of(*answers[first + sent.count].question);
     rest = rest.subspan(sent.count + 1);
   }
   learn(listener, listener.socket->take_transmitted());

@@ -24,8 +24,9 @@ enum class Refusal : std::uint8_t {
   source_limit,  ///< too many from one address
   total_limit,   ///< too many in all
   not_sent,      ///< the kernel did not take the answer
+  overflow,      ///< the socket's buffer was full
 };
-inline constexpr std::size_t kRefusals = 5;
+inline constexpr std::size_t kRefusals = 6;
 std::string_view name(Refusal refusal);
 
 /// Answers the STAMP and TWAMP-light packets of others (RFC 8762 4.3), so that they can measure the way to

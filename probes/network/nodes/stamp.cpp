@@ -44,7 +44,9 @@ class Stamp final : public PacketMethod {
     std::ranges::copy(packet, into.begin());
     if (!ask) return packet.size();
     wire::write_follow_up_question(into.subspan<wire::kStampSize, wire::kFollowUpSize>());
-    return packet.size() + wire::kFollowUpSize;
+    wire::write_drop_count_request(
+        into.subspan<wire::kStampSize + wire::kFollowUpSize, wire::kDropCountSize>());
+    return packet.size() + wire::kFollowUpSize + wire::kDropCountSize;
   }
 
   std::optional<Understood> read(const net::DatagramSocket& /*socket*/, const Secret& secret,
@@ -68,6 +70,7 @@ class Stamp final : public PacketMethod {
     if (estimate.synchronised) out.state->bound = estimate.bound;
     if (answer.bytes.size() <= wire::kStampSize) return out;
     const auto word = wire::read_follow_up(answer.bytes.subspan(wire::kStampSize));
+    out.drops = wire::read_drop_count(answer.bytes.subspan(wire::kStampSize));
     out.follows_up = word.has_value();
     if (word && word->timestamp != 0)
       out.followed_up = FollowedUp{.sequence = word->sequence, .sent = read_time(word->timestamp, near)};

@@ -61,16 +61,18 @@ constexpr MetricFamily kSent{"quorumwatch_rtt_sent_total", counter, "Packets sen
 constexpr MetricFamily kReceived{"quorumwatch_rtt_received_total", counter,
                                  "Packets answered before the timeout, excluding duplicates.",
                                  "member method"};
-constexpr MetricFamily kLate{"quorumwatch_rtt_late_total", counter,
-                             "Replies that arrived after their packet had been counted as lost.",
-                             "member method"};
+constexpr MetricFamily kLate{
+    "quorumwatch_rtt_late_total", counter,
+    "Packets that were counted as lost, but whose reply arrived later or which a daemon had dropped.",
+    "member method"};
 constexpr MetricFamily kDuplicate{"quorumwatch_rtt_duplicate_total", counter, "Duplicate replies received.",
                                   "member method"};
 constexpr MetricFamily kReordered{"quorumwatch_rtt_reordered_total", counter,
                                   "Replies received out of order.", "member method"};
 constexpr MetricFamily kDisturbed{
     "quorumwatch_rtt_disturbed_total", counter,
-    "Replies discarded because a clock step or a stall in quorumwatch invalidated their timestamps.",
+    "Replies discarded because a clock step or a stall in quorumwatch invalidated their timestamps, and "
+    "packets that the daemon at either end dropped.",
     "member method"};
 constexpr MetricFamily kLost{
     "quorumwatch_rtt_lost_total", counter,

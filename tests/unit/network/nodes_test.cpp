@@ -137,6 +137,16 @@ TEST_F(NodesTest, ReportsTheZonesOfItselfAndOfTheProbedPeersOnly) {
   EXPECT_THAT(reported.size(), testing::AllOf(testing::Gt(2U), testing::Lt(12U)));
 }
 
+TEST_F(NodesTest, BecomesQuietUnlessPacketsIsSet) {
+  const auto port = reflect("127.0.0.2");
+  for (const auto& [keys, packets] : {std::pair("", 20U), std::pair(", packets: 250", 250U)}) {
+    make(fmt::format("members: [127.0.0.2], methods: [stamp], port: {}, spacing: 1ms, source_ports: 1{}",
+                     port, keys));
+    ask();
+    EXPECT_THAT(ask().trains.at(0).sent, testing::AnyOf(packets, packets + 1));
+  }
+}
+
 TEST_F(NodesTest, MorePacketsGoWhereASignalWantsThem) {
   const auto port = reflect("127.0.0.2");
   make(fmt::format(

@@ -137,6 +137,28 @@ TEST_P(PingerTest, StampIsToldAfterwardsWhenAnAnswerLeft) {
   if (!qw::test::kSlow) EXPECT_GE(corrected(), 15) << "without 50 us for what the reflector cannot know";
 }
 
+TEST_P(PingerTest, AFullSocketOfTheReflectorIsNoPacketLoss) {
+  const auto to = start_reflector().listening().front();
+  PacketPinger pinger(loop_.executor(), make_stamp());
+  for (int i = 0; i < 3; ++i) send(pinger, {order(to, 4)}, milliseconds(3000));
+
+  // The reflector shares this thread, so it reads nothing while its buffer fills.
+  auto filler = net::DatagramSocket::open(loop_.executor(), {.local = any(), .transmit_stamps = false});
+  const std::array<std::byte, 1> junk{};
+  (*filler)->send(std::vector<net::Outgoing>(5000, {.to = to, .bytes = junk}));
+  auto burst = order(to, kMostPackets);
+  burst.every = {};
+  const auto first = send(pinger, {burst}, milliseconds(3000)).at(0).train;
+  ASSERT_LT(first.received, kMostPackets);
+  auto lost = first.sent - first.received - first.late;
+  for (int i = 0; i < 3; ++i) {
+    const auto next = send(pinger, {order(to, 20)}, milliseconds(3000)).at(0).train;
+    lost += next.sent - next.received - next.late;
+  }
+  EXPECT_EQ(lost, 0U);
+  EXPECT_GT(reflector_->stats().refused.at(static_cast<std::size_t>(Refusal::overflow)), 0U);
+}
+
 TEST_P(PingerTest, WhatIsLostIsNotWaitedForUntilTheDeadline) {
   net::DatagramOptions options;
   options.local = any();

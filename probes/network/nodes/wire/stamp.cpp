@@ -24,6 +24,8 @@ constexpr std::byte kUnrecognised{0x80};
 constexpr std::byte kMalformed{0x40};
 constexpr std::byte kExtraPadding{1};
 constexpr std::byte kFollowUpTelemetry{7};
+constexpr std::byte kDropCount{247};
+constexpr std::uint16_t kDropCountValue = kDropCountSize - kExtensionHeader;
 constexpr std::size_t kFollowUpValue = kFollowUpSize - kExtensionHeader;
 
 StampRequest read_sender(ConstBytes bytes) {
@@ -40,6 +42,20 @@ void write_follow_up(MutableBytes into, const FollowUp& follow_up) {
   put_big_endian(into, 4, follow_up.sequence);
   put_big_endian(into, 8, follow_up.timestamp);
   into[16] = static_cast<std::byte>(follow_up.method);
+}
+
+/// The first extension of a type, with its header, if the reflector has understood it.
+std::optional<ConstBytes> find_extension(ConstBytes extensions, std::byte type, std::size_t size) {
+  while (extensions.size() >= kExtensionHeader) {
+    const std::size_t length = kExtensionHeader + get_big_endian<std::uint16_t>(extensions, 2);
+    if (length > extensions.size()) break;
+    if (extensions[1] == type) {
+      if (length != size || (extensions[0] & (kUnrecognised | kMalformed)) != std::byte{0}) break;
+      return extensions;
+    }
+    extensions = extensions.subspan(length);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -136,22 +152,26 @@ void write_follow_up_question(std::span<std::byte, kFollowUpSize> into) {
 }
 
 std::optional<FollowUp> read_follow_up(ConstBytes extensions) {
-  while (extensions.size() >= kExtensionHeader) {
-    const std::size_t length = get_big_endian<std::uint16_t>(extensions, 2);
-    if (length > extensions.size() - kExtensionHeader) return std::nullopt;
-    if (extensions[1] == kFollowUpTelemetry) {
-      if (length != kFollowUpValue || (extensions[0] & (kUnrecognised | kMalformed)) != std::byte{0})
-        return std::nullopt;
-      return FollowUp{.sequence = get_big_endian<std::uint32_t>(extensions, 4),
-                      .timestamp = get_big_endian<std::uint64_t>(extensions, 8),
-                      .method = static_cast<StampMethod>(extensions[16])};
-    }
-    extensions = extensions.subspan(kExtensionHeader + length);
-  }
-  return std::nullopt;
+  const auto found = find_extension(extensions, kFollowUpTelemetry, kFollowUpSize);
+  if (!found) return std::nullopt;
+  return FollowUp{.sequence = get_big_endian<std::uint32_t>(*found, 4),
+                  .timestamp = get_big_endian<std::uint64_t>(*found, 8),
+                  .method = static_cast<StampMethod>((*found)[16])};
 }
 
-bool mark_stamp_extensions(MutableBytes extensions, const FollowUp& follow_up) {
+void write_drop_count_request(std::span<std::byte, kDropCountSize> into) {
+  std::ranges::fill(into, std::byte{0});
+  into[0] = kUnrecognised;
+  into[1] = kDropCount;
+  put_big_endian(into, 2, kDropCountValue);
+}
+
+std::optional<std::uint32_t> read_drop_count(ConstBytes extensions) {
+  const auto found = find_extension(extensions, kDropCount, kDropCountSize);
+  return found ? std::optional(get_big_endian<std::uint32_t>(*found, 4)) : std::nullopt;
+}
+
+bool mark_stamp_extensions(MutableBytes extensions, const FollowUp& follow_up, std::uint32_t drops) {
   bool asked = false;
   while (extensions.size() >= kExtensionHeader) {
     const std::size_t length = get_big_endian<std::uint16_t>(extensions, 2);
@@ -164,6 +184,9 @@ bool mark_stamp_extensions(MutableBytes extensions, const FollowUp& follow_up) {
       write_follow_up(extensions.first(kFollowUpSize), follow_up);
     } else if (extensions[1] == kFollowUpTelemetry) {
       extensions[0] = kMalformed;
+    } else if (extensions[1] == kDropCount && length == kDropCountValue) {
+      extensions[0] = std::byte{0};
+      put_big_endian(extensions, 4, drops);
     } else {
       const bool known = extensions[1] == kExtraPadding;
       extensions[0] = known ? std::byte{0} : extensions[0] | kUnrecognised;

@@ -88,9 +88,16 @@ void write_follow_up_question(std::span<std::byte, kFollowUpSize> into);
 /// What lies beyond kStampSize in a reply; nothing: the peer was not asked, or does not know the extension.
 std::optional<FollowUp> read_follow_up(ConstBytes extensions);
 
-/// Marks the extensions of a reflected packet (RFC 8972 4) as a reflector does that knows padding and
-/// Follow-Up Telemetry and nothing else; `extensions` is what lies beyond kStampSize. Where it is asked for,
-/// `follow_up` is written. Never writes outside. Whether it was asked for.
-bool mark_stamp_extensions(MutableBytes extensions, const FollowUp& follow_up);
+/// An extension from the experimental range (RFC 8972 5.1): a wrapping count of the packets that the
+/// reflector itself has dropped and that may have been the sender's. Other reflectors return it as
+/// unrecognised.
+inline constexpr std::size_t kDropCountSize = 8;
+void write_drop_count_request(std::span<std::byte, kDropCountSize> into);
+std::optional<std::uint32_t> read_drop_count(ConstBytes extensions);
+
+/// Marks the extensions of a reflected packet (RFC 8972 4) as a reflector does that knows padding, the drop
+/// count and Follow-Up Telemetry and nothing else; `extensions` is what lies beyond kStampSize. Where it is
+/// asked for, `follow_up` is written. Never writes outside. Whether it was asked for.
+bool mark_stamp_extensions(MutableBytes extensions, const FollowUp& follow_up, std::uint32_t drops = 0);
 
 }  // namespace qw::wire
