@@ -8,7 +8,7 @@
 namespace qw::members {
 
 inline constexpr std::size_t kMaxFileBytes = 1U << 20U;
-inline constexpr std::size_t kMaxAddresses = 4096;
+inline constexpr std::size_t kMaxAddresses = 10'000;
 
 /// An address of a file, and where it stands.
 struct SdAddress {

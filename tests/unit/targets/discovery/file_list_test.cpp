@@ -145,13 +145,13 @@ TEST_F(FileListTest, ReadsNoFolderNoPipeAndNotTooMuch) {
 TEST_F(FileListTest, ManyFilesTogetherHaveACapToo) {
   for (int file = 0; file < 2; ++file) {
     std::string text = "- targets:\n";
-    for (int i = 0; i < 4000; ++i) text += fmt::format("  - h{}\n", file * 200 + i);
+    for (int i = 0; i < 9900; ++i) text += fmt::format("  - h{}\n", file * 200 + i);
     put(fmt::format("m-{}.yml", file), text);
   }
   auto files = list({"m-*.yml"});
   const auto seen = files.look();
-  EXPECT_EQ(seen.addresses.size(), 4096U);
-  EXPECT_THAT(seen.problems, ElementsAre("the files contain more than 4096 addresses in total"));
+  EXPECT_EQ(seen.addresses.size(), 10000U);
+  EXPECT_THAT(seen.problems, ElementsAre("the files contain more than 10000 addresses in total"));
 }
 
 TEST_F(FileListTest, MatchesAtMostSoManyFiles) {

@@ -101,7 +101,7 @@ TEST(SdFile, HasCaps) {
   std::string many = "- targets:\n";
   for (std::size_t i = 0; i < kMaxAddresses; ++i) many += fmt::format("  - h{}\n", i);
   EXPECT_EQ(read_sd_file(many, "sd.yml").addresses.size(), kMaxAddresses);
-  EXPECT_THAT(read(many + "  - more\n"), ElementsAre("sd.yml: has more than 4096 addresses"));
+  EXPECT_THAT(read(many + "  - more\n"), ElementsAre("sd.yml: has more than 10000 addresses"));
 }
 
 }  // namespace
