@@ -1,5 +1,5 @@
-// The Kubernetes API's Pod lists and watch streams, and the state file. How a stream is cut into reads makes
-// no difference, and whatever a server sends can be saved and read back.
+// The Kubernetes API's Pod lists, watch streams and EndpointSlices, and the state file. How a stream is cut
+// into reads makes no difference, and whatever a server sends can be saved and read back.
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -10,6 +10,7 @@
 
 #include "daemon/core/base/kubernetes_names.hpp"
 #include "daemon/targets/discovery/pod_state.hpp"
+#include "daemon/targets/discovery/slice_list.hpp"
 #include "probes/wire/kubernetes_pods.hpp"
 
 namespace {
@@ -61,6 +62,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (event && event->type == wire::PodEvent::Type::deleted) pods.erase(event->pod.name, kNow);
   }
   check(pods);
+  if (const auto slices = members::parse_slice_list(text)) {
+    for (const auto& name : slices->names) hold(kubernetes::is_object_name(name));
+  }
   static_cast<void>(wire::parse_status_message(text));
   if (const auto saved = members::parse_pod_state(text).value)
     hold(members::parse_pod_state(members::print_pod_state(*saved)).damage.empty());

@@ -25,6 +25,7 @@ namespace qw::members {
 namespace {
 
 constexpr std::string_view kOwnAccount = "/var/run/secrets/kubernetes.io/serviceaccount";
+constexpr std::string_view kPodPermission = "list and watch on pods";
 /// A Pod is 10 to 20 KiB of JSON, so small pages keep the peak of memory low.
 constexpr std::size_t kPodsPerPage = 25;
 constexpr std::size_t kMaxPages = 2000;
@@ -57,15 +58,16 @@ ApiFailure from_error(const config::PodSource& source, const ApiLogin& login, co
 
 /// `message` is the server's, and may repeat the token.
 ApiFailure from_status(const config::PodSource& source, const ApiLogin& login, unsigned status,
-                       std::string_view message, std::string_view retry_after = {}) {
+                       std::string_view message, std::string_view retry_after = {},
+                       std::string_view permission = kPodPermission) {
   auto reason = status == 400 || status == 404 ? reason::kConfig : reason::kUnavailable;
-  std::string_view fix;
+  std::string fix;
   if (status == 401) {
     reason = reason::kAuthentication;
     fix = "; check token_file or the client certificate";
   } else if (status == 403) {
     reason = reason::kPermission;
-    fix = "; grant the account list and watch on pods in this namespace";
+    fix = fmt::format("; grant the account {} in this namespace", permission);
   }
   auto out =
       api_failure(source, reason,
@@ -125,6 +127,13 @@ Task<Result<void>> read_more(net::Stream& stream, net::HttpReplyReader& reply, S
   co_return std::unexpected(got.error());
 }
 
+net::HttpClient::Options api_client_options() {
+  net::HttpClient::Options options;
+  options.max_body = wire::kMaxPodPageBytes;
+  options.keep = "Retry-After";
+  return options;
+}
+
 }  // namespace
 
 ApiFailure too_many_pods(const config::PodSource& source) {
@@ -169,30 +178,51 @@ ApiResult<ApiLogin> read_api_login(const config::PodSource& source) {
   return login;
 }
 
+Task<ApiResult<ApiLogin>> log_in(const Tools& tools, const config::PodSource& source) {
+  auto reading = async::run(&tools.disk, [source] { return read_api_login(source); },
+                            {.lane = "Kubernetes credentials " + source.token_file});
+  auto login = co_await std::move(reading);
+  if (login) co_return std::move(*login);
+  co_return std::unexpected(
+      api_failure(source, reason::kConfig, "cannot read the credentials: the file system does not respond"));
+}
+
+ApiClient::ApiClient(const asio::any_io_executor& executor, const Tools& tools,
+                     const config::PodSource& source, const ApiLogin& login, std::string_view permission)
+    : source_(source),
+      login_(login),
+      permission_(permission),
+      net_(executor, tools.resolver),
+      http_(net_, tools.clock, login.url.to, login.tls, api_client_options()) {}
+
+Task<ApiResult<std::string>> ApiClient::get(std::string path, std::string_view accept, SteadyTime deadline) {
+  net::HttpRequest request("GET", std::move(path));
+  request.headers.emplace_back("Accept", accept);
+  if (!login_.token.empty())
+    request.headers.emplace_back("Authorization", fmt::format("Bearer {}", login_.token.reveal()));
+  auto reply = co_await http_.exchange(std::move(request), deadline);
+  if (!reply) co_return std::unexpected(failure(reply.error()));
+  if (reply->status == 200) co_return std::move(reply->body);
+  const auto message = wire::parse_status_message(std::string_view(reply->body).substr(0, kMaxStatusBytes));
+  co_return std::unexpected(from_status(source_, login_, reply->status, message, reply->kept, permission_));
+}
+
+ApiFailure ApiClient::failure(const Error& error) const {
+  return from_error(source_, login_, error);
+}
+
 Task<ApiResult<PodList>> list_pods(const Tools& tools, const config::PodSource& source, const ApiLogin& login,
                                    SteadyTime deadline) {
   const auto executor = co_await asio::this_coro::executor;
-  net::Net net(executor, tools.resolver);
-  net::HttpClient::Options options;
-  options.max_body = wire::kMaxPodPageBytes;
-  options.keep = "Retry-After";
-  net::HttpClient client(net, tools.clock, login.url.to, login.tls, options);
+  ApiClient api(executor, tools, source, login, kPodPermission);
   PodList list;
   std::string next;
   for (std::size_t pages = 0; pages < kMaxPages; ++pages) {
-    net::HttpRequest request("GET", fmt::format("{}&limit={}{}{}", pods_path(source, login), kPodsPerPage,
-                                                next.empty() ? "" : "&continue=", net::encode_part(next)));
-    request.headers.emplace_back("Accept", "application/json");
-    if (!login.token.empty())
-      request.headers.emplace_back("Authorization", fmt::format("Bearer {}", login.token.reveal()));
-    auto reply = co_await client.exchange(std::move(request), deadline);
-    if (!reply) co_return std::unexpected(from_error(source, login, reply.error()));
-    if (reply->status != 200) {
-      const auto message =
-          wire::parse_status_message(std::string_view(reply->body).substr(0, kMaxStatusBytes));
-      co_return std::unexpected(from_status(source, login, reply->status, message, reply->kept));
-    }
-    auto parse = [body = std::move(reply->body), label = source.group_by] {
+    auto path = fmt::format("{}&limit={}{}{}", pods_path(source, login), kPodsPerPage,
+                            next.empty() ? "" : "&continue=", net::encode_part(next));
+    auto reply = co_await api.get(std::move(path), "application/json", deadline);
+    if (!reply) co_return std::unexpected(reply.error());
+    auto parse = [body = std::move(*reply), label = source.group_by] {
       return wire::parse_pod_page(body, label);
     };
     auto parsed = co_await async::run(&tools.pool, std::move(parse));

@@ -7,13 +7,14 @@
 
 #include "config/pod_source.hpp"
 #include "daemon/core/base/secret.hpp"
+#include "daemon/core/net/http_client.hpp"
 #include "daemon/core/net/stream.hpp"
 #include "daemon/core/net/url.hpp"
 #include "daemon/targets/discovery/failure.hpp"
 #include "daemon/targets/discovery/tools.hpp"
 #include "probes/wire/kubernetes_pods.hpp"
 
-/// The two requests to the Kubernetes API: list Pods, and watch them.
+/// Requests to the Kubernetes API.
 namespace qw::members {
 
 struct ApiFailure {
@@ -32,6 +33,27 @@ struct ApiLogin {
 };
 /// Reads files, so it must not run on the loop.
 ApiResult<ApiLogin> read_api_login(const config::PodSource& source);
+/// The same on a worker. The arguments must outlive the task.
+Task<ApiResult<ApiLogin>> log_in(const Tools& tools, const config::PodSource& source);
+
+/// One connection to the API server. The arguments must outlive it.
+class ApiClient {
+ public:
+  /// `permission` is what the account needs, for the error after HTTP 403.
+  ApiClient(const asio::any_io_executor& executor, const Tools& tools, const config::PodSource& source,
+            const ApiLogin& login, std::string_view permission);
+
+  /// The body of a response with status 200.
+  Task<ApiResult<std::string>> get(std::string path, std::string_view accept, SteadyTime deadline);
+  ApiFailure failure(const Error& error) const;
+
+ private:
+  const config::PodSource& source_;
+  const ApiLogin& login_;
+  std::string_view permission_;
+  net::Net net_;
+  net::HttpClient http_;
+};
 
 struct PodList {
   std::vector<wire::KubernetesPod> pods;

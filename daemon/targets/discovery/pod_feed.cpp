@@ -27,7 +27,7 @@ std::optional<Failure> PodFeed::failure(SteadyTime now) const {
 }
 
 Task<bool> PodFeed::start(std::shared_ptr<PodFeed> self, Tools tools, SteadyTime deadline) {
-  const auto login = co_await self->log_in(tools);
+  const auto login = co_await log_in(tools, self->source_);
   if (!login) {
     self->note_failure(login.error());
     co_return false;
@@ -76,17 +76,6 @@ void PodFeed::note_failure(const ApiFailure& failure) {
   pause_ = with_jitter(std::max(backoff_, failure.retry_after));
 }
 
-Task<ApiResult<ApiLogin>> PodFeed::log_in(const Tools& tools) const {
-  auto reading = async::run(&tools.disk, [source = source_] { return read_api_login(source); },
-                            {.lane = "Kubernetes credentials " + source_.token_file});
-  auto login = co_await std::move(reading);
-  if (login) co_return std::move(*login);
-  auto text =
-      fmt::format("Pods in namespace {}: cannot read the credentials: the file system does not respond",
-                  source_.namespace_name);
-  co_return std::unexpected(ApiFailure{.failure = {.text = std::move(text), .reason = reason::kConfig}});
-}
-
 Task<ApiResult<void>> PodFeed::list(const Tools& tools, const ApiLogin& login, SteadyTime deadline) {
   auto listed = co_await list_pods(tools, source_, login, deadline);
   if (!listed) co_return std::unexpected(listed.error());
@@ -96,7 +85,7 @@ Task<ApiResult<void>> PodFeed::list(const Tools& tools, const ApiLogin& login, S
 }
 
 Task<ApiResult<void>> PodFeed::follow(const Tools& tools, const std::function<void()>& changed) {
-  const auto login = co_await log_in(tools);
+  const auto login = co_await log_in(tools, source_);
   if (!login) co_return std::unexpected(login.error());
   if (resource_version_.empty()) {
     const auto listed = co_await list(tools, *login, tools.clock.steady() + kListTimeout);

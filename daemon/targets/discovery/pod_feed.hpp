@@ -32,7 +32,6 @@ class PodFeed {
   std::optional<Failure> failure(SteadyTime now) const;
 
  private:
-  Task<ApiResult<ApiLogin>> log_in(const Tools& tools) const;
   Task<ApiResult<void>> list(const Tools& tools, const ApiLogin& login, SteadyTime deadline);
   Task<ApiResult<void>> follow(const Tools& tools, const std::function<void()>& changed);
   ApiResult<void> apply(const wire::PodEvent& event, WallTime now);
