@@ -20,6 +20,7 @@
 #include "daemon/app/reflecting.hpp"
 #include "daemon/app/reloads.hpp"
 #include "daemon/app/routes.hpp"
+#include "daemon/app/shared_targets.hpp"
 #include "daemon/app/systemd/service_manager.hpp"
 #include "daemon/app/watched_targets.hpp"
 #include "daemon/app/workers.hpp"
@@ -30,6 +31,7 @@
 #include "daemon/history/recording/files.hpp"
 #include "daemon/history/week/week_keeper.hpp"
 #include "daemon/peers/state_copies.hpp"
+#include "daemon/targets/discovery/slice_feed.hpp"
 #include "daemon/web/metrics/daemon_snapshot.hpp"
 #include "daemon/web/metrics/own_samples.hpp"
 #include "daemon/web/replay/replays.hpp"
@@ -124,6 +126,7 @@ struct App::Impl {
       clock,
       ServiceManager::from_environment(),
       {.figures = [this] { return figures(); }, .progress = [this] { return progress(); }}};
+  std::optional<members::SliceFeed> peer_slices;
   Chronicle chronicle;
   RuleService rules;
   exporting::AlertHandlers alert_handlers{rules, clock, workers.http,
@@ -242,11 +245,17 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                  .reloads = reloads,
                  .peers = targets.placing().daemons(),
                  .state_copies = state_copies,
-                 .ready = [this] { return ready(); }},
+                 .ready = [this] { return ready(); },
+                 .reloads_over_http = options.reloads_over_http},
       tasks(io.get_executor(), bug_sink()),
       stopping(io.get_executor(), bug_sink()),
       ending_rounds(io.get_executor(), bug_sink()),
-      final_writes(io.get_executor(), bug_sink()) {}
+      final_writes(io.get_executor(), bug_sink()) {
+  if (options.peer_service.empty()) return;
+  const members::Tools tools{
+      .clock = clock, .resolver = resolver, .pool = workers.probes, .disk = workers.disk};
+  peer_slices.emplace(tools, options.peer_service, options.reads_all_slices);
+}
 
 int App::Impl::run() {
   std::signal(SIGPIPE, SIG_IGN);
@@ -290,6 +299,8 @@ bool App::Impl::start() {
   tasks.spawn("spare memory", give_back_memory(clock, workers.http));
   tasks.spawn("reloads", reloads.run());
   tasks.spawn("secrets", configuration.renew_secrets());
+  if (peer_slices) tasks.spawn("peer discovery", peer_slices->run());
+  tasks.spawn("shared targets", warn_of_shared_targets(clock, configuration, targets.placing().daemons()));
   tasks.spawn("placement", targets.run_placement());
   tasks.spawn("state copies", state_copies.run());
   tasks.spawn("members", targets.run_members([this] { return configuration.update_targets(); }));
@@ -304,6 +315,7 @@ bool App::Impl::start() {
 }
 
 Task<void> App::Impl::configure(Result<void>& into) {
+  if (peer_slices) co_await peer_slices->poll();
   into = co_await configuration.take(std::move(inputs));
 }
 
@@ -431,6 +443,7 @@ void App::Impl::refresh() {
   now.targets = targets.size();
   now.rounds_in_flight = targets.in_flight();
   now.discovery = targets.discovery();
+  if (peer_slices) now.discovery.push_back(peer_slices->standing());
   now.placement = targets.placement();
   now.series = store.series();
   now.series_dropped = store.series_dropped();

@@ -16,6 +16,9 @@ struct AppOptions {
   std::vector<net::HostPort> listen;       ///< never empty
   std::string storage_path;                ///< empty: $STATE_DIRECTORY, or nowhere
   std::optional<bool> after_failure = {};  ///< whether the previous process failed; empty: unknown
+  bool reloads_over_http = true;
+  std::string peer_service = {};  ///< NAME.NAMESPACE; empty: peers come from DNS
+  bool reads_all_slices = false;
 };
 
 /// The daemon: the composition root. It owns all components and stops them in order.

@@ -39,7 +39,10 @@ int run_command(const Flags& flags) {
              .web_config_file = flags.web_config_file,
              .listen = flags.listen,
              .storage_path = flags.storage_path,
-             .after_failure = storage.was_left_in_disorder()},
+             .after_failure = storage.was_left_in_disorder(),
+             .reloads_over_http = flags.reloads_over_http,
+             .peer_service = flags.peer_service,
+             .reads_all_slices = flags.reads_all_slices},
             std::move(inputs));
     code = app.run();
     if (code == 0) storage.leave();
