@@ -10,7 +10,7 @@ namespace qw::causes {
 
 /// In order of precedence: a symptom belongs to the first cause that explains it.
 enum class Kind : std::uint8_t {
-  monitor_isolated,      ///< this daemon reaches no other host
+  monitor_isolated,      ///< this daemon reaches no other host, or a minority of the mesh
   resolver_failing,      ///< DNS lookups time out
   login_rejected,        ///< several targets reject this daemon
   host_unreachable,      ///< no endpoint of a host responds
@@ -64,6 +64,9 @@ struct Cause {
   std::string incident = {};  ///< its ID; empty in `once`
   unsigned episodes = 1;      ///< of the incident
   bool intermittent = false;  ///< the fault comes and goes, so the cause also lasts between its episodes
+  /// Sorted: the hosts that became unreachable together. `host` is then empty.
+  std::vector<std::string> hosts = {};
+  bool may_be_reboots = false;  ///< none of `hosts` has been unreachable for longer than a reboot takes
 
   /// Null if the cause does not affect the target.
   const Affected* find(const TargetId& target) const;

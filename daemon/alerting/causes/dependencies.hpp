@@ -19,6 +19,9 @@ struct Site {
   std::set<std::string, std::less<>> cluster_hosts;
   SteadyTime now;
   bool single_round = false;  ///< all observations are from one instant
+  bool has_lost_most_peers = false;
+  std::size_t mesh_size = 0;     ///< of that mesh, including this daemon
+  bool has_lost_target = false;  ///< most members of another target are unreachable
 };
 
 /// The model of the installation: which resources each observation depends on.

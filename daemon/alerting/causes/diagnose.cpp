@@ -10,9 +10,10 @@
 
 #include "daemon/alerting/causes/evidence.hpp"
 #include "daemon/alerting/causes/locate.hpp"
+#include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/causes/wording.hpp"
 #include "daemon/core/base/name_some.hpp"
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/prose.hpp"
 
 namespace qw::causes {
 namespace {
@@ -79,11 +80,6 @@ void blame_hung_host(Finding& finding) {
 bool is_path_fault(const Finding& finding) {
   return finding.cause.kind == Kind::link_fault && !finding.cause.peer.empty() &&
          std::ranges::count(finding.suspects, Resource::Type::disk, &Resource::type) == 0;
-}
-
-void absorb(Finding& into, const Finding& other) {
-  into.failures.insert(into.failures.end(), other.failures.begin(), other.failures.end());
-  into.suspects.insert(into.suspects.end(), other.suspects.begin(), other.suspects.end());
 }
 
 /// Names all paths of a finding that has absorbed others.
@@ -156,7 +152,7 @@ void keep_unreachable_hosts(std::vector<Finding>& findings, const Causes& before
   const bool was_isolated = std::ranges::count(before, Kind::monitor_isolated, &Cause::kind) > 0;
   const auto unproven = was_isolated ? std::string_view() : last_lost_host(failures);
   for (const auto& cause : before) {
-    if (cause.kind != Kind::host_unreachable || cause.host == unproven) continue;
+    if (cause.kind != Kind::host_unreachable || cause.host.empty() || cause.host == unproven) continue;
     Finding kept{.cause = {.kind = cause.kind, .host = cause.host, .summary = cause.summary},
                  .failures = {},
                  .suspects = {}};
@@ -169,6 +165,11 @@ void keep_unreachable_hosts(std::vector<Finding>& findings, const Causes& before
 }
 
 }  // namespace
+
+void absorb(Finding& into, const Finding& other) {
+  into.failures.insert(into.failures.end(), other.failures.begin(), other.failures.end());
+  into.suspects.insert(into.suspects.end(), other.suspects.begin(), other.suspects.end());
+}
 
 std::vector<Finding> diagnose(std::span<const Observation* const> observations, const Site& site,
                               const Causes& before) {
@@ -187,6 +188,7 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
   }
 
   keep_unreachable_hosts(findings, before);
+  join_lost_hosts(findings, observations, site, before);
   join_equal(findings);
   join_paths(findings);
 
@@ -198,7 +200,7 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
       names.insert(describe(suspect));
     }
     cause.suspects.assign(names.begin(), names.end());
-    cause.summary = sanitize(cause.summary, kLongestSummary);
+    cause.summary = shorten(cause.summary, kLongestSummary);
     cause.evidence = list_evidence(joined, observations);
   }
   return findings;

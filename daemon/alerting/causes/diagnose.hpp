@@ -14,6 +14,8 @@ struct Finding {
   std::vector<Resource> suspects;
 };
 
+void absorb(Finding& into, const Finding& other);
+
 /// The causes that the observations support. `before` has those of the previous call, because it takes less
 /// evidence to keep a cause than to claim it. Pure.
 std::vector<Finding> diagnose(std::span<const Observation* const> observations, const Site& site,

@@ -108,7 +108,9 @@ class Reach {
     if (cause_->kind == Kind::clock_skewed) return shows_same_skew(member);
     if (cause_->kind == Kind::monitor_isolated)
       return member.unreachable && (own_.empty() || member.host != own_);
-    if (member.host.empty() || member.host != cause_->host) return false;
+    const bool is_on_host =
+        member.host == cause_->host || std::ranges::binary_search(cause_->hosts, member.host);
+    if (member.host.empty() || !is_on_host) return false;
     if (cause_->kind == Kind::host_unreachable) return static_cast<bool>(member.unreachable);
     // The other clusters on the host are hit too, although some take a minute to notice.
     return member.standing.clustered && !member.failure;

@@ -9,7 +9,7 @@
 
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/prose.hpp"
 
 namespace qw::causes {
 namespace {
@@ -79,7 +79,7 @@ std::string describe_failure(const Observation& observation) {
 }
 
 void add_line(std::string line, std::vector<std::string>& lines) {
-  line = sanitize(line, kLongestEvidence);
+  line = shorten(line, kLongestEvidence);
   if (std::ranges::find(lines, line) == lines.end()) lines.push_back(std::move(line));
 }
 

@@ -51,14 +51,40 @@ struct Survey {
   Survey& operator=(Survey&&) = delete;
   ~Survey() = default;
 
+  void note_reach(const TargetState& target) {
+    if (target.without_most_peers.rounds > 1) {
+      site.has_lost_most_peers = true;
+      site.mesh_size = target.mesh_peers + 1;
+    }
+    const auto lost = std::ranges::count_if(
+        target.members, [](const MemberState& member) { return member.unreachable.rounds > 1; });
+    if (target.id.system != "nodes" && 2 * lost > std::ssize(target.members)) site.has_lost_target = true;
+  }
+
+  /// The failures that peers have shared outlast the repair.
+  bool has_process_returned(const Finding& finding) const {
+    if (finding.cause.kind != Kind::process_unresponsive || site.single_round) return false;
+    auto last_failure = SteadyTime::min();
+    for (const auto* failure : finding.failures) {
+      if (failure->reporter.empty()) last_failure = std::max(last_failure, failure->at);
+    }
+    return std::ranges::any_of(targets, [&](const TargetState* target) {
+      const auto* const member = target->find(finding.cause.member);
+      return member != nullptr && member->up && member->up.since > last_failure;
+    });
+  }
+
   std::vector<Finding> find_faults(const Causes& before) {
     for (const auto* target : targets) {
+      note_reach(*target);
       // A member that has been unreachable since the start has not shown its role.
       if (std::ranges::none_of(target->members, &MemberState::was_clustered)) continue;
       for (const auto& member : target->members) site.cluster_hosts.insert(member.host);
     }
     site.cluster_hosts.erase("");
-    return diagnose(all, site, before);
+    auto findings = diagnose(all, site, before);
+    std::erase_if(findings, [this](const Finding& finding) { return has_process_returned(finding); });
+    return findings;
   }
 
   Causes with_effects(std::vector<Finding> findings, WallTime wall) const {

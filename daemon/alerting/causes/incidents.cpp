@@ -99,6 +99,8 @@ bool Incidents::is_intermittent(const Incident& incident, SteadyTime now) {
   // A process has QuorumwatchMemberRestarting and QuorumwatchMemberUnanswered for that.
   if (incident.episodes < kEpisodesOfFlapping || !incident.last || alert_of(incident.last->kind).empty())
     return false;
+  // Each episode of a group may have other hosts.
+  if (!incident.last->hosts.empty()) return false;
   if (incident.is_present) return now - incident.episode_began < kLastingEpisode;
   // The longest gap may be two gaps around an episode that was too short to diagnose.
   return now - incident.last_seen <

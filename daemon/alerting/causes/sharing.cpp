@@ -203,7 +203,9 @@ Observations PeerObservations::current(std::string_view own, SteadyTime now) con
   Observations out;
   for (const auto& [target, observations] : by_target_) {
     std::ranges::copy_if(observations, std::back_inserter(out), [&](const Observation& observation) {
-      return observation.origin != own && now - observation.at <= kOldestShared;
+      // Another daemon on the same node may be the one that has the `host` target.
+      return (observation.origin != own || observation.system == "host") &&
+             now - observation.at <= kOldestShared;
     });
   }
   return out;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <string_view>
+#include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/causes/member_links.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -118,7 +119,11 @@ void read_clocks(TargetState& target, const Round& round) {
 }
 
 void read_paths(TargetState& target, const Round& round) {
+  target.without_most_peers.note(has_lost_most_peers(round), round);
   if (round.facts->trains.empty()) return;
+  for_each_sample(round, metric::kMeshPeers, [&target](const PackedLabels&, double peers) {
+    target.mesh_peers = static_cast<std::size_t>(peers);
+  });
   for (const auto& train : round.facts->trains) {
     auto* member = target.find(train.member);
     if (member == nullptr) continue;

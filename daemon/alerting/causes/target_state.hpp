@@ -29,6 +29,8 @@ struct TargetState {
   Nanoseconds detection{};
   Nanoseconds settling{};  ///< as in Traits
   Streak own_clock_wrong;
+  Streak without_most_peers;  ///< of a mesh
+  std::size_t mesh_peers = 0;
   bool is_split = false;       ///< it has a split brain, or writes that one has left behind
   bool lacks_members = false;  ///< for a quorum or a commit; read only while a member has a problem
   std::map<std::pair<std::string, std::string>, Reign> reigns;  ///< by member and scope

@@ -41,6 +41,10 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical) {
                           ? "password or certificate that quorumwatch uses, update it and reload the daemon"
                           : "DNS servers that the quorumwatch host uses")};
     case host_unreachable:
+      if (host.empty())
+        return {"host_unreachable", "",
+                "Check what these hosts share, such as a switch, a power supply or a zone. The status page "
+                "lists them all."};
       return {"host_unreachable", "",
               fmt::format("Check whether {} is running and connected, and start it or repair its network. If "
                           "it ran a primary that was replaced manually, keep clients away from it first.",
@@ -100,6 +104,8 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   // If the other hosts are really down, the members on this one have an outage.
   if (cause.kind == causes::Kind::monitor_isolated && !host.empty())
     problem.wait = find_code("quorum_lost")->wait;
+  // A rolling reboot of a large fleet always has several hosts down, but none for long.
+  if (cause.may_be_reboots) problem.wait = seconds(std::chrono::days(1));
   problem.impact = problem.code->impact;
   return problem;
 }

@@ -26,6 +26,7 @@ void write_cause(const causes::Cause& cause, JsonStream& out) {
   out.key("suspects").texts(cause.suspects);
   out.key("incident").text(cause.incident);
   out.key("episodes").value(cause.episodes);
+  if (!cause.hosts.empty()) out.key("hosts").texts(cause.hosts);
 }
 
 }  // namespace

@@ -1,0 +1,137 @@
+#include "daemon/alerting/causes/lost_groups.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+
+namespace qw::causes {
+namespace {
+
+/// Two hosts may fail together by chance, or be in maintenance with a silence each.
+constexpr std::size_t kSmallestGroup = 3;
+/// The mesh reports a peer from DNS 40 s later than a cluster's probe does.
+constexpr Nanoseconds kLostTogether = std::chrono::seconds(60);
+constexpr Nanoseconds kRebootTakes = std::chrono::minutes(5);
+constexpr Nanoseconds kShowsLifeFor = std::chrono::seconds(15);
+constexpr std::size_t kHostsInSummary = 5;
+
+using HostViews = std::set<std::string_view>;
+
+HostViews responding_hosts(std::span<const Observation* const> observations, const Site& site) {
+  HostViews hosts{site.own};
+  for (const auto* seen : observations) {
+    if (site.now - seen->at > kShowsLifeFor) continue;
+    if (!seen->origin.empty()) hosts.insert(seen->origin);
+    if (!seen->failed() && seen->reporter.empty()) hosts.insert(seen->host);
+  }
+  return hosts;
+}
+
+/// A daemon's few peers may be in the lost part by chance, so this also takes a lost target or a count of
+/// the whole mesh.
+void blame_own_side(std::vector<Finding>& findings, std::span<const Observation* const> observations,
+                    const Site& site) {
+  const auto responding = responding_hosts(observations, site);
+  const auto is_beyond = [&responding](const Observation* seen) {
+    const bool has_no_reply = seen->outcome == Outcome::timed_out || seen->outcome == Outcome::no_route ||
+                              (!seen->reporter.empty() && seen->failed());
+    return has_no_reply && (seen->step == Step::resolve || !responding.contains(seen->host));
+  };
+  Finding isolated{.cause = {.kind = Kind::monitor_isolated,
+                             .host = {},
+                             .summary = "quorumwatch cannot reach most of its peers: either its part of the "
+                                        "network is cut off, or those hosts are down.",
+                             .critical = true},
+                   .failures = {},
+                   .suspects = {{.type = Resource::Type::monitor}}};
+  std::ranges::copy_if(observations, std::back_inserter(isolated.failures), is_beyond);
+
+  HostViews lost;
+  for (const auto* failure : isolated.failures) {
+    if (failure->step == Step::echo) lost.insert(failure->host);
+  }
+  // A daemon may list only a part of a large mesh, and then learns of more hosts than it lists.
+  const bool is_minority =
+      2 * lost.size() > site.mesh_size && lost.size() + responding.size() <= site.mesh_size;
+  if (isolated.failures.empty() || (!site.has_lost_target && !is_minority)) return;
+
+  std::erase_if(findings,
+                [&](const Finding& finding) { return std::ranges::all_of(finding.failures, is_beyond); });
+  findings.push_back(std::move(isolated));
+}
+
+/// The hosts of the group, and when each was lost.
+std::map<std::string, SteadyTime> find_lost_group(const std::vector<Finding>& findings,
+                                                  const Causes& before) {
+  std::map<std::string, SteadyTime> lost;
+  for (const auto& [cause, failures, suspects] : findings) {
+    if (cause.kind == Kind::host_unreachable)
+      lost.emplace(cause.host, std::ranges::min(failures, {}, &Observation::since)->since);
+  }
+  const auto known = std::ranges::find_if(before, [](const Cause& cause) { return !cause.hosts.empty(); });
+
+  std::map<std::string, SteadyTime> group;
+  for (const auto& [host, since] : lost) {
+    const auto together = std::ranges::count_if(lost, [&since](const auto& other) {
+      return std::chrono::abs(other.second - since) <= kLostTogether;
+    });
+    const bool was_in_group = known != before.end() && std::ranges::binary_search(known->hosts, host);
+    if (was_in_group || static_cast<std::size_t>(together) >= kSmallestGroup) group.emplace(host, since);
+  }
+  return group;
+}
+
+}  // namespace
+
+bool has_lost_most_peers(const Round& round) {
+  const auto& facts = *round.facts;
+  if (round.target.system != "nodes" || facts.traits.own_host.empty()) return false;
+  HostViews responding;
+  for (const auto& peer : facts.responded) responding.insert(peer.member);
+  responding.erase("");
+
+  // A failed round has no readings.
+  auto probed = facts.unanswered.size();
+  for (const auto& reading : facts.readings) {
+    if (reading.family->name == metric::kMeshProbedPeers) probed = static_cast<std::size_t>(reading.value);
+  }
+  return probed >= responding.size() + kSmallestGroup && probed > (2 * responding.size()) + 1;
+}
+
+void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation* const> observations,
+                     const Site& site, const Causes& before) {
+  const auto is_isolation = [](const Finding& finding) {
+    return finding.cause.kind == Kind::monitor_isolated;
+  };
+  if (site.has_lost_most_peers && std::ranges::none_of(findings, is_isolation))
+    blame_own_side(findings, observations, site);
+
+  const auto group = find_lost_group(findings, before);
+  if (group.size() < 2) return;
+  Finding joined{.cause = {.kind = Kind::host_unreachable, .host = {}, .may_be_reboots = true},
+                 .failures = {},
+                 .suspects = {}};
+  for (const auto& [host, since] : group) {
+    joined.cause.hosts.push_back(host);
+    if (site.now - since >= kRebootTakes) joined.cause.may_be_reboots = false;
+  }
+  joined.cause.summary = fmt::format("{} hosts became unreachable together: {}.", group.size(),
+                                     name_some(joined.cause.hosts, kHostsInSummary));
+
+  const auto is_part = [&group](const Finding& finding) {
+    return finding.cause.kind == Kind::host_unreachable && group.contains(finding.cause.host);
+  };
+  for (const auto& finding : findings) {
+    if (is_part(finding)) absorb(joined, finding);
+  }
+  std::erase_if(findings, is_part);
+  findings.push_back(std::move(joined));
+}
+
+}  // namespace qw::causes

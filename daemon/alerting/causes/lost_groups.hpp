@@ -1,0 +1,18 @@
+#pragma once
+#include <span>
+#include <vector>
+
+#include "daemon/alerting/causes/diagnose.hpp"
+
+namespace qw::causes {
+
+/// Whether a mesh round shows this daemon in a minority of the peers that it probes. Peers from DNS count at
+/// once, although the probe reports them as unreachable only later.
+bool has_lost_most_peers(const Round& round);
+
+/// Makes one finding of the hosts that were lost together. On the smaller side of a partition, that finding
+/// is the daemon's own isolation.
+void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation* const> observations,
+                     const Site& site, const Causes& before);
+
+}  // namespace qw::causes
