@@ -133,7 +133,8 @@ Task<Alertmanager::Outcome> Alertmanager::post(Batch batch) {
   outbox_.begin(batch);
   auto reply = co_await client_.exchange(std::move(request), began + endpoint_.timeout);
   if (!reply) {
-    note_failure(reply.error().message());
+    const auto kind = reply.error().kind();
+    note_failure(reply.error().message(), kind == ErrorKind::timeout || kind == ErrorKind::unreachable);
     co_return Outcome::failed;
   }
   const auto believed = ahead_;
@@ -184,9 +185,9 @@ std::optional<WallTime> Alertmanager::fires_until(Nanoseconds lifetime) const {
 }
 
 /// One line a change of reason, not one a try.
-void Alertmanager::note_failure(const std::string& reason) {
+void Alertmanager::note_failure(const std::string& reason, bool is_unreachable) {
   ++stats_.errors;
-  outbox_.note_failure(clock_.steady());
+  outbox_.note_failure(clock_.steady(), is_unreachable);
   if (reason == last_reason_) return;
   last_reason_ = reason;
   log::warning("alerts cannot be delivered", {{"alertmanager", stats_.alertmanager}, {"reason", reason}});

@@ -31,6 +31,7 @@ class Alertmanager {
   /// Takes over what the same Alertmanager was told under an earlier configuration.
   void adopt(Alertmanager& old);
   Delivery stats() const;
+  bool is_failing() const { return outbox_.is_failing(); }
 
  private:
   using Batch = std::vector<AlertPtr>;
@@ -40,7 +41,7 @@ class Alertmanager {
   Outcome judge(const net::HttpReply& reply, const Batch& batch, SteadyTime began);
   void take_up();
   void learn_clock(const net::HttpReply& reply);
-  void note_failure(const std::string& reason);
+  void note_failure(const std::string& reason, bool is_unreachable = false);
   void give_up(const AlertPtr& alert, const net::HttpReply& reply);
   std::optional<WallTime> their_now() const;
   std::optional<WallTime> fires_until(Nanoseconds lifetime) const;

@@ -37,15 +37,21 @@ struct Notifier::Generation {
   async::TaskGroup tasks;
 };
 
-Notifier::Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug)
-    : net_(net), clock_(clock), on_bug_(std::move(on_bug)), started_(clock.wall()) {}
+Notifier::Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug, BacklogChecks backlog)
+    : net_(net),
+      clock_(clock),
+      on_bug_(std::move(on_bug)),
+      backlog_(std::move(backlog)),
+      started_(clock.wall()) {}
 
 Notifier::~Notifier() = default;
 
 void Notifier::configure(Options options) {
   auto next = std::make_unique<Generation>(net_, on_bug_);
+  auto outbox = options.outbox();
+  outbox.backlog = backlog_;
   for (const auto& endpoint : options.alertmanagers) {
-    next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, options.outbox()));
+    next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, outbox));
     next->silences.push_back(std::make_unique<SilenceWatch>(net_, clock_, endpoint));
     if (!now_) continue;
     for (std::size_t i = 0; i < now_->alertmanagers.size(); ++i) {
@@ -144,6 +150,11 @@ std::vector<Delivery> Notifier::stats() const {
   if (!now_) return out;
   for (const auto& one : now_->alertmanagers) out.push_back(one->stats());
   return out;
+}
+
+bool Notifier::is_failing() const {
+  return now_ && !now_->alertmanagers.empty() &&
+         std::ranges::all_of(now_->alertmanagers, &Alertmanager::is_failing);
 }
 
 bool Notifier::silent() const {

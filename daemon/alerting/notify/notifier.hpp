@@ -36,7 +36,7 @@ struct Options {
 /// Tells every Alertmanager what fires and what has ended, each on its own.
 class Notifier {
  public:
-  Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug);
+  Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug, BacklogChecks backlog = {});
   ~Notifier();
   Notifier(const Notifier&) = delete;
   Notifier& operator=(const Notifier&) = delete;
@@ -57,6 +57,8 @@ class Notifier {
   bool is_dropped(const Labels& labels) const;
   /// Whether a Prometheus speaks for us now.
   bool silent() const;
+  /// Whether the last request to every Alertmanager failed.
+  bool is_failing() const;
 
  private:
   struct Generation;
@@ -65,6 +67,7 @@ class Notifier {
   net::Net& net_;
   const Clock& clock_;
   async::TaskGroup::OnBug on_bug_;
+  BacklogChecks backlog_;
   WallTime started_;
   Options options_;
   AlertsPtr alerts_;

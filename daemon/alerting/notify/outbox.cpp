@@ -8,6 +8,9 @@
 namespace qw::notify {
 namespace {
 
+/// After the last failed request. It covers that request's timeout, so later probes use the repaired network.
+constexpr Nanoseconds kReconnected = std::chrono::seconds(20);
+
 bool has_cause(const Alert& alert) {
   return alert.annotations.get("cause").find_first_not_of(" \n") != std::string_view::npos;
 }
@@ -59,6 +62,7 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
   for (auto& [key, entry] : entries_) {
     if (!entry.listed && fires(entry)) resolve(entry, now, wall);
   }
+  check_backlog(now);
   std::erase_if(entries_, [&](const auto& one) { return is_done(one.second, now); });
   unchanged_.clear();
   unchanged_.reserve(entries_.size());
@@ -87,6 +91,7 @@ std::size_t Outbox::SameLabels::operator()(const AlertPtr& alert) const {
 void Outbox::adopt(Outbox&& other) {
   entries_ = std::move(other.entries_);
   is_failing_ = other.is_failing_;
+  cut_off_ = other.cut_off_;
   left_out_ = other.left_out_;
   unchanged_.clear();
   other.unchanged_.clear();
@@ -95,10 +100,11 @@ void Outbox::adopt(Outbox&& other) {
 /// A changed annotation waits for the next time that the alert is said anyway, as in Prometheus: a value in
 /// it changes with every evaluation.
 void Outbox::take_over(Entry& entry, const AlertPtr& alert, SteadyTime now) {
+  if (alert->ends_at && now < entry.fires_until) return;
   const bool same_state = entry.alert->ends_at.has_value() == alert->ends_at.has_value();
   const bool same = entry.alert == alert || *entry.alert == *alert;
   // A cause that arrives within Alertmanager's group_wait is part of the first notification.
-  if (!same && has_cause(*alert) && !has_cause(*entry.alert)) entry.due = now;
+  if (!same && has_cause(*alert) && !has_cause(*entry.alert) && !entry.is_settling) entry.due = now;
   if (!same) entry.alert = alert;
   // What was refused may be taken in its new form, but a form that changes all the time must not be a flood.
   if (!same && std::exchange(entry.refused, false)) entry.due = now + options_.resend;
@@ -196,6 +202,8 @@ void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
     if (found == entries_.end()) continue;
     auto& entry = found->second;
     entry.said = state(*alert);
+    entry.is_settling = false;
+    entry.fires_until = std::min(entry.fires_until, now + options_.resend);
     const bool has_new_cause = has_cause(*entry.alert) && !has_cause(*alert);
     if (fires(entry) != !alert->ends_at || has_new_cause) continue;
     if (fires(entry)) {
@@ -207,8 +215,27 @@ void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
   }
 }
 
-void Outbox::note_failure(SteadyTime now) {
+void Outbox::check_backlog(SteadyTime now) {
+  if (!cut_off_ || now >= *cut_off_ + options_.settling) return;
+  const auto reconnected = *cut_off_ + kReconnected;
+  for (auto& [key, entry] : entries_) {
+    if (!fires(entry) || entry.said == Said::firing) continue;
+    const auto& labels = entry.alert->labels;
+    if (entry.since >= reconnected || labels.get("alertname") == options_.never_held) continue;
+    if (options_.backlog.is_about_data(labels)) {
+      if (!is_held(entry) && !entry.refused) entry.fires_until = now + options_.keep_ended;
+      continue;
+    }
+    entry.is_settling = !options_.backlog.has_outage_since(labels, reconnected);
+    entry.due = entry.is_settling ? *cut_off_ + options_.settling : now;
+  }
+}
+
+void Outbox::note_failure(SteadyTime now, bool is_unreachable) {
   is_failing_ = true;
+  if (is_unreachable && options_.backlog.has_lost_members && options_.backlog.has_lost_members())
+    cut_off_ = now;
+  check_backlog(now);
   for (auto& [key, entry] : entries_) {
     if (!fires(entry) || entry.said == Said::firing) continue;
     if (!options_.about_being_cut_off.contains(entry.alert->labels.get("alertname"))) continue;

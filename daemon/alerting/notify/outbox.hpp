@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -14,6 +15,14 @@ namespace qw::notify {
 
 /// Names of alerts; null: none.
 using Names = std::shared_ptr<const std::set<std::string, std::less<>>>;
+
+/// Decides what becomes of the alerts that were raised while the daemon was cut off. Set all or none.
+struct BacklogChecks {
+  std::function<bool()> has_lost_members;
+  std::function<bool(const Labels&)> is_about_data;
+  /// Whether a probe round that began after this time found an outage of the alert's target.
+  std::function<bool(const Labels&, SteadyTime)> has_outage_since;
+};
 
 /// What one Alertmanager still has to hear. It is a state, not a queue: for each alert it knows what that
 /// Alertmanager acknowledged last, so nothing is lost while it is away and nothing piles up. Sent means
@@ -41,6 +50,7 @@ class Outbox {
     std::set<std::string, std::less<>> about_being_cut_off = {};
     /// QuorumwatchMonitorIsolated outlasts its cause by up to 75 s, and the cause ends some rounds late.
     Nanoseconds settling = std::chrono::seconds(100);
+    BacklogChecks backlog = {};
   };
   explicit Outbox(Options options) : options_(options) {}
 
@@ -63,8 +73,10 @@ class Outbox {
   /// These are being sent: until they are acknowledged, what Alertmanager knows of them is not sure.
   void begin(const std::vector<AlertPtr>& alerts);
   void acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now);
-  /// A request has failed.
-  void note_failure(SteadyTime now);
+  /// A request has failed. If neither Alertmanager nor the members are reachable, the daemon may be cut off,
+  /// so undelivered alerts wait for `settling` or for a new probe. Alerts about data do not wait.
+  void note_failure(SteadyTime now, bool is_unreachable = false);
+  bool is_failing() const { return is_failing_; }
   /// Alertmanager will never take this one as it is; it is not sent again until it changes.
   void refuse(const AlertPtr& alert);
 
@@ -84,6 +96,9 @@ class Outbox {
     SteadyTime due;            ///< since when it waits, or when it will be said again
     SteadyTime since;          ///< when it came to its present state
     std::uint64_t number = 0;  ///< in order of arrival
+    /// Alertmanager notifies nobody of an alert that arrives resolved, so the end of this one is sent no
+    /// sooner.
+    SteadyTime fires_until = SteadyTime::min();
   };
   /// Alerts by their labels.
   struct SameLabels {
@@ -99,6 +114,7 @@ class Outbox {
   bool is_held(const Entry& entry) const;
   bool wants_sending(const Entry& entry) const;
   bool is_done(const Entry& entry, SteadyTime now) const;
+  void check_backlog(SteadyTime now);
   void take_over(Entry& entry, const AlertPtr& alert, SteadyTime now);
   void resolve(Entry& entry, SteadyTime now, WallTime wall);
   /// What may make room for what fires, the one that ended first at the end.
@@ -111,7 +127,8 @@ class Outbox {
   /// The entries of the last update's alerts, most of which come again as they are.
   std::unordered_map<AlertPtr, Entry*> unchanged_;
   Names held_;
-  bool is_failing_ = false;  ///< the last request failed
+  bool is_failing_ = false;            ///< the last request failed
+  std::optional<SteadyTime> cut_off_;  ///< the last failure at which the daemon may have been cut off
   std::uint64_t left_out_ = 0;
 };
 

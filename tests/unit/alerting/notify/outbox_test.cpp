@@ -395,5 +395,54 @@ TEST_F(OutboxTest, WhatComesBackIsToldAgain) {
   EXPECT_EQ(deliver(), "a ended");
 }
 
+class BacklogTest : public OutboxTest {
+ protected:
+  BacklogTest() {
+    Outbox::Options options;
+    options.backlog = {
+        .has_lost_members = [this] { return has_lost_members; },
+        .is_about_data = [](const Labels& labels) { return labels.get("alertname") == "split"; },
+        .has_outage_since = [this](const Labels&, SteadyTime since) { return outage_seen >= since; }};
+    outbox = Outbox(options);
+  }
+  bool has_lost_members = true;
+  SteadyTime outage_seen = kStart;
+};
+
+TEST_F(BacklogTest, DoesNotWaitIfOnlyAlertmanagerWasDown) {
+  update({alert("down")});
+  outbox.note_failure(now, false);
+  has_lost_members = false;
+  outbox.note_failure(now, true);
+  EXPECT_EQ(due(), "down fires");
+}
+
+TEST_F(BacklogTest, WaitsForANewProbeOrTheSettlingTime) {
+  update({alert("down")});
+  outbox.note_failure(now, true);
+  now += 25s;
+  update({alert("down"), alert("later")});
+  EXPECT_EQ(deliver(), "later fires");
+  EXPECT_EQ(outbox.waiting(), 0U);
+  EXPECT_EQ(said(outbox.due(kStart + 100s)), "down fires, later fires");
+  outage_seen = now;
+  update({alert("down"), alert("later")});
+  EXPECT_EQ(due(), "down fires");
+}
+
+TEST_F(BacklogTest, ASplitBrainThatHasEndedIsStillDeliveredAsFiring) {
+  update({alert("down"), alert("split")});
+  outbox.note_failure(now, true);
+  now += 1h;
+  update({});
+  EXPECT_EQ(deliver(), "down ended, split fires");
+  now += 29s;
+  update({});
+  EXPECT_EQ(due(), "");
+  now += 1s;
+  update({});
+  EXPECT_EQ(deliver(), "split ended");
+}
+
 }  // namespace
 }  // namespace qw::notify

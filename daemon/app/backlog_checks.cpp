@@ -1,0 +1,35 @@
+#include "daemon/app/backlog_checks.hpp"
+
+#include <algorithm>
+
+#include "daemon/alerting/health/verdict.hpp"
+#include "daemon/core/model/facts.hpp"
+
+namespace qw {
+
+notify::BacklogChecks backlog_checks(const store::Store& store, RuleService& rules) {
+  notify::BacklogChecks checks;
+  checks.has_lost_members = [&store] {
+    return std::ranges::any_of(store.snapshot()->rounds, [](const RoundPtr& round) {
+      const auto lost = std::ranges::count_if(round->facts->unanswered, [](const Unanswered& failure) {
+        return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
+      });
+      return lost > (round->success ? 1 : 0);
+    });
+  };
+  checks.is_about_data = [](const Labels& alert) {
+    return health::impact_of(alert.get("alertname"), health::Severity::critical) == health::Impact::data;
+  };
+  checks.has_outage_since = [&store, &rules](const Labels& alert, SteadyTime since) {
+    const TargetId target{.system = std::string(alert.get("system")),
+                          .name = std::string(alert.get("target"))};
+    const auto round = store.last_round(target);
+    if (!round || round->started < since) return false;
+    return std::ranges::any_of(rules.verdict().problems_of(target), [](const health::Problem& problem) {
+      return problem.presence == health::Presence::observed && problem.impact == health::Impact::outage;
+    });
+  };
+  return checks;
+}
+
+}  // namespace qw
