@@ -38,6 +38,12 @@ void section(Fields& fields, PlacementOptions& options) {
   }
   fields.check("peers", options.peers.size() <= kMostPeers,
                fmt::format("has more than {} addresses", kMostPeers));
+  fields.optional("node_daemons", &options.node_daemons,
+                  "The daemons that run on every node, in the format of `peers`, if this daemon is not one "
+                  "of them. Its `nodes` target then also fetches the observations of the daemons on the "
+                  "members' hosts. They receive the same login as `peers`.");
+  fields.check("node_daemons", std::ranges::all_of(options.node_daemons, is_peer),
+               "expected addresses, DNS names or SRV names");
   fields.optional("self", &options.self,
                   "This daemon's entry in `peers`. Defaults to the peer that has an address of this host.");
   fields.optional("port", &options.port, "HTTP port for peers that are listed without one.");
@@ -51,7 +57,7 @@ void section(Fields& fields, PlacementOptions& options) {
   tls_fields(fields, options.tls);
   fields.optional("username", &options.username, "Username, if the peers require basic authentication.");
   fields.optional("password_file", &options.password, "Password, if the peers require basic authentication.");
-  if (!options.peers.empty()) return;
+  if (!options.peers.empty() || !options.node_daemons.empty()) return;
   const bool has_login = !options.username.empty() || !options.password.value.empty();
   const bool configures_api = options.port != PlacementOptions().port || options.tls.enabled;
   fields.check("peers", !has_login, "needs at least one address, because the login is sent only to these");

@@ -11,6 +11,7 @@ namespace qw::config {
 /// out.
 struct PlacementOptions {
   std::vector<std::string> peers;  ///< as members of `nodes`; empty: this daemon asks everything
+  std::vector<std::string> node_daemons;
   std::string self;
   std::uint64_t port = 10'979;
   Nanoseconds interval = std::chrono::seconds(5);

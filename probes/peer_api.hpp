@@ -16,6 +16,7 @@ struct PeerApi {
   std::vector<std::pair<std::string, std::string>> headers = {};  ///< the credentials
   /// If there are credentials, they are sent only to these. Empty: to any peer.
   std::vector<std::string> peers = {};
+  bool lists_node_daemons = false;  ///< `peers` is `placement.node_daemons`
 };
 using PeerApiPtr = std::shared_ptr<const PeerApi>;
 

@@ -66,7 +66,7 @@ probes::ProbeContext WatchedTargets::context() {
               },
           .storage = parts_.storage,
           .disk = &parts_.disk,
-          .peer_api = [this] { return placement_.daemons().api(); }};
+          .peer_api = [this] { return placement_.daemons().mesh_api(); }};
 }
 
 Task<net::ServerReply> WatchedTargets::local_reply(std::string system) {
@@ -240,7 +240,7 @@ void WatchedTargets::on_round(RoundPtr round, SteadyTime /*due*/) {
   } else {
     answering_.erase(round->target);
   }
-  placement_.on_round(round->target);
+  placement_.on_round(*round);
   changes_.observe(*round);
   parts_.self.round_finished(*round);
   parts_.recorder.on_round(round);

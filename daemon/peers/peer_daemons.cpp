@@ -39,48 +39,83 @@ Result<void> PeerDaemons::configure(const config::PlacementOptions& options) {
   if (!api) return std::unexpected(api.error());
   api_ = std::move(*api);
   self_ = options.self;
+  mesh_api_ = api_;
+  if (options.node_daemons.empty()) return {};
+
+  auto of_nodes = std::make_shared<probes::PeerApi>(*api_);
+  of_nodes->peers = options.node_daemons;
+  of_nodes->lists_node_daemons = true;
+  mesh_api_ = std::move(of_nodes);
   return {};
 }
 
-Task<probes::PeerDirectory> PeerDaemons::directory() const {
-  return probes::PeerDirectory::find(net_, api_, clock_->steady() + kPeerRequestWithin);
+Task<PeerDaemons::DirectoryPtr> PeerDaemons::directory() {
+  if (directory_ && directory_->api == api_ && clock_->steady() < expires_) co_return directory_;
+  auto found = co_await probes::PeerDirectory::find(net_, api_, clock_->steady() + kPeerRequestWithin);
+  expires_ = clock_->steady() + probes::list_lifetime(found.peers.size());
+  ring_ = found.ring(self_, probes::own_addresses());
+  if (ring_.size() > kMaxRequests)
+    ring_.erase(ring_.begin() + (kMaxRequests / 2), ring_.end() - (kMaxRequests / 2));
+  directory_ = std::make_shared<const probes::PeerDirectory>(std::move(found));
+  co_return directory_;
 }
 
-Task<std::vector<net::HostPort>> PeerDaemons::ring() const {
+Task<std::vector<net::HostPort>> PeerDaemons::ring() {
   if (!is_configured()) co_return std::vector<net::HostPort>();
-  const auto listed = co_await directory();
-  co_return listed.ring(self_, probes::own_addresses());
+  co_await directory();
+  co_return ring_;
 }
 
-Task<std::optional<net::HttpReply>> PeerDaemons::get(net::HostPort daemon, std::string path) {
-  probes::PeerClient client(*net_, *clock_, api_, std::move(daemon), kMaxPeerReplyBytes);
-  auto reply = co_await client.get(path, clock_->steady() + kPeerRequestWithin);
+Task<std::vector<net::HostPort>> PeerDaemons::node_daemons(std::size_t most) const {
+  if (mesh_api_ == api_) co_return std::vector<net::HostPort>();
+  const auto found =
+      co_await probes::PeerDirectory::find(net_, mesh_api_, clock_->steady() + kPeerRequestWithin);
+  auto daemons = found.ring("", {});
+  daemons.resize(std::min(daemons.size(), most));
+  co_return daemons;
+}
+
+PeerDaemons::ClientPtr PeerDaemons::connect(const net::HostPort& daemon) const {
+  return std::make_shared<probes::PeerClient>(*net_, *clock_, api_, daemon, kMaxPeerReplyBytes);
+}
+
+Task<std::optional<net::HttpReply>> PeerDaemons::request(ClientPtr client, std::string path) const {
+  auto reply = co_await client->get(path, clock_->steady() + kPeerRequestWithin);
   if (!reply) co_return std::nullopt;
   co_return std::move(*reply);
 }
 
+Task<std::optional<net::HttpReply>> PeerDaemons::get(const net::HostPort& daemon, std::string path) {
+  return request(connect(daemon), std::move(path));
+}
+
 Task<PeerDaemons::Replies> PeerDaemons::get_all(std::vector<net::HostPort> daemons, std::string path) {
-  Replies out;
+  std::vector<Task<std::optional<net::HttpReply>>> requests;
+  requests.reserve(daemons.size());
+  for (const auto& daemon : daemons) requests.push_back(get(daemon, path));
+  auto replies = co_await async::all(std::move(requests));
+  co_return replies;
+}
+
+Task<PeerDaemons::Replies> PeerDaemons::poll(std::vector<net::HostPort> daemons, std::string path) {
+  auto before = std::exchange(polled_, {});
   std::vector<Task<std::optional<net::HttpReply>>> requests;
   for (const auto& daemon : daemons) {
-    requests.push_back(get(daemon, path));
-    if (requests.size() < kMaxRequests && &daemon != &daemons.back()) continue;
-    auto replies = co_await async::all(std::exchange(requests, {}));
-    std::ranges::move(replies, std::back_inserter(out));
+    auto& client = polled_[daemon] = std::exchange(before[daemon], nullptr);
+    if (!client || !client->is_for(api_, daemon)) client = connect(daemon);
+    requests.push_back(request(client, path));
   }
-  co_return out;
+  auto replies = co_await async::all(std::move(requests));
+  co_return replies;
 }
 
 Task<std::optional<net::HttpReply>> PeerDaemons::search(std::string path) {
   auto daemons = co_await ring();
-  while (!daemons.empty()) {
-    const auto rest = daemons.begin() + static_cast<std::ptrdiff_t>(std::min(kMaxRequests, daemons.size()));
-    std::vector<net::HostPort> some(daemons.begin(), rest);
-    daemons.erase(daemons.begin(), rest);
-    auto replies = co_await get_all(std::move(some), path);
-    for (auto& reply : replies) {
-      if (reply && reply->status == 200) co_return std::move(reply);
-    }
+  const auto on_nodes = co_await node_daemons(kMaxRequests);
+  daemons.insert(daemons.end(), on_nodes.begin(), on_nodes.end());
+  auto replies = co_await get_all(std::move(daemons), std::move(path));
+  for (auto& reply : replies) {
+    if (reply && reply->status == 200) co_return std::move(reply);
   }
   co_return std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include "daemon/alerting/evaluation/state_store.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/random.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "daemon/targets/target_plan.hpp"
 
 namespace qw {
@@ -85,8 +86,8 @@ Task<void> PlacementService::run() {
 /// Who the peers are, and which of them we are.
 Task<void> PlacementService::find() {
   const auto directory = co_await daemons_.directory();
-  if (changed_) co_return;
-  const auto& found = directory.peers;
+  if (changed_ || std::exchange(directory_, directory) == directory) co_return;
+  const auto& found = directory->peers;
   const auto own = probes::own_addresses();
   const auto self = probes::find_self(found, daemons_.self(), own);
   self_ = self ? found[*self].name : daemons_.self();
@@ -97,7 +98,7 @@ Task<void> PlacementService::find() {
     if (daemons_.self().empty() && probes::is_own(one, own)) own_.insert(one.name);
     auto known = peers_.extract(one.name);
     const bool same = known && known.mapped()->found.addresses == one.addresses;
-    peers[one.name] = same ? known.mapped() : std::make_shared<Peer>(parts_, directory, one);
+    peers[one.name] = same ? known.mapped() : std::make_shared<Peer>(parts_, *directory, one);
   }
   peers_ = std::move(peers);
   const auto now = parts_.clock.steady();
@@ -141,7 +142,7 @@ Task<void> PlacementService::look(std::vector<std::string> names) {
     }
   }
   // Whoever met himself begins anew, without that name.
-  tell_placement();
+  if (!met_.empty()) tell_placement();
 }
 
 Task<placement::Look> PlacementService::look_at(std::shared_ptr<Peer> peer) {
@@ -224,18 +225,34 @@ Task<void> PlacementService::carry_out(placement::Move move) {
   parts_.on_move(move, std::move(alerts));
 }
 
-void PlacementService::on_round(const TargetId& target) {
-  const auto found = rounds_.find(target);
+void PlacementService::on_round(const Round& round) {
+  const auto found = rounds_.find(round.target);
   if (found == rounds_.end()) return;
   ++found->second.count;
   found->second.last = parts_.clock.steady();
+
+  std::set<std::string_view> responding, failing;
+  for (const auto& fact : round.facts->responded) responding.insert(fact.member);
+  for (const auto& fact : round.facts->unanswered) {
+    if (fact.error.kind() != ErrorKind::refused) failing.insert(fact.member);
+  }
+  found->second.is_blind = failing.size() >= responding.size();
+  placement_.set_impaired(round.target, found->second.is_blind || is_delivery_failing_);
+}
+
+bool PlacementService::is_relieved(const TargetId& target) const {
+  const auto found = rounds_.find(target);
+  return found != rounds_.end() && found->second.is_blind && placement_.standings().at(target).is_relieved;
 }
 
 placement::Claims PlacementService::claims() const {
   const auto now = parts_.clock.steady();
   placement::Claims out;
   for (const auto& [target, rounds] : rounds_)
-    out[target] = {.rounds = rounds.count, .taken = now - rounds.taken, .last_round = now - rounds.last};
+    out[target] = {.rounds = rounds.count,
+                   .taken = now - rounds.taken,
+                   .last_round = now - rounds.last,
+                   .is_impaired = placement_.standings().at(target).is_impaired};
   return out;
 }
 

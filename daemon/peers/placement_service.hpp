@@ -47,7 +47,10 @@ class PlacementService {
   bool asks(const TargetId& target) const { return placement_.asks(target); }
   bool is_placed(const TargetId& target) const { return placement_.standings().contains(target); }
   const placement::Placement& placement() const { return placement_; }
-  void on_round(const TargetId& target);
+  void on_round(const Round& round);
+  void set_delivery_failing(bool is_failing) { is_delivery_failing_ = is_failing; }
+  /// Whether this daemon cannot reach the target, and another daemon reaches it and delivers its alerts.
+  bool is_relieved(const TargetId& target) const;
   PeerDaemons& daemons() { return daemons_; }
 
   /// /api/v1/placement: what is asked here, and why.
@@ -62,6 +65,7 @@ class PlacementService {
     std::uint64_t count = 0;
     SteadyTime taken;
     SteadyTime last;
+    bool is_blind = false;  ///< the last round failed, or missed half of the members that may be running
   };
   struct Copy {
     std::string asker;
@@ -93,6 +97,8 @@ class PlacementService {
   std::map<TargetId, Rounds> rounds_;  ///< of what is asked here
   std::map<TargetId, Copy> copies_;    ///< of what may have to go on here
   async::ConditionVariable wake_;
+  PeerDaemons::DirectoryPtr directory_;  ///< of `peers_`
+  bool is_delivery_failing_ = false;
   bool changed_ = false;  ///< a pass is wanted at once
 };
 

@@ -85,9 +85,24 @@ Task<void> StateCopies::recover() {
   const bool is_last_attempt = parts_.clock->steady() >= recovery_ends_;
   auto state = co_await find_own_state(is_last_attempt);
   has_recovered_ = state || is_last_attempt;
+  if (!state && !std::exchange(has_queried_nodes_, true)) co_await inherit_from_node_daemons();
   if (!state) co_return;
   log::info("took over the alert state from a peer");
   parts_.rules->inherit(std::move(*state));
+}
+
+/// The daemons on the nodes may have probed this daemon's targets until now.
+Task<void> StateCopies::inherit_from_node_daemons() {
+  const auto daemons = co_await parts_.peers->node_daemons(kStateKeepers);
+  for (const auto& daemon : daemons) {
+    auto state = co_await alerts_of_peer(daemon);
+    if (!state) continue;
+    for (auto& rule : state->rules)
+      std::erase_if(rule.alerts, [](const auto& alert) { return alert.target.empty(); });
+    if (std::ranges::all_of(state->rules, [](const auto& rule) { return rule.alerts.empty(); })) continue;
+    parts_.rules->inherit(std::move(*state));
+    co_return;
+  }
 }
 
 Task<void> StateCopies::search(std::vector<net::HostPort> daemons, Found* found) {
@@ -145,7 +160,7 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_
 
 /// Without a copy, which release 0.2.0 does not keep, most of a peer's alerts are also this daemon's.
 Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort daemon) {
-  auto reply = co_await parts_.peers->get(std::move(daemon), "/api/v1/rules?type=alert");
+  auto reply = co_await parts_.peers->get(daemon, "/api/v1/rules?type=alert");
   if (!reply || reply->status != 200) co_return std::nullopt;
 
   auto reading = async::run(parts_.pool, [body = std::move(reply->body), now = parts_.clock->wall()] {
@@ -160,7 +175,7 @@ Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort
 Task<void> StateCopies::copy_from_peers() {
   auto daemons = co_await parts_.peers->ring();
   if (daemons.size() > kStateKeepers) daemons.resize(kStateKeepers);
-  auto replies = co_await parts_.peers->get_all(std::move(daemons), std::string(kStatePath));
+  auto replies = co_await parts_.peers->poll(std::move(daemons), std::string(kStatePath));
 
   const auto now = parts_.clock->steady();
   std::erase_if(copies_, [now](const auto& copy) { return now - copy.second.fetched > kStateCopyKept; });

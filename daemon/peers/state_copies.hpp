@@ -39,6 +39,7 @@ class StateCopies {
   };
   Task<void> copy_from_peers();
   Task<void> recover();
+  Task<void> inherit_from_node_daemons();
   Task<std::optional<rules::SavedState>> find_own_state(bool is_last_attempt);
   Task<void> search(std::vector<net::HostPort> daemons, Found* found);
   Task<std::optional<rules::SavedState>> alerts_of_peer(net::HostPort daemon);
@@ -47,6 +48,7 @@ class StateCopies {
   std::map<std::string, Copy, std::less<>> copies_;  ///< by node
   /// Until then the daemon serves no state, which would replace the copy that it is looking for.
   bool has_recovered_ = false;
+  bool has_queried_nodes_ = false;
   SteadyTime recovery_ends_;
   /// Peers that have no copy for this node. They cannot get one during the recovery.
   std::set<net::HostPort> without_copy_;

@@ -24,6 +24,7 @@ json::object object_of(const TargetId& id, const Standing& standing, const Claim
     out["rounds"] = claim->rounds;
     out["taken_seconds_ago"] = seconds(claim->taken);
     if (claim->rounds > 0) out["last_round_seconds_ago"] = seconds(claim->last_round);
+    if (claim->is_impaired) out["impaired"] = true;
   }
   return out;
 }
@@ -53,14 +54,15 @@ std::optional<Nanoseconds> ago(const json::object& object, std::string_view key)
 }
 
 /// The claim of one target; an empty one where the peer does not ask it.
-Result<std::optional<std::pair<TargetId, Claim>>> read_target(const json::value& value) {
+Result<std::pair<TargetId, std::optional<Claim>>> read_target(const json::value& value) {
   const auto* object = value.if_object();
   if (!object) return bad("a target is not an object");
   auto system = text_of(*object, "system");
   auto name = text_of(*object, "target");
   if (!system || !name) return bad("a target has no name");
   const auto* rounds = find(*object, "rounds");
-  if (!rounds) return std::nullopt;
+  const TargetId id{.system = std::move(*system), .name = std::move(*name)};
+  if (!rounds) return std::pair(id, std::optional<Claim>());
   boost::system::error_code error;
   Claim claim{.rounds = rounds->to_number<std::uint64_t>(error)};
   const auto taken = ago(*object, "taken_seconds_ago");
@@ -68,7 +70,9 @@ Result<std::optional<std::pair<TargetId, Claim>>> read_target(const json::value&
   if (error || !taken || (claim.rounds > 0 && !last)) return bad("a claim has no timestamps");
   claim.taken = *taken;
   claim.last_round = last.value_or(Nanoseconds{});
-  return std::pair(TargetId{.system = std::move(*system), .name = std::move(*name)}, claim);
+  const auto* impaired = find(*object, "impaired");
+  claim.is_impaired = impaired != nullptr && impaired->is_bool() && impaired->get_bool();
+  return std::pair(id, std::optional(claim));
 }
 
 }  // namespace
@@ -114,7 +118,11 @@ Result<Look> read_claims(std::string_view body) {
   for (const auto& one : *list) {
     auto read = read_target(one);
     if (!read) return std::unexpected(read.error());
-    if (*read) out.claims.insert(std::move(**read));
+    if (const auto& [target, claim] = *read; claim) {
+      out.claims.emplace(target, *claim);
+    } else {
+      out.standby.insert(target);
+    }
   }
   return out;
 }

@@ -72,10 +72,32 @@ const Claim* Placement::claim_of(PeerIndex peer, const TargetId& target) const {
   return found == look->claims.end() ? nullptr : &found->second;
 }
 
+void Placement::note_peer(PeerIndex peer, const TargetId& target, const Order& order, Walk& out) const {
+  const auto& reply = looks_[peer];
+  if (!reply || !reply->answered) return out.silent.push_back(peer);
+  const auto* claim = claim_of(peer, target);
+  const bool probes = claim != nullptr && works(*claim, order.interval);
+  if (claim && !out.starter && is_starting(*claim, order.interval)) out.starter = peer;
+  if (probes && claim->is_impaired && !out.impaired) out.impaired = peer;
+  if (probes || reply->standby.contains(target)) ++out.candidates;
+  if (out.candidates >= kMostProbing) out.asker = out.impaired;
+  if (probes && !claim->is_impaired) out.asker = peer;
+}
+
+void Placement::find_relief(const TargetId& target, const Order& order, Walk& out) const {
+  for (const auto peer : order.after) {
+    if (!looks_[peer]) out.wanted.push_back(peer);
+    const auto* claim = claim_of(peer, target);
+    if (claim != nullptr && works(*claim, order.interval) && !claim->is_impaired) out.is_relieved = true;
+  }
+}
+
 /// The more peers do not ask the target, the more are looked at together: a small part of a large cluster
 /// that is cut off from the rest gets through the silent ones in a few steps.
 Placement::Walk Placement::walk(const TargetId& target, const Order& order) const {
   Walk out;
+  const auto& standing = standings_.at(target);
+  const bool here = standing.here;
   std::size_t passed = 0;
   for (std::size_t i = 0; i < order.before.size(); ++i) {
     const auto peer = order.before[i];
@@ -86,17 +108,12 @@ Placement::Walk Placement::walk(const TargetId& target, const Order& order) cons
       }
       return out;
     }
-    if (!looks_[peer]->answered) out.silent.push_back(peer);
-    const auto* claim = claim_of(peer, target);
-    if (claim && works(*claim, order.interval)) {
-      out.asker = peer;
-      return out;
-    }
-    if (claim && !out.starter && is_starting(*claim, order.interval)) out.starter = peer;
+    note_peer(peer, target, order, out);
+    // A daemon that probes the target stops only for another that does.
+    if (out.asker || (out.candidates >= kMostProbing && !here)) return out;
     ++passed;
   }
-  const auto standing = standings_.find(target);
-  const bool here = standing != standings_.end() && standing->second.here;
+  if (here && standing.is_impaired) find_relief(target, order, out);
   if (here || out.starter) return out;
   for (const auto peer : order.after) {
     if (!looks_[peer]) out.wanted.push_back(peer);
@@ -145,12 +162,14 @@ std::optional<Move> Placement::settle(const TargetId& target, const Walk& at) {
   for (const auto peer : at.silent) standing.silent.push_back(peers_[peer]);
   if (!at.silent.empty()) standing.reason = looks_[at.silent.front()]->reason;
   standing.asker = name_of(at.asker ? at.asker : at.starter);
+  if (standing.asker.empty()) standing.asker = name_of(at.impaired);
+  standing.is_relieved = at.is_relieved;
   if (at.asker && standing.here) {
-    standing.here = false;
+    standing.here = standing.is_impaired = false;
     return Move{.target = target, .taken = false, .other = standing.asker};
   }
   // Who has only just taken it has no numbers yet: we go on until it has.
-  if (at.asker || at.starter || standing.here) return std::nullopt;
+  if (at.asker || at.starter || standing.here || at.candidates >= kMostProbing) return std::nullopt;
   standing.here = true;
   ++standing.taken;
   return Move{.target = target, .taken = true, .other = at.before ? peers_[*at.before] : asked_before};

@@ -17,6 +17,7 @@ struct Claim {
   Nanoseconds taken{};       ///< how long ago it was taken
   Nanoseconds
       last_round{};  ///< how long ago the last of the rounds ended; without meaning where there is none
+  bool is_impaired = false;  ///< the daemon cannot reach the target, or cannot deliver alerts
   bool operator==(const Claim&) const = default;
 };
 using Claims = std::map<TargetId, Claim>;
@@ -29,6 +30,7 @@ struct Look {
   /// Drawn when the peer started: one daemon has several names where it has several addresses. Empty: it is
   /// of a version that says none.
   std::string identity = {};
+  std::set<TargetId> standby = {};  ///< the placed targets that the peer does not probe
 };
 
 /// A target that one daemon at a time asks.
@@ -47,8 +49,10 @@ struct Standing {
   std::string asker = {};
   /// Peers that come before whoever asks it, and do not answer: cut off or gone. Each may ask it too.
   std::vector<std::string> silent = {};
-  std::string reason = {};  ///< of the first of them
-  std::uint64_t taken = 0;  ///< how often this daemon has taken it
+  std::string reason = {};   ///< of the first of them
+  std::uint64_t taken = 0;   ///< how often this daemon has taken it
+  bool is_impaired = false;  ///< as in this daemon's claim
+  bool is_relieved = false;  ///< this daemon is impaired, and a daemon that is not has joined it
   bool operator==(const Standing&) const = default;
 };
 using Standings = std::map<TargetId, Standing>;
@@ -71,12 +75,18 @@ class Placement {
   static constexpr std::size_t kAfter = 8;
   /// Peers that are so near after the asker keep a copy of its alerts.
   static constexpr std::size_t kHeirs = 3;
+  /// An impaired owner and the daemons that join it.
+  static constexpr std::size_t kMostProbing = 3;
 
   /// Targets that are no longer among them are forgotten, not let go: they have left the configuration.
   void set_targets(const std::vector<PlacedTarget>& targets);
   /// Names, each once. `own`: those of this daemon, which has one for each of its addresses; the first of
   /// them in order is its place. It may have none: then all others come first.
   void set_peers(std::vector<std::string> peers, const std::set<std::string>& own);
+
+  void set_impaired(const TargetId& target, bool is_impaired) {
+    standings_.at(target).is_impaired = is_impaired;
+  }
 
   void begin();
   /// Peers to look at, each once a pass.
@@ -104,8 +114,13 @@ class Placement {
     std::optional<PeerIndex> starter;  ///< has taken it and has ended no round yet
     std::optional<PeerIndex> before;   ///< of those after us, who asks it
     std::vector<PeerIndex> silent;
+    std::optional<PeerIndex> impaired;  ///< the first such daemon
+    std::size_t candidates = 0;         ///< peers that are impaired or would take the target
+    bool is_relieved = false;
   };
   Walk walk(const TargetId& target, const Order& order) const;
+  void note_peer(PeerIndex peer, const TargetId& target, const Order& order, Walk& out) const;
+  void find_relief(const TargetId& target, const Order& order, Walk& out) const;
   const Claim* claim_of(PeerIndex peer, const TargetId& target) const;
   void arrange(const TargetId& target, Order& order) const;
   std::optional<Move> settle(const TargetId& target, const Walk& walk);

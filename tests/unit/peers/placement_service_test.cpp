@@ -210,10 +210,13 @@ TEST_F(PlacementServiceTest, ItsOwnPagesTellWhatItAsks) {
   other.asks_nothing();
   start();
   ASSERT_TRUE(turn([&] { return !moves.empty(); }));
-  service.on_round(kShop);
+  Round failed;
+  failed.target = kShop;
+  service.on_round(failed);
   const auto claims = placement::read_claims(*service.claims_reply().body);
   ASSERT_TRUE(claims);
   EXPECT_EQ(claims->claims.at(kShop).rounds, 1U);
+  EXPECT_TRUE(claims->claims.at(kShop).is_impaired);
   EXPECT_EQ(service.alerts_of(kShop), alerts());
   EXPECT_FALSE(service.alerts_of({.system = "redis", .name = "another"}));
 }

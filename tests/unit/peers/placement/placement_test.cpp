@@ -231,5 +231,42 @@ TEST_F(PlacementTest, ALongRowOfSilentPeersIsPassedInAFewSteps) {
   EXPECT_THAT(standing().silent, SizeIs(999));
 }
 
+const Claim kImpaired{.rounds = 9, .taken = 50s, .last_round = 2s, .is_impaired = true};
+
+TEST_F(PlacementTest, JoinsAnImpairedOwnerUntilItRecovers) {
+  be(2);
+  alive(0, kImpaired);
+  alive(1, kImpaired);
+  EXPECT_THAT(pass(), SizeIs(1));
+  EXPECT_TRUE(placement.asks(kEvents));
+  EXPECT_EQ(standing().asker, kNames[0]);
+  alive(0, kWorking);
+  pass();
+  EXPECT_FALSE(placement.asks(kEvents));
+}
+
+TEST_F(PlacementTest, OnlyTheFirstThreeDaemonsThatRespondMayTakeATarget) {
+  be(3);
+  for (const auto& peer : kNames) world[peer] = {.answered = true, .standby = {kEvents}};
+  EXPECT_THAT(pass(), IsEmpty());
+  for (std::size_t rank = 0; rank < 3; ++rank) {
+    alive(rank, kImpaired);
+    EXPECT_THAT(pass(), IsEmpty());
+  }
+  silent(1);
+  EXPECT_THAT(pass(), SizeIs(1));
+}
+
+TEST_F(PlacementTest, AnImpairedOwnerKeepsProbingAndIsRelievedOnlyByAWorkingPeer) {
+  be(0);
+  pass();
+  placement.set_impaired(kEvents, true);
+  for (const auto& claim : {kImpaired, kWorking, kStopped, kStarting}) {
+    alive(1, claim);
+    EXPECT_THAT(pass(), IsEmpty());
+    EXPECT_EQ(standing().is_relieved, claim == kWorking);
+  }
+}
+
 }  // namespace
 }  // namespace qw::placement
