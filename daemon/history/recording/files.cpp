@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <fstream>
 #include <iostream>
@@ -67,6 +68,40 @@ class File {
   bool broken_ = false;
 };
 
+/// Reads the mesh's files in small blocks, as far as the other recording has got.
+class MeshFiles {
+ public:
+  MeshFiles(const std::string& directory, WallTime since) : files_(list_recorded(directory, kMeshSuffix)) {
+    std::erase_if(files_, [since](const auto& file) { return file.changed < since; });
+  }
+  void merge_into(Reader& reader) {
+    into_ = &reader.merge([this] { return feed(); });
+  }
+
+ private:
+  bool feed() {
+    if (!in_.is_open()) {
+      if (next_ == files_.size()) return false;
+      in_ = std::ifstream(files_[next_++].path, std::ios::binary);
+      file_ = std::make_unique<File>(*into_);
+    }
+    std::array<char, 4096> block{};
+    in_.read(block.data(), block.size());
+    file_->add({block.data(), static_cast<std::size_t>(in_.gcount())});
+    if (!in_) {
+      file_->end();
+      in_.close();
+    }
+    return true;
+  }
+
+  std::vector<storage::SeriesFile> files_;
+  std::size_t next_ = 0;
+  Reader* into_ = nullptr;
+  std::ifstream in_;
+  std::unique_ptr<File> file_;
+};
+
 }  // namespace
 
 std::string recording_directory(const std::string& state_directory) {
@@ -90,21 +125,27 @@ Result<void> read_file(const std::string& path, Reader& into) {
 Result<void> read_directory(const std::string& directory, WallTime since, Reader& into) {
   const auto files = storage::list_files(directory, kSuffix);
   if (!files) return std::unexpected(files.error());
+  MeshFiles mesh(directory, since);
+  mesh.merge_into(into);
+  Result<void> read;
   for (const auto& listed : *files) {
-    if (listed.changed < since) continue;
+    if (listed.changed < since || !read) continue;
     File file(into);
-    if (auto read = storage::read_file(listed.path, [&file](std::string_view block) { file.add(block); });
-        !read)
-      return read;
+    read = storage::read_file(listed.path, [&file](std::string_view block) { file.add(block); });
     file.end();
   }
-  return {};
+  into.end_merge();
+  return read;
+}
+
+std::vector<storage::SeriesFile> list_recorded(const std::string& directory, std::string_view suffix) {
+  return storage::list_files(directory, suffix).value_or(std::vector<storage::SeriesFile>());
 }
 
 void forget(const std::string& directory) {
-  const auto files = storage::list_files(directory, kSuffix);
-  if (!files) return;
-  for (const auto& file : *files) ::unlink(file.path.c_str());
+  for (const auto suffix : {kSuffix, kMeshSuffix}) {
+    for (const auto& file : list_recorded(directory, suffix)) ::unlink(file.path.c_str());
+  }
 }
 
 }  // namespace qw::recording

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <deque>
 #include <iterator>
 #include <optional>
 #include <utility>
@@ -310,7 +311,17 @@ struct Reader::Impl {
     now->round.success = !now->round.facts->responded.empty();
     ++outcome.rounds;
     last_whole = now->round.at;
+    take_merged({now->run->began, now->round.finished});
     parts.take(*std::exchange(now, std::nullopt));
+  }
+  void take_merged(std::pair<WallTime, SteadyTime> until) {
+    while (merged && (!ahead.empty() || feed())) {
+      if (ahead.empty()) continue;
+      if (std::pair(ahead.front().run->began, ahead.front().round.finished) > until) return;
+      ++outcome.rounds;
+      parts.take(std::move(ahead.front()));
+      ahead.pop_front();
+    }
   }
 
   Parts parts;
@@ -323,6 +334,9 @@ struct Reader::Impl {
   bool failed = false;    ///< of `now`
   std::optional<WallTime> last_whole;
   Outcome outcome;
+  std::unique_ptr<Reader> merged;
+  std::function<bool()> feed;
+  std::deque<Recorded> ahead;  ///< read by `merged`
 };
 
 Reader::Reader(Parts parts) : impl_(std::make_unique<Impl>(std::move(parts))) {}
@@ -342,6 +356,22 @@ void Reader::cut() {
   if (impl_->outcome.cuts++ == 0) impl_->outcome.first_cut_after = impl_->last_whole;
   impl_->line_so_far.clear();
   impl_->now.reset();
+}
+
+Reader& Reader::merge(std::function<bool()> feed) {
+  auto parts = impl_->parts;
+  parts.take = [this](Recorded recorded) { impl_->ahead.push_back(std::move(recorded)); };
+  impl_->feed = std::move(feed);
+  impl_->merged = std::make_unique<Reader>(std::move(parts));
+  return *impl_->merged;
+}
+
+void Reader::end_merge() {
+  impl_->take_merged({WallTime::max(), SteadyTime::max()});
+  const auto& second = impl_->merged->outcome();
+  if (impl_->outcome.cuts == 0) impl_->outcome.first_cut_after = second.first_cut_after;
+  impl_->outcome.cuts += second.cuts;
+  impl_->merged.reset();
 }
 
 const Reader::Outcome& Reader::outcome() const {

@@ -47,6 +47,10 @@ class Reader {
   void end();
   /// Ends truncated input and discards the incomplete last round.
   void cut();
+  /// Merges a second recording into this one by time. Each call of `feed` adds some text to the returned
+  /// reader, or returns false at the end. end_merge() passes on its remaining rounds.
+  Reader& merge(std::function<bool()> feed);
+  void end_merge();
 
   struct Outcome {
     std::uint64_t rounds = 0;

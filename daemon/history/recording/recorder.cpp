@@ -26,10 +26,30 @@ constexpr std::size_t kMaxWaitingBytes = 32U << 20U;
 /// Used only by the jobs of one lane.
 struct Recorder::Files {
   explicit Files(const std::string& directory_)
-      : directory(directory_), series(directory_, kSuffix, storage::FileSeries::Content::blocks) {}
+      : directory(directory_),
+        series(directory_, kSuffix, storage::FileSeries::Content::blocks),
+        mesh(directory_, kMeshSuffix, storage::FileSeries::Content::blocks) {}
+
+  Result<void> append(const Run& run, std::vector<RoundPtr> rounds, storage::FileSeries::Limits limits) {
+    const auto is_of_mesh = [](const RoundPtr& round) { return round->target.system == "nodes"; };
+    std::vector<RoundPtr> of_mesh;
+    std::ranges::copy_if(rounds, std::back_inserter(of_mesh), is_of_mesh);
+    std::erase_if(rounds, is_of_mesh);
+    if (!has_mesh) has_mesh = !list_recorded(directory, kMeshSuffix).empty();
+    if (!of_mesh.empty()) has_mesh = true;
+
+    auto mesh_limits = limits;
+    mesh_limits.max_bytes = has_mesh == true ? limits.max_bytes / 4 : 0;
+    limits.max_bytes -= mesh_limits.max_bytes;
+    const auto packed = rounds.empty() ? "" : write_packed(run, rounds);
+    rounds.clear();
+    if (auto written = series.append(packed, limits); !written || of_mesh.empty()) return written;
+    return mesh.append(write_packed(run, of_mesh), mesh_limits);
+  }
 
   const std::string directory;
-  storage::FileSeries series;
+  storage::FileSeries series, mesh;
+  std::optional<bool> has_mesh;  ///< also from an earlier run
 };
 
 Recorder::Recorder(const Parts& parts)
@@ -97,9 +117,7 @@ Task<void> Recorder::flush() {
       forget(files->directory);
       return {};
     }
-    const auto packed = write_packed(this_run, rounds);
-    rounds.clear();
-    return files->series.append(packed, limits);
+    return files->append(this_run, std::move(rounds), limits);
   };
   auto writing = async::run(&disk_, std::move(job), {.lane = files_->directory});
   const auto written = co_await std::move(writing);
