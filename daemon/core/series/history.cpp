@@ -5,6 +5,12 @@
 #include <utility>
 
 namespace qw::store {
+namespace {
+
+/// For each target, in addition to twice its largest round.
+constexpr std::size_t kSpareLines = 2000;
+
+}  // namespace
 
 std::vector<bool> History::append(const Round& round) {
   auto& target = targets_[round.target];
@@ -65,8 +71,19 @@ std::vector<bool> History::commit(Target& target, const Round& round) {
   advance(target, round, std::numeric_limits<std::size_t>::max());
   target.times.push(round.finished);
   drop_times(target);
+  limit_vanished(target);
   target.staged = nullptr;
   return std::exchange(target.kept, {});
+}
+
+/// While members keep changing, the series that ended first are dropped before their retention has passed.
+void History::limit_vanished(Target& target) {
+  target.most_present = std::max(target.most_present, target.present);
+  const auto most = (2 * target.most_present) + kSpareLines;
+  if (target.all.size() <= most) return;
+  const auto first_excess = target.all.begin() + static_cast<std::ptrdiff_t>(most);
+  std::ranges::nth_element(target.all, first_excess, std::greater(), &Line::round);
+  target.dropped_until = (*first_excess)->round;
 }
 
 RoundTimes::Number History::drop_times(Target& target) const {
@@ -100,6 +117,7 @@ History::Line* History::find_or_make(Target& target, const SeriesPtr& series, st
 }
 
 bool History::end_vanished(Line& line, const Target& target, RoundTimes::Number usual) const {
+  if (line.round <= target.dropped_until) return true;
   if (!is_stale_marker(line.track.last_value())) line.track.push(target.times.next(), stale_marker());
   const auto first = first_of(line, target, usual);
   line.track.drop_before(first);

@@ -61,7 +61,9 @@ class History {
     std::vector<Line*> order;
     std::vector<Line*> all;  ///< in any order
     std::uint64_t rounds = 0;
-    SteadyTime now;  ///< the end of the newest round, also of one that is staged
+    SteadyTime now;                   ///< the end of the newest round, also of one that is staged
+    std::size_t most_present = 0;     ///< lines in any round
+    std::uint64_t dropped_until = 0;  ///< lines that were last present in this round or earlier are dropped
     // How far the newest round has got.
     RoundPtr staged;
     std::vector<bool> kept;   ///< of the samples so far
@@ -75,6 +77,7 @@ class History {
   void begin(Target& target, const Round& round);
   bool advance(Target& target, const Round& round, std::size_t series);
   std::vector<bool> commit(Target& target, const Round& round);
+  static void limit_vanished(Target& target);
   /// True: nothing is left of the line.
   bool end_vanished(Line& line, const Target& target, RoundTimes::Number usual) const;
   /// The first round of which the series is kept; `usual`: of most.

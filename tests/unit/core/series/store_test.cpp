@@ -464,5 +464,18 @@ TEST(StoreDeathTest, AssertsTheThreadThatOwnsIt) {
 }
 #endif
 
+TEST(StoreChurn, KeepsOnlyTheSeriesThatEndedLast) {
+  Store store(keeping(std::chrono::hours(1), 100'000));
+  Source source("a");
+  for (int second = 0; second < 60; ++second) {
+    for (int member = 0; member < 100; ++member)
+      source.add(kClaim, 1, std::to_string((100 * second) + member));
+    store.publish(source.round(second));
+    ASSERT_LE(store.series(), 2300U);
+  }
+  EXPECT_EQ(store.select(named(kClaim.name), at(41), at(59)).size(), 2000U);
+  EXPECT_EQ(store.series_dropped(), 0U);
+}
+
 }  // namespace
 }  // namespace qw::store
