@@ -138,7 +138,7 @@ class Alerting(unittest.TestCase):
         self.command(0, "once", "--fail-on=critical")
         self.command(3, "once", "--fail-on=warning")
         redis(primary, "replicaof", "127.0.0.1", str(replica))
-        self.assertIn("no leader", self.command(3, "once", "--fail-on=critical").stderr)
+        self.assertIn("no known leader", self.command(3, "once", "--fail-on=critical").stderr)
         primary_server.stop()
         self.command(1, "once")
         self.command(3, "once", "--fail-on=critical")

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -58,6 +59,13 @@ std::string describe_partitions(Survey& survey) {
   return sentence("Nodes in each member's partition:", std::move(sizes)) + text;
 }
 
+std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders) {
+  if (leaders.size() < 2 && !row.overlap_lower_seconds)
+    return "split brain: separate partitions are accepting writes";
+  return fmt::format("split brain: {} are leaders at the same time and accept writes",
+                     leaders.size() > 1 ? journal::join_names(leaders) : "two members");
+}
+
 void add_split_brain(Survey& survey, const Sample* sample) {
   const auto scope = label(sample, "scope");
   const auto& row = survey.leadership(scope);
@@ -77,7 +85,12 @@ void add_split_brain(Survey& survey, const Sample* sample) {
     text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
   if (leaders.size() < 2) text += describe_partitions(survey);
   text += " Clients see different data on each side, and the writes accepted by one of them will be lost.";
-  survey.add("split_brain", sample, std::move(text)).first_step = step_for_split(survey, scope);
+  auto& problem = survey.add("split_brain", sample, std::move(text));
+  problem.first_step = step_for_split(survey, scope);
+  problem.entry = {.kind = journal::Kind::split_brain,
+                   .statement = describe_split(row, leaders) + journal::describe_overlap(row),
+                   .evidence = journal::evidence_of_split(row),
+                   .size = row.overlap_lower_seconds};
 }
 
 void find_splits(Survey& survey) {
@@ -85,10 +98,13 @@ void find_splits(Survey& survey) {
     if (label(sample, "kind") == "unfenced") add_split_brain(survey, sample);
     if (label(sample, "kind") != "identity") continue;
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", label(sample, "scope"), is_positive);
-    survey
-        .add("identity_split", sample,
-             fmt::format("{}.{}", kIdentitySplitText, sentence("Current leaders:", leaders)))
-        .first_step =
+    auto& problem =
+        survey.add("identity_split", sample,
+                   "members belong to different clusters, each of which may elect its own leader." +
+                       sentence("Current leaders:", leaders));
+    problem.entry.kind = journal::Kind::split_brain;
+    problem.entry.evidence = journal::evidence_of_split(survey.leadership(label(sample, "scope")));
+    problem.first_step =
         "Check the members' addresses, and find out which cluster the clients use. Do not empty a data "
         "directory, because it may hold the only copy of the data.";
   }
@@ -116,9 +132,13 @@ void find_isolated_leaders(Survey& survey) {
     if (!survey.select(metric::kPostgresCommitsHanging, "member", member, is_positive).empty() ||
         !survey.select(metric::kMysqlCommitsHanging, "member", member, is_positive).empty())
       continue;
-    const auto text = fmt::format("the {}. The leader is {}.{}", kIsolatedText, survey.with_host(member),
-                                  survey.unreachable());
-    survey.add("isolated_leader", sample, text).first_step = fmt::format(
+    const auto text = fmt::format(
+        "the leader accepts writes while cut off from the majority, so they may be lost. The leader is {}.{}",
+        survey.with_host(member), survey.unreachable());
+    auto& problem = survey.add("isolated_leader", sample, text);
+    problem.entry.kind = journal::Kind::split_brain;
+    problem.entry.evidence = journal::evidence_of_leaders(survey.leadership(label(sample, "scope")));
+    problem.first_step = fmt::format(
         "Check from another host whether the other members have a leader. If they do, choose the side to "
         "keep before you stop {} or repair the network.",
         member);
@@ -180,22 +200,6 @@ void find_lost_data(Survey& survey) {
 }
 
 }  // namespace
-
-std::string join_names(const std::vector<std::string>& names) {
-  constexpr std::size_t kMaxJoined = 4;
-  std::string out;
-  for (std::size_t i = 0; i < names.size() && i < kMaxJoined; ++i)
-    out += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
-  if (names.size() > kMaxJoined) out += fmt::format(" and {} more", names.size() - kMaxJoined);
-  return out;
-}
-
-std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders) {
-  if (leaders.size() < 2 && !row.overlap_lower_seconds)
-    return "split brain: separate partitions are accepting writes";
-  return fmt::format("split brain: {} are leaders at the same time and accept writes",
-                     leaders.size() > 1 ? join_names(leaders) : "two members");
-}
 
 void find_data_risks(Survey& survey) {
   find_splits(survey);

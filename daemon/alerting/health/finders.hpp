@@ -35,19 +35,8 @@ inline void find_problems(Survey& survey, Memory& memory) {
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
 
-// The journal adds measurements to these statements.
-
-/// "a, b and c"
-std::string join_names(const std::vector<std::string>& names);
-/// `duration` is " for 12 s", or empty.
-std::string describe_absence(const LeadershipRow& row, std::string_view duration,
-                             std::string_view last_leader);
-std::string describe_voters(const LeadershipRow& row);
-std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders);
-inline constexpr std::string_view kIsolatedText =
-    "leader accepts writes while cut off from the majority, so they may be lost";
-inline constexpr std::string_view kIdentitySplitText =
-    "members belong to different clusters, each of which may elect its own leader";
-inline constexpr std::string_view kTargetDownText = "all probes failed";
+/// `sample` has the failures tolerated, and `rest` continues "2 of 3 voters are available".
+Problem& add_quorum_problem(Survey& survey, std::string_view code, const Sample* sample,
+                            std::string_view rest);
 
 }  // namespace qw::health

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
@@ -10,6 +12,8 @@ namespace {
 
 /// If all members fail for longer, the problem is the target's.
 constexpr std::uint64_t kBriefFailureRounds = 3;
+/// A restart or a failover causes a shorter gap in the monitoring.
+constexpr double kLastingGap = 60;
 
 bool is_zero_for(Survey& survey, std::string_view name, const Sample* sample) {
   return !survey.select(name, "member", label(sample, "member"), is_zero).empty();
@@ -18,6 +22,9 @@ bool is_zero_for(Survey& survey, std::string_view name, const Sample* sample) {
 void find_unanswered_members(Survey& survey, Memory& memory) {
   memory.failed_rounds = survey.round().success ? 0 : memory.failed_rounds + 1;
   if (memory.failed_rounds > kBriefFailureRounds) return;
+  std::map<std::string_view, const Error*> latest;
+  for (const auto& failure : survey.round().facts->unanswered)
+    latest.try_emplace(failure.member, &failure.error);
   for (const auto* sample : survey.select(metric::kMemberUp, is_zero)) {
     const auto member = label(sample, "member");
     auto error = survey.reason("Error:", metric::kMemberUp, member);
@@ -26,8 +33,16 @@ void find_unanswered_members(Survey& survey, Memory& memory) {
         error = " Its Pod is still terminating.";
     }
     if (error.empty()) error = " The target's status page shows the error.";
-    survey.add("member_unanswered", sample,
-               fmt::format("probes of {} keep failing.{}", survey.with_host(member), error));
+    const std::string clause = "probe failed";
+    auto& entry = survey
+                      .add("member_unanswered", sample,
+                           fmt::format("{}: {} repeatedly.{}", survey.with_host(member), clause, error))
+                      .entry;
+    entry.statement = clause;
+    if (const auto* failure = latest[member]) {
+      entry.statement += ": " + shorten(failure->message(), journal::kMaxText);
+      entry.evidence = {{"reason", std::string(name(failure->kind()))}};
+    }
   }
 }
 
@@ -55,15 +70,25 @@ void find_monitoring_gaps(Survey& survey) {
         fmt::format("monitoring of {} is incomplete, so related alerts may not fire. {} Details: {}.", part,
                     advice_for_gap(label(sample, "reason")),
                     details.empty() ? "see the target's status page" : label(details.front(), "reason"));
-    survey.add("monitoring_incomplete", sample, text).subject = label(sample, "part");
+    auto& problem = survey.add("monitoring_incomplete", sample, text);
+    problem.subject = label(sample, "part");
+    problem.entry.delay = kLastingGap;
+    if (!details.empty()) problem.entry.statement += fmt::format(": {}", label(details.front(), "reason"));
   }
 }
 
 void find_broken_links(Survey& survey) {
-  for (const auto* sample : survey.select(metric::kReplicationLinkUp, is_zero)) {
+  const auto links = survey.select(metric::kReplicationLinkUp, is_zero);
+  if (links.empty()) return;
+  std::map<std::string, ReplicaRow> rows;
+  for (const auto& row : replicas_of(survey.round().samples))
+    rows[name_in_scope(row.member, row.scope)] = row;
+  ReplicaRow without_lag;
+  without_lag.link_up = 0;
+  for (const auto* sample : links) {
     const auto member = label(sample, "member");
     const auto scope = label(sample, "scope");
-    auto text = fmt::format("{} is not replicating.", survey.with_host(member));
+    auto text = fmt::format("{}: {}.", survey.with_host(member), describe(without_lag));
     for (const auto name : {metric::kMysqlReplicationStopped, metric::kPostgresSubscriptionStopped})
       text += survey.reason("Reason:", name, member);
     text += survey.reason("Its probes fail:", metric::kMemberUp, member);
@@ -73,7 +98,11 @@ void find_broken_links(Survey& survey) {
       text += sentence("The current leader is", leaders);
     text += sentence("No leader is reachable. No replica has applied more than",
                      survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive));
-    survey.add("link_down", sample, std::move(text));
+    const auto& row = rows[name_in_scope(member, scope)];
+    survey.add("link_down", sample, std::move(text)).entry = {.kind = journal::Kind::replication,
+                                                              .statement = describe(row),
+                                                              .evidence = journal::evidence_of_replica(row),
+                                                              .size = row.seconds};
   }
 }
 
@@ -88,10 +117,9 @@ void find_quorums_at_risk(Survey& survey) {
     auto unlinked = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
     std::erase_if(unlinked,
                   [&survey](const Sample* link) { return is_zero_for(survey, metric::kMemberUp, link); });
-    survey.add(
-        "quorum_at_risk", sample,
-        fmt::format("{}; one more failure loses quorum.{}{}", describe_voters(survey.leadership(scope)),
-                    survey.unreachable(), sentence("Not replicating:", unlinked)));
+    add_quorum_problem(
+        survey, "quorum_at_risk", sample,
+        "; one more failure loses quorum." + survey.unreachable() + sentence("Not replicating:", unlinked));
   }
 }
 
@@ -129,7 +157,8 @@ void find_failing_member_requests(Survey& survey) {
     for (const auto* failure : survey.select(metric::kServiceFailureInfo, "member", member)) {
       if (label(failure, "operation") == operation) text += fmt::format(": {}", label(failure, "reason"));
     }
-    survey.add(operation == "read" ? "member_reads_failing" : "member_writes_failing", sample, text + ".");
+    survey.add(operation == "read" ? "member_reads_failing" : "member_writes_failing", sample, text + ".")
+        .entry.statement = text;
   }
 }
 

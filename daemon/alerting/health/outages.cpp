@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -56,7 +59,7 @@ void find_target_down(Survey& survey) {
     const bool is_unreachable = 2 * std::ranges::count_if(failures, also_hits_clients) > std::ssize(failures);
     const bool is_down = is_unreachable && std::ranges::count(kWithoutClients, survey.system()) == 0;
 
-    auto text = fmt::format("{}.{}", kTargetDownText, survey.unreachable());
+    auto text = "all probes failed." + survey.unreachable();
     std::set<std::string_view> errors;
     for (const auto* info : survey.select(metric::kFaultInfo, "what", "member_up")) {
       if (errors.size() < 2 && errors.insert(label(info, "reason")).second)
@@ -67,6 +70,7 @@ void find_target_down(Survey& survey) {
                     : " The state of the target is unknown.";
 
     auto& problem = survey.add(is_down ? "target_down" : "target_unobserved", sample, std::move(text));
+    problem.entry.statement += ": " + shorten(survey.round().reason, journal::kMaxText);
     if (is_down) within_failover(survey, problem);
     if (!is_unreachable) {
       problem.first_step =
@@ -100,16 +104,15 @@ void find_lost_quorum(Survey& survey) {
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
     const bool is_redis = survey.system() == "redis";
     const auto text =
-        fmt::format("{}.{} {} cluster cannot {}.", describe_voters(survey.leadership(label(sample, "scope"))),
-                    survey.unreachable(),
+        fmt::format(".{} {} cluster cannot {}.", survey.unreachable(),
                     survey.unreachable().empty() ? "The" : "Unless they are running and have a majority, the",
                     is_redis ? "fail over" : "commit writes");
     if (is_redis) {
-      survey.add("failover_quorum_lost", sample, text).first_step =
+      add_quorum_problem(survey, "failover_quorum_lost", sample, text).first_step =
           "Start the Sentinels or cluster nodes that are down, or repair the network between them. Do not "
           "promote a replica while its primary is running.";
     } else {
-      auto& problem = survey.add("quorum_lost", sample, text);
+      auto& problem = add_quorum_problem(survey, "quorum_lost", sample, text);
       if (can_replace_leader(survey, label(sample, "scope"))) problem.wait = kWaitForNewLeader;
       within_failover(survey, problem).first_step =
           "Start the members that are down, with their existing data, or repair the network between the "
@@ -147,10 +150,20 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
     const auto scope = label(sample, "scope");
     const auto& row = survey.leadership(scope);
     const auto last = memory.last_leaders.find(scope);
-    const auto text =
-        describe_absence(row, "", last == memory.last_leaders.end() ? "" : survey.with_host(last->second));
-    auto& problem =
-        survey.add(row.held ? "lock_not_held" : "no_leader", sample, text + "." + survey.unreachable());
+    auto context =
+        last == memory.last_leaders.end() ? "" : "; last leader: " + survey.with_host(last->second);
+    if (!row.unchecked.empty() && row.leaders != 0.0)
+      context += "; a member that does not respond may still be the leader";
+    const std::string clause = "no known leader";
+    auto& problem = survey.add(row.held ? "lock_not_held" : "no_leader", sample,
+                               fmt::format("{}{}.{}", clause, context, survey.unreachable()));
+    const auto duration = sample->value < 1 ? "" : " for " + spoken_duration(sample->value);
+    problem.entry = {.kind = journal::Kind::election,
+                     .statement = fmt::format("{}{}{}", clause, duration, context),
+                     .evidence = journal::evidence_of_leaders(row),
+                     .size = sample->value,
+                     .may_be_routine = true};
+    journal::add_evidence(problem.entry.evidence, problem.metric, sample->value);
     problem.first_step = step_without_leader(survey.system(), scope, row.held.has_value());
     problem.lasted = sample->value;
     problem.wait = row.absent_limit_seconds.value_or(problem.wait);
@@ -268,6 +281,7 @@ void find_failing_requests(Survey& survey, std::string_view operation, double al
     }
     auto& problem =
         survey.add(is_write ? "writes_failing" : "reads_failing", sample, text + survey.unreachable());
+    if (!failures.empty()) problem.entry.statement += fmt::format(": {}", label(failures.front(), "reason"));
     problem.first_step =
         is_write ? "Check the log, the free disk space and the limits of the failing member. Never delete a "
                    "WAL or transaction log manually, and stop the old primary before any failover."
@@ -304,6 +318,7 @@ void find_unavailable_locks(Survey& survey) {
       text += fmt::format(" Details: {}.", label(details.front(), "reason"));
     auto& problem = survey.add("locks_unavailable", sample, std::move(text), {"scope", "reason"});
     problem.subject.clear();
+    problem.entry.may_be_routine = true;
     problem.first_step =
         survey.system() == "kubernetes"
             ? "Check the health of etcd, and the network and certificates between it and the API servers."
@@ -330,21 +345,20 @@ void find_idle_sentinels(Survey& survey) {
 
 }  // namespace
 
-std::string describe_absence(const LeadershipRow& row, std::string_view duration,
-                             std::string_view last_leader) {
-  const bool may_have_leader = !row.unchecked.empty() && row.leaders != 0.0;
-  return fmt::format("no known leader{}{}{}{}", duration,
-                     last_leader.empty() ? "" : "; last leader: ", last_leader,
-                     may_have_leader ? "; a member that does not respond may still be the leader" : "");
-}
-
-std::string describe_voters(const LeadershipRow& row) {
+Problem& add_quorum_problem(Survey& survey, std::string_view code, const Sample* sample,
+                            std::string_view rest) {
+  const auto& row = survey.leadership(label(sample, "scope"));
   const double voters = row.voters.value_or(0);
-  const double spare = row.failures_tolerated.value_or(0);
+  const double spare = sample->value;
   const auto* const shortfall = row.needed ? ", fewer than the quorum" : ", fewer than a majority";
-  return fmt::format("{:.0f} of {:.0f} voters are available{}",
-                     row.needed.value_or(std::floor(voters / 2) + 1) + spare, voters,
-                     spare < 0 ? shortfall : "");
+  const double available = row.needed.value_or(std::floor(voters / 2) + 1) + spare;
+  auto& problem = survey.add(code, sample,
+                             fmt::format("{:.0f} of {:.0f} voters are available{}{}", available, voters,
+                                         spare < 0 ? shortfall : "", rest));
+  problem.entry.kind = journal::Kind::quorum;
+  problem.entry.size = -spare;
+  journal::add_evidence(problem.entry.evidence, metric::kQuorumMembers, row.voters);
+  return problem;
 }
 
 void find_outages(Survey& survey, Memory& memory) {

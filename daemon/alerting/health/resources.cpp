@@ -21,6 +21,7 @@ void find_unavailable_queues(Survey& survey) {
                     survey.reason("Nodes that are down:", metric::kMembersDown), survey.unreachable());
     auto& problem = survey.add("queue_unavailable", sample, text);
     problem.subject = name_consumer(group, topic);
+    problem.entry.kind = journal::Kind::consumer;
     problem.first_step =
         "Start the node or server that hosts the queue, or restore its link. Do not delete and recreate the "
         "queue, because that loses its messages or its position.";
@@ -31,11 +32,15 @@ void add_backend_down(Survey& survey, const Sample* sample, std::string_view sym
   const auto member = label(sample, "member");
   const auto backend = label(sample, "backend");
   auto text = fmt::format("backend {} on {} {}.", backend, member, symptom);
+  auto statement = fmt::format("backend {}", symptom);
   for (const auto* info : survey.select(metric::kFaultInfo, "backend", backend)) {
-    if (label(info, "member") == member) text += fmt::format(" Details: {}.", label(info, "reason"));
+    if (label(info, "member") != member) continue;
+    text += fmt::format(" Details: {}.", label(info, "reason"));
+    statement += fmt::format(": {}", label(info, "reason"));
   }
   auto& problem = survey.add("backend_down", sample, std::move(text));
   problem.subject = fmt::format("{} {}", member, backend);
+  problem.entry.statement = std::move(statement);
   problem.first_step =
       "Check whether the servers of the backend are running and respond to requests. If the failure began "
       "with a deployment, roll it back.";

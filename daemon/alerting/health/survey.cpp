@@ -6,26 +6,28 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/episode.hpp"
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::health {
-namespace {
 
-/// As the journal's finders name it.
-std::string journal_subject(const Sample* sample) {
-  const auto& fault = sample->series->family->fault;
-  const auto member = label(sample, "member");
-  if (fault.when == journal::FaultWhen::never) return name_in_scope(member, label(sample, "scope"));
+std::string journal_subject(const Sample& sample, std::string_view member) {
+  const auto& fault = sample.series->family->fault;
+  if (fault.when == journal::FaultWhen::never) return name_in_scope(member, label(&sample, "scope"));
   return fmt::format("{}{}{}", member, member.empty() || fault.label.empty() ? "" : " ",
-                     label(sample, fault.label));
+                     label(&sample, fault.label));
 }
 
-}  // namespace
+std::string journal_subject(const Reading& reading) {
+  std::string out;
+  for (const auto& [name, value] : reading.labels) out.insert(name == "member" ? 0 : out.size(), value + " ");
+  if (!out.empty()) out.pop_back();
+  return out;
+}
 
 Survey::Selection Survey::select(std::string_view metric, Test test) const {
   Selection out;
@@ -128,6 +130,18 @@ std::string Survey::reason(std::string_view intro, std::string_view metric, std:
   return "";
 }
 
+std::string Survey::detail(const Sample& sample) {
+  if (!details_) {
+    details_.emplace();
+    for (const auto& reading : round_->facts->readings) {
+      if (!reading.detail.empty()) (*details_)[{reading.family, journal_subject(reading)}] = reading.detail;
+    }
+  }
+  const auto found =
+      details_->find({sample.series->family, journal_subject(sample, label(&sample, "member"))});
+  return found == details_->end() ? "" : fmt::format(": {}", found->second);
+}
+
 Problem& Survey::add(std::string_view code, const Sample* sample, std::string text,
                      std::initializer_list<std::string_view> without) {
   auto& problem = found_.emplace_back();
@@ -137,11 +151,22 @@ Problem& Survey::add(std::string_view code, const Sample* sample, std::string te
   for (const auto& [name, value] : sample->series->labels) {
     if (!value.empty() && std::ranges::count(without, name) == 0) problem.labels.set(name, value);
   }
-  problem.subject = journal_subject(sample);
+  problem.subject = journal_subject(*sample, problem.labels.get("member"));
   problem.text = std::move(text);
   problem.metric = sample->series->family->name;
   problem.wait = problem.code->wait;
   problem.impact = problem.code->impact;
+
+  const auto& fault = sample->series->family->fault;
+  const std::string_view full = problem.text;
+  const bool quotes_fault = !fault.text.empty() && full.contains(fault.text);
+  const auto clause = quotes_fault ? fault.text : full.substr(0, std::min(full.find(". "), full.size() - 1));
+  problem.entry = {.kind = fault.kind,
+                   .statement = std::string(clause) + detail(*sample),
+                   .evidence = {{problem.metric, journal::print_number(sample->value)}},
+                   .size = std::nullopt,
+                   .flickers = fault.flickers};
+  if (fault.when != journal::FaultWhen::never) problem.entry.size = sample->value;
   return problem;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/alerting/health/problem.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
 
 namespace qw::health {
@@ -20,6 +21,11 @@ inline bool is_zero(double value) {
 inline bool is_positive(double value) {
   return value > 0;
 }
+
+/// The subject of a sample's condition in the journal. `member` may be empty for a problem of several
+/// members.
+std::string journal_subject(const Sample& sample, std::string_view member);
+std::string journal_subject(const Reading& reading);
 
 /// Looks up the samples of one round, and collects the problems that the finders see in them.
 class Survey {
@@ -49,9 +55,12 @@ class Survey {
   const std::string& unreachable();
   /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
   std::string reason(std::string_view intro, std::string_view metric, std::string_view member = {});
+  /// ": DETAIL" if the probe reported a text with the sample, such as the server's error message.
+  std::string detail(const Sample& sample);
 
   /// Adds a problem with the labels of the sample, except those in `without`. Of several problems with the
-  /// same code and labels, the first counts. The reference is valid until the next call.
+  /// same code and labels, the first counts. Its statement is the fault text of the metric if `text` quotes
+  /// that, and otherwise the first sentence. The reference is valid until the next call.
   Problem& add(std::string_view code, const Sample* sample, std::string text,
                std::initializer_list<std::string_view> without = {});
   Problems& found() { return found_; }
@@ -64,6 +73,7 @@ class Survey {
   std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
   std::optional<std::vector<LeadershipRow>> rows_;
   std::optional<std::string> unreachable_;
+  std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;
 };
 
 /// " INTRO a, b, c, d, e and others." Empty without names.

@@ -7,7 +7,6 @@
 #include <ostream>
 #include <span>
 
-#include <iterator>
 #include <ranges>
 #include <string>
 #include <vector>
@@ -18,7 +17,6 @@
 #include "daemon/app/commands/round_table.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/core/model/leaders.hpp"
 #include "daemon/history/journal/event.hpp"
 #include "daemon/history/journal/watch.hpp"
 #include "daemon/peers/peer_daemons.hpp"
@@ -30,29 +28,6 @@ namespace qw {
 namespace {
 
 using Conditions = std::vector<journal::Condition>;
-
-/// The problems of each round, as the status page would show them.
-std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const causes::Causes& causes) {
-  const auto problems = health::problems_in(rounds, causes);
-  std::vector<Conditions> out;
-  for (const auto& round : rounds) {
-    health::Problems own;
-    std::ranges::copy_if(problems, std::back_inserter(own),
-                         [&round](const auto& problem) { return problem.target == round.target; });
-    journal::Watch watch;
-    watch.on_round(round, own);
-    // The daemon gives an election time to finish. One round cannot wait, so a missing leader is critical.
-    const auto rows = leaderships_of(round.samples);
-    for (auto& condition : out.emplace_back(watch.conditions())) {
-      if (condition.what != "no_leader") continue;
-      const auto row = std::ranges::find(rows, condition.subject, &LeadershipRow::scope);
-      if (row != rows.end() && (row->held.has_value() || row->in_use == 0.0)) continue;
-      condition.severity = journal::Severity::critical;
-      condition.text = "no leader";
-    }
-  }
-  return out;
-}
 
 Task<void> measure_into(probes::Target& target, Nanoseconds timeout, Round& into) {
   into = co_await target.measure(std::chrono::steady_clock::now() + timeout);
@@ -138,6 +113,22 @@ bool report_failures(const std::vector<Conditions>& conditions, std::string_view
 }
 
 }  // namespace
+
+std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const causes::Causes& causes) {
+  std::map<TargetId, health::Problems> problems;
+  for (auto& problem : health::problems_in(rounds, causes)) {
+    // The daemon gives an election time to finish, but a single round cannot wait.
+    if (problem.code->name == "no_leader") problem.entry.may_be_routine = false;
+    problems[problem.target].push_back(problem);
+  }
+  std::vector<Conditions> out;
+  for (const auto& round : rounds) {
+    journal::Watch watch;
+    watch.on_round(round, problems[round.target]);
+    out.push_back(watch.conditions());
+  }
+  return out;
+}
 
 int run_once(const Flags& flags, const config::Config& config, std::ostream& out, std::ostream& err,
              bool color) {

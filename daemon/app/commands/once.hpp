@@ -2,7 +2,9 @@
 #include <iosfwd>
 
 #include "config/config.hpp"
+#include "daemon/alerting/causes/cause.hpp"
 #include "daemon/app/commands/flags.hpp"
+#include "daemon/history/journal/event.hpp"
 
 namespace qw {
 
@@ -10,5 +12,9 @@ namespace qw {
 /// asked; 1: some could not; 2: there is no such target.
 int run_once(const Flags& flags, const config::Config& config, std::ostream& out, std::ostream& err,
              bool color);
+
+/// The conditions of each round, as the daemon would show them after its first probe.
+std::vector<std::vector<journal::Condition>> conditions_in(const std::vector<Round>& rounds,
+                                                           const causes::Causes& causes);
 
 }  // namespace qw

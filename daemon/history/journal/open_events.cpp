@@ -45,7 +45,7 @@ Event beginning_of(const Condition& condition) {
           .subject = condition.subject,
           .what = condition.what,
           .text = condition.text,
-          .evidence = {}};
+          .evidence = condition.evidence};
 }
 
 Event end_of(const Event& began, WallTime at, std::string text,

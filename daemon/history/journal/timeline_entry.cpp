@@ -65,13 +65,14 @@ constexpr auto kPastTenses = std::to_array<std::pair<std::string_view, std::stri
     {"disagrees", "disagreed"}, {"do", "did"}, {"does", "did"}, {"drops", "dropped"},
     {"exceeds", "exceeded"}, {"expires", "expired"}, {"fail", "failed"}, {"fails", "failed"},
     {"flaps", "flapped"}, {"gets", "got"}, {"goes", "went"}, {"hang", "hung"}, {"hangs", "hung"},
-    {"has", "had"}, {"have", "had"}, {"holds", "held"}, {"is", "was"}, {"keeps", "kept"},
+    {"has", "had"}, {"have", "had"}, {"holds", "held"}, {"is", "was"}, {"keep", "kept"}, {"keeps", "kept"},
     {"lacks", "lacked"}, {"loses", "lost"}, {"makes", "made"}, {"may", "might"}, {"move", "moved"},
     {"needs", "needed"}, {"pass", "passed"}, {"passes", "passed"}, {"reach", "reached"},
     {"reaches", "reached"}, {"receives", "received"}, {"refuse", "refused"}, {"refuses", "refused"},
     {"reject", "rejected"}, {"rejects", "rejected"}, {"replicates", "replicated"}, {"report", "reported"},
     {"reports", "reported"}, {"resolves", "resolved"}, {"respond", "responded"}, {"responds", "responded"},
-    {"retains", "retained"}, {"return", "returned"}, {"runs", "ran"}, {"see", "saw"}, {"serve", "served"},
+    {"retains", "retained"}, {"return", "returned"}, {"returns", "returned"},
+    {"runs", "ran"}, {"see", "saw"}, {"serve", "served"},
     {"serves", "served"}, {"stall", "stalled"}, {"stalls", "stalled"}, {"will", "would"},
 });
 // clang-format on

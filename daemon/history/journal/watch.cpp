@@ -33,6 +33,7 @@ struct Open {
   WallTime gone_at{};
   Peak peak = {};
   bool is_recovering = false;  ///< only the verdict keeps it open
+  bool is_observed = true;     ///< by this process
 };
 
 /// What was there for a moment is gone at once, too.
@@ -52,8 +53,11 @@ Condition condition_of(const Event& event) {
           .evidence = event.evidence};
 }
 
-bool is_of_verdict(const Condition& condition) {
-  return std::ranges::any_of(condition.evidence, [](const auto& pair) { return pair.first == "impact"; });
+/// A condition that was restored from the journal of 0.3.0 has no impact.
+bool ends_with_verdict(const Open& open) {
+  const auto has_impact = [](const auto& pair) { return pair.first == "impact"; };
+  return std::ranges::any_of(open.condition.evidence, has_impact) ||
+         (!open.is_observed && is_of_verdict(open.condition.what));
 }
 
 /// The findings of a round that on_round() has yet to see.
@@ -147,9 +151,7 @@ struct Watch::Tell {
   /// What has held for long enough to be an event.
   void lasts(Open& open) {
     if (open.told != Told::not_yet || round.finished - open.began < kMatters) return;
-    auto event = beginning_of(open.condition);
-    event.evidence = open.condition.evidence;
-    open.told = add_paced(std::move(event)) ? Told::yes : Told::withheld;
+    open.told = add_paced(beginning_of(open.condition)) ? Told::yes : Told::withheld;
   }
 
   /// What flickers is not over because one round does not show it. True: it is by now.
@@ -176,6 +178,7 @@ struct Watch::Tell {
     open.heard = round.finished;
     open.gone_since.reset();
     open.is_recovering = false;
+    open.is_observed = true;
     const bool begins = open.told == Told::not_yet;
     lasts(open);
     if (finding.size) open.peak.observe(event, *finding.size);
@@ -214,7 +217,7 @@ struct Watch::Tell {
   }
 
   void apply(Findings& findings, const health::Problems& problems) {
-    const auto held = apply_verdict(findings, problems);
+    const auto held = apply_verdict(round, problems, findings);
     for (auto& finding : findings.over()) {
       const auto found = state.open.find({finding.what, finding.subject});
       if (found == state.open.end() || held.contains(found->first) ||
@@ -231,7 +234,7 @@ struct Watch::Tell {
       auto& open = at->second;
       if (const auto problem = held.find(at->first); problem != held.end()) {
         hold(open, problem->second);
-      } else if (round.success && open.heard != round.finished && is_of_verdict(open.condition)) {
+      } else if (round.success && open.heard != round.finished && ends_with_verdict(open)) {
         ended(at, "");
       }
       at = next;
@@ -287,7 +290,6 @@ std::vector<Event> Watch::on_round(const Round& round, const health::Problems& p
       if (key.what != kTargetDown && !one.condition.unknown_since) one.condition.unknown_since = round.at;
     }
     Findings findings(state.keys);
-    find_all(round, picker_, state.memory, findings);
     tell.apply(findings, problems);
   }
   if (!tell.events.empty() || state.shown() != shown) ++changes_;
@@ -344,7 +346,7 @@ void Watch::restore(std::span<const Event> open, WallTime at) {
       ++left_out_;
       continue;
     }
-    Open one{.condition = condition_of(event)};
+    Open one{.condition = condition_of(event), .is_observed = false};
     one.condition.unknown_since = at;
     known->add(key, std::move(one));
   }

@@ -35,8 +35,8 @@ class Watch {
   /// What this round changed, in the order of Kind. A failed round begins one condition of the target and
   /// leaves the others open, marked unknown: it proves nothing about them. A first round has conditions, and
   /// nothing that happened: there is nothing to compare it with.
-  /// `problems` is the verdict on the target, which decides the severity and the end of its conditions.
-  std::vector<Event> on_round(const Round& round, const health::Problems& problems = {});
+  /// `problems` is the verdict on the target. Each of them is a condition for as long as the verdict has it.
+  std::vector<Event> on_round(const Round& round, const health::Problems& problems);
   /// For a large round: a job that does most of on_round()'s work in advance, on any thread. While it runs,
   /// `round` must live, and no other round of its target may be passed to this watch.
   std::function<void()> preparation(const Round& round);

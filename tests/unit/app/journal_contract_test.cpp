@@ -12,7 +12,7 @@
 #include "daemon/app/commands/reference.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event.hpp"
-#include "daemon/history/journal/watch.hpp"
+#include "tests/unit/history/journal/rounds.hpp"
 
 namespace qw {
 namespace {
@@ -70,10 +70,12 @@ TEST(JournalContract, AFaultWhoseSeriesIsOtherwiseAbsentEndsWithIt) {
   int checked = 0;
   for (const auto& family : all_families()) {
     if (family.fault.when == journal::FaultWhen::never || !family.help.contains("bsent otherwise")) continue;
-    journal::Watch watch;
+    journal::JudgedWatch watch;
     const auto observe = [&](int second, bool is_present) {
       Samples samples("redis", "cache");
-      if (is_present) samples.add(family, 1);
+      const Samples::Label write[] = {{"operation", "write"}};
+      if (is_present)
+        samples.add(family, 1, std::span(write).first(family.fault.label == "operation" ? 1 : 0));
       Round round;
       round.target = {.system = "redis", .name = "cache"};
       round.success = true;

@@ -1,32 +1,19 @@
 #include "daemon/alerting/health/conditions/finders.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "daemon/alerting/health/finders.hpp"
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::journal {
 
 void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings) {
-  Evidence evidence{{std::string(metric::kProbeSuccess), round.success ? "1" : "0"}};
-  if (!round.success) {
-    findings.holds({.kind = Kind::target,
-                    .severity = Severity::critical,
-                    .what = std::string(kTargetDown),
-                    .subject = "",
-                    .text = fmt::format("{}: {}", health::kTargetDownText, sanitize(round.reason, kMaxText)),
-                    .evidence = std::move(evidence)});
-    return;
-  }
-  findings.fine(Kind::target, kTargetDown, "", "target is responding again", std::move(evidence));
+  findings.fine(Kind::target, kTargetDown, "", "target is responding again",
+                {{std::string(metric::kProbeSuccess), "1"}});
   memory.counters.begin();
   const auto picked = picker.pick(round);
-  find_silent_members(round, findings);
+  find_recovered_members(round, findings);
   find_warnings(round, findings);
-  find_unmonitored_parts(round, memory, findings);
   find_another_cluster(round, memory, findings);
   find_leadership(picked, memory, findings);
   find_locks(picked, findings);
@@ -37,33 +24,47 @@ void find_all(const Round& round, Picker& picker, Memory& memory, Findings& find
   find_states(round, picked, memory, findings);
 }
 
-std::map<ConditionKey, health::Presence> apply_verdict(Findings& findings, const health::Problems& problems) {
-  std::map<ConditionKey, health::Presence> held;
-  if (problems.empty()) return held;
-  auto& wrong = findings.wrong();
-  std::map<ConditionKey, std::size_t> places;
-  for (std::size_t i = 0; i < wrong.size(); ++i) places.try_emplace({wrong[i].what, wrong[i].subject}, i);
+bool is_of_verdict(std::string_view what) {
+  return std::ranges::count(health::codes(), what, &health::Code::what) > 0;
+}
 
+std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const health::Problems& problems,
+                                                       Findings& findings) {
+  std::map<ConditionKey, health::Presence> held;
+  std::vector<Findings::Finding> observed;
   for (const auto& problem : problems) {
     const auto& code = *problem.code;
+    const auto& entry = problem.entry;
     const ConditionKey key{std::string(code.what.empty() ? code.name : code.what),
                            subject_of(problem.subject)};
     const bool is_waiting = problem.stage == health::Stage::waiting;
-    const bool is_observed = problem.presence == health::Presence::observed;
-    // Every restart of a member causes a short monitoring gap.
-    if (is_observed && is_waiting && code.severity != Severity::critical && !places.contains(key)) continue;
-    if (is_observed || !places.contains(key)) held[key] = problem.presence;
-    if (!is_observed) continue;
+    // A failed round is one condition of the target, and not one for each member.
+    if (is_waiting && !round.success && code.severity != Severity::critical) continue;
+    auto& presence = held.try_emplace(key, health::Presence::recovered).first->second;
+    if (presence == health::Presence::observed) continue;
+    presence = std::min(presence, problem.presence);
+    if (presence != health::Presence::observed || (is_waiting && problem.lasted < entry.delay)) continue;
 
-    const auto [place, is_new] = places.try_emplace(key, wrong.size());
-    if (is_new)
-      wrong.push_back({.what = key.what, .subject = key.subject, .text = problem.text, .evidence = {}});
-    auto& finding = wrong[place->second];
-    finding.severity = is_waiting ? std::min(finding.severity, problem.severity) : problem.severity;
-    finding.flickers = finding.flickers && is_waiting;
-    finding.evidence.emplace_back("impact", name(problem.impact));
-    if (!problem.first_step.empty()) finding.evidence.emplace_back("first_step", problem.first_step);
+    auto evidence = entry.evidence;
+    evidence.emplace_back("impact", name(problem.impact));
+    if (!problem.first_step.empty()) evidence.emplace_back("first_step", problem.first_step);
+    const auto limit = is_waiting && entry.may_be_routine ? Severity::warning : Severity::critical;
+    observed.push_back({.kind = entry.kind,
+                        .severity = std::min(problem.severity, limit),
+                        .what = key.what,
+                        .subject = key.subject,
+                        .text = entry.statement,
+                        .evidence = std::move(evidence),
+                        .flickers = entry.flickers && is_waiting,
+                        .size = entry.size});
   }
+  // An unavailable queue also has a consumer status.
+  auto& wrong = findings.wrong();
+  std::erase_if(wrong,
+                [&held](const auto& finding) { return held.contains({finding.what, finding.subject}); });
+  wrong.insert(wrong.begin(), observed.begin(), observed.end());
+  // The limits on conditions and events must not drop a page in favour of warnings.
+  sort_stably(wrong, [](const Findings::Finding& finding) { return finding.severity != Severity::critical; });
   return held;
 }
 

@@ -6,8 +6,8 @@
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/conditions/picked.hpp"
 
-/// What one round of a target shows, one function for each of the six questions and for the target itself.
-/// They read what the signals said, and judge nothing anew.
+/// Finds what the verdict does not cover: the conditions of threshold rules, hints and events. For the
+/// verdict's problems, these functions only describe the recovery.
 namespace qw::journal {
 
 /// What they remember of a target from one round to the next.
@@ -17,23 +17,21 @@ struct Memory {
       leaders;                                 ///< by scope, when somebody was last known to lead
   std::map<std::string, double> clock_offset;  ///< of members, in seconds
   std::string cluster;                         ///< the identity of the cluster that somebody last led
-  std::map<std::string, SteadyTime> gaps;      ///< since when each part has not been monitored
 };
 
 inline constexpr std::string_view kTargetDown = "silent";
 
-/// Runs all the finders below.
+/// Runs all the finders below on a successful round.
 void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings);
-/// Gives each observed problem a finding with the verdict's severity. Returns the conditions that the verdict
-/// keeps open although this round does not show them.
-std::map<ConditionKey, health::Presence> apply_verdict(Findings& findings, const health::Problems& problems);
+/// Adds a finding for each observed problem. Returns the conditions that the verdict keeps open.
+std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const health::Problems& problems,
+                                                       Findings& findings);
+/// Whether one of the verdict's codes has this kind of condition.
+bool is_of_verdict(std::string_view what);
 
-/// Members that did not answer while others did.
-void find_silent_members(const Round& round, Findings& out);
+void find_recovered_members(const Round& round, Findings& out);
 /// What its members or the way to them keep from us, or what else a person should put right.
 void find_warnings(const Round& round, Findings& out);
-/// The parts of the target that stay unmonitored, as for QuorumwatchMonitoringIncomplete.
-void find_unmonitored_parts(const Round& round, Memory& memory, Findings& out);
 /// Another cluster at the same addresses: restored from a backup, upgraded into a new one, built anew.
 void find_another_cluster(const Round& round, Memory& memory, Findings& out);
 void find_leadership(const Picked& samples, Memory& memory, Findings& out);

@@ -2,9 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 
+#include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/shown_name.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::journal {
 
@@ -20,6 +25,61 @@ std::string series_name(std::string_view family, std::string_view label, std::st
 
 void add_evidence(Evidence& evidence, std::string_view name, const std::optional<double>& value) {
   if (value) evidence.emplace_back(name, print_number(*value));
+}
+
+Evidence evidence_of_leaders(const LeadershipRow& row) {
+  Evidence out;
+  if (!row.scope.empty()) out.emplace_back("scope", row.scope);
+  add_evidence(out, metric::kLeaders, row.leaders);
+  add_evidence(out, metric::kLeaderEpoch, row.epoch);
+  return out;
+}
+
+Evidence evidence_of_replica(const ReplicaRow& row) {
+  Evidence out;
+  add_evidence(out, metric::kReplicationLinkUp, row.link_up);
+  add_evidence(out, metric::kReplicationLagSeconds, row.seconds);
+  add_evidence(out, metric::kReplicationLagBytes, row.bytes);
+  add_evidence(out, metric::kReplicationLagEntries, row.entries);
+  return out;
+}
+
+Evidence evidence_of_split(const LeadershipRow& row) {
+  auto out = evidence_of_leaders(row);
+  for (const auto& claim : row.claims) {
+    if (claim.leads) out.emplace_back(metric::kLeaderClaim, claim.member);
+  }
+  add_evidence(out, series_name(metric::kSplitBrainOverlapSeconds, "bound", "lower"),
+               row.overlap_lower_seconds);
+  add_evidence(out, series_name(metric::kSplitBrainOverlapSeconds, "bound", "upper"),
+               row.overlap_upper_seconds);
+  add_evidence(out, metric::kSplitBrainDivergedBytes, row.diverged_bytes);
+  return out;
+}
+
+std::string describe_overlap(const LeadershipRow& row) {
+  if (!row.overlap_lower_seconds) return "";
+  const double lower = *row.overlap_lower_seconds;
+  const auto upper = row.overlap_upper_seconds ? fmt::format("{}at most {}", lower > 0 ? " and " : " for ",
+                                                             spoken_duration(*row.overlap_upper_seconds))
+                                               : ", start not observed";
+  const auto lost =
+      row.diverged_bytes.value_or(0) > 0
+          ? fmt::format("; {} were written only to the old leader", print_bytes(*row.diverged_bytes))
+          : "";
+  // An overlap that a single probe confirmed has no length yet.
+  if (lower <= 0) return (row.overlap_upper_seconds ? "," : "") + upper + lost;
+  return fmt::format(", for at least {}{}{}", spoken_duration(lower), upper, lost);
+}
+
+std::string join_names(std::vector<std::string> names) {
+  std::ranges::sort(names, NumericLess());
+  constexpr std::size_t kMaxJoined = 4;
+  std::string out;
+  for (std::size_t i = 0; i < names.size() && i < kMaxJoined; ++i)
+    out += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
+  if (names.size() > kMaxJoined) out += fmt::format(" and {} more", names.size() - kMaxJoined);
+  return out;
 }
 
 void Findings::fine(Kind kind, std::string_view what, std::string_view subject, std::string text,

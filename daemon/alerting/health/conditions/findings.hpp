@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "daemon/alerting/health/problem.hpp"
+#include "daemon/core/model/leaders.hpp"
+#include "daemon/core/model/replicas.hpp"
 
 namespace qw::journal {
 
@@ -24,6 +26,13 @@ std::string print_number(double value);
 std::string series_name(std::string_view family, std::string_view label, std::string_view value);
 /// Adds the pair where the value is known.
 void add_evidence(Evidence& evidence, std::string_view name, const std::optional<double>& value);
+Evidence evidence_of_leaders(const LeadershipRow& row);
+Evidence evidence_of_replica(const ReplicaRow& row);
+Evidence evidence_of_split(const LeadershipRow& row);
+/// ", for at least 2s and at most 3s; 4kB were written only to the old leader". Empty without an overlap.
+std::string describe_overlap(const LeadershipRow& row);
+/// "a, b and c"
+std::string join_names(std::vector<std::string> names);
 
 /// Which condition of a target.
 struct ConditionKey {

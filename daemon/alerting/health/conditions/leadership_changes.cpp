@@ -4,34 +4,17 @@
 #include <array>
 
 #include "daemon/alerting/health/conditions/finders.hpp"
-#include "daemon/alerting/health/finders.hpp"
-#include "daemon/core/base/byte_size.hpp"
-#include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
-#include "daemon/core/model/replicas.hpp"
 
 namespace qw::journal {
 namespace {
-
-/// Where the samples tell no limit, as in the shipped rule QuorumwatchNoLeader.
-constexpr double kAbsentTooLong = 45;
-
-using health::join_names;
 
 std::vector<std::string> leaders_of(const LeadershipRow& row) {
   std::vector<std::string> out;
   for (const auto& claim : row.claims) {
     if (claim.leads) out.push_back(subject_of(claim.member));
   }
-  return out;
-}
-
-Evidence evidence_of(const LeadershipRow& row) {
-  Evidence out;
-  if (!row.scope.empty()) out.emplace_back("scope", row.scope);
-  add_evidence(out, metric::kLeaders, row.leaders);
-  add_evidence(out, metric::kLeaderEpoch, row.epoch);
   return out;
 }
 
@@ -73,34 +56,12 @@ class Finder {
     if (!leaders_.empty()) before_ = leaders_;
   }
 
-  void absence() {
-    if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "no longer in use");
-    if (!row_.absent_seconds) return;
-    if (*row_.absent_seconds <= 0) {
-      out_.fine(Kind::election, "no_leader", scope_,
-                leaders_.empty() ? "" : join_names(leaders_) + leads(leaders_), evidence_of(row_));
-      return;
-    }
-    auto evidence = evidence_of(row_);
-    add_evidence(evidence, metric::kLeaderAbsentSeconds, row_.absent_seconds);
-    out_.holds({.kind = Kind::election,
-                .severity = *row_.absent_seconds > row_.absent_limit_seconds.value_or(kAbsentTooLong)
-                                ? Severity::critical
-                                : Severity::warning,
-                .what = "no_leader",
-                .subject = scope_,
-                .text = health::describe_absence(row_, " for " + spoken_duration(*row_.absent_seconds),
-                                                 join_names(before_)),
-                .evidence = std::move(evidence),
-                .size = row_.absent_seconds});
-  }
-
   void views() {
     if (!row_.views) return;
     if (*row_.views <= 1)
       return out_.fine(Kind::election, "views_disagree", scope_, "members no longer report different leaders",
-                       evidence_of(row_));
-    Evidence evidence = evidence_of(row_);
+                       evidence_of_leaders(row_));
+    Evidence evidence = evidence_of_leaders(row_);
     add_evidence(evidence, metric::kLeaderViews, row_.views);
     out_.holds({.kind = Kind::election,
                 .severity = Severity::warning,
@@ -111,77 +72,39 @@ class Finder {
                 .evidence = std::move(evidence)});
   }
 
-  void split_brain() {
-    const auto who = leaders_.size() > 1 ? join_names(leaders_) : "two members";
-    out_split("unfenced", row_.unfenced, Severity::critical,
-              health::describe_split(row_, leaders_) + overlap());
-    out_split("fenced", row_.fenced, Severity::warning,
-              who + " claim leadership at the same time (the stale leader is fenced and cannot commit)" +
-                  overlap());
-    out_split("identity", row_.identity, Severity::critical, std::string(health::kIdentitySplitText));
+  void fenced_split() {
+    if (row_.fenced != 1.0) return;
+    out_.holds({.kind = Kind::split_brain,
+                .severity = Severity::warning,
+                .what = "fenced",
+                .subject = scope_,
+                .text = fmt::format(
+                    "{} claim leadership at the same time (the stale leader is fenced and cannot commit){}",
+                    leaders_.size() > 1 ? join_names(leaders_) : "two members", describe_overlap(row_)),
+                .evidence = evidence_of_split(row_),
+                .size = row_.overlap_lower_seconds});
   }
 
-  void isolation() {
-    if (row_.isolated.empty() && out_.open_subjects("isolated").empty()) return;
-    for (const auto& claim : row_.claims) {
-      const bool isolated = std::ranges::count(row_.isolated, claim.member) > 0;
-      const auto subject = subject_of(name_in_scope(claim.member, row_.scope));
-      if (!isolated) {
-        out_.fine(Kind::split_brain, "isolated", subject,
-                  leaders_.empty() ? "" : join_names(leaders_) + leads(leaders_));
-        continue;
-      }
-      out_.holds(
-          {.kind = Kind::split_brain,
-           .severity = Severity::critical,
-           .what = "isolated",
-           .subject = subject,
-           .text = fmt::format("{}; no response from {}", health::kIsolatedText, join_names(row_.unchecked)),
-           .evidence = evidence_of(row_)});
-    }
-  }
-
-  void quorum() {
-    if (!row_.failures_tolerated || !row_.voters) return;
-    const double spare = *row_.failures_tolerated, voters = *row_.voters;
-    Evidence evidence;
-    add_evidence(evidence, metric::kQuorumMembers, voters);
-    add_evidence(evidence, metric::kQuorumFailuresTolerated, spare);
-    const auto together = health::describe_voters(row_);
-    if (spare < 0) {
-      out_.holds({.kind = Kind::quorum,
-                  .severity = Severity::critical,
-                  .what = "lost",
-                  .subject = scope_,
-                  .text = together,
-                  .evidence = evidence,
-                  .size = -spare});
-    } else {
-      out_.fine(Kind::quorum, "lost", scope_, together, evidence);
-    }
-    // One voter or two tolerate nothing by design, as in the shipped rule QuorumwatchQuorumAtRisk.
-    if (spare == 0 && voters > 2) {
-      out_.holds({.kind = Kind::quorum,
-                  .severity = Severity::warning,
-                  .what = "at_risk",
-                  .subject = scope_,
-                  .text = together + "; one more failure loses quorum",
-                  .evidence = evidence});
-    } else {
-      out_.fine(Kind::quorum, "at_risk", scope_, together, evidence);
-    }
+  void recoveries() {
+    if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "no longer in use");
+    if (row_.absent_seconds == 0.0 && out_.is_open("no_leader", scope_))
+      out_.fine(Kind::election, "no_leader", scope_, current_leaders(), evidence_of_leaders(row_));
+    end_split("unfenced", row_.unfenced);
+    end_split("fenced", row_.fenced);
+    end_split("identity", row_.identity);
   }
 
  private:
-  static std::string leads(const std::vector<std::string>& names) {
-    return names.size() == 1 ? " is the leader" : " are leaders";
+  std::string current_leaders() const {
+    if (leaders_.empty()) return "";
+    return join_names(leaders_) + (leaders_.size() == 1 ? " is the leader" : " are leaders");
   }
 
   void election(const Sample& sample) {
     const double count = counters_.rise(sample);
     if (count <= 0) return;
     const auto cause = sample.series->labels.get("cause");
-    auto evidence = evidence_of(row_);
+    auto evidence = evidence_of_leaders(row_);
     evidence.emplace_back(series_name(metric::kLeaderElectionsTotal, "cause", cause),
                           print_number(sample.value));
     if (cause == "failed") {
@@ -222,7 +145,7 @@ class Finder {
   void regression(const Sample& sample) {
     const double count = counters_.rise(sample);
     if (count <= 0) return;
-    auto evidence = evidence_of(row_);
+    auto evidence = evidence_of_leaders(row_);
     evidence.emplace_back(metric::kLeaderEpochRegressionsTotal, print_number(sample.value));
     out_.happened(
         {.kind = Kind::election,
@@ -233,50 +156,16 @@ class Finder {
          .evidence = std::move(evidence)});
   }
 
-  std::string overlap() const {
-    if (!row_.overlap_lower_seconds) return "";
-    const double lower = *row_.overlap_lower_seconds;
-    const auto upper = row_.overlap_upper_seconds ? fmt::format("{}at most {}", lower > 0 ? " and " : " for ",
-                                                                spoken_duration(*row_.overlap_upper_seconds))
-                                                  : ", start not observed";
-    const auto lost =
-        row_.diverged_bytes.value_or(0) > 0
-            ? fmt::format("; {} were written only to the old leader", print_bytes(*row_.diverged_bytes))
-            : "";
-    // What was proven by one look has lasted for no time yet.
-    if (lower <= 0) return (row_.overlap_upper_seconds ? "," : "") + upper + lost;
-    return fmt::format(", for at least {}{}{}", spoken_duration(lower), upper, lost);
-  }
-
-  void out_split(std::string_view what, const std::optional<double>& flag, Severity severity,
-                 std::string text) {
+  void end_split(std::string_view what, const std::optional<double>& flag) {
     // Without a flag, the signal has withdrawn its confirmation but cannot check all members.
-    if (!flag && row_.unchecked.empty()) return;
-    auto evidence = evidence_of(row_);
-    for (const auto& leader : leaders_) evidence.emplace_back(metric::kLeaderClaim, leader);
-    add_evidence(evidence, series_name(metric::kSplitBrainOverlapSeconds, "bound", "lower"),
-                 row_.overlap_lower_seconds);
-    add_evidence(evidence, series_name(metric::kSplitBrainOverlapSeconds, "bound", "upper"),
-                 row_.overlap_upper_seconds);
-    add_evidence(evidence, metric::kSplitBrainDivergedBytes, row_.diverged_bytes);
-    if (flag != 1.0) {
-      const auto now = leaders_.empty() ? "" : join_names(leaders_) + leads(leaders_);
-      const auto lasted = what == "identity" ? "" : overlap();
-      auto ending = now;
-      if (!lasted.empty())
-        ending += (now.empty() ? "leaders overlapped" : "; leaders overlapped") +
-                  lasted.substr(lasted.starts_with(", for") ? 1U : 0U);
-      if (!flag) ending += (ending.empty() ? "" : "; ") + describe_unchecked(row_);
-      out_.fine(Kind::split_brain, what, scope_, std::move(ending), std::move(evidence));
-      return;
-    }
-    out_.holds({.kind = Kind::split_brain,
-                .severity = severity,
-                .what = std::string(what),
-                .subject = scope_,
-                .text = std::move(text),
-                .evidence = std::move(evidence),
-                .size = row_.overlap_lower_seconds});
+    if (flag == 1.0 || (!flag && row_.unchecked.empty()) || !out_.is_open(what, scope_)) return;
+    auto text = current_leaders();
+    const auto lasted = what == "identity" ? "" : describe_overlap(row_);
+    if (!lasted.empty())
+      text += (text.empty() ? "leaders overlapped" : "; leaders overlapped") +
+              lasted.substr(lasted.starts_with(", for") ? 1U : 0U);
+    if (!flag) text += (text.empty() ? "" : "; ") + describe_unchecked(row_);
+    out_.fine(Kind::split_brain, what, scope_, std::move(text), evidence_of_split(row_));
   }
 
   const LeadershipRow& row_;
@@ -306,11 +195,9 @@ void find_leadership(const Picked& samples, Memory& memory, Findings& out) {
     Finder finder(row, memory, out);
     finder.read_reasons(infos[row.scope]);
     finder.elections(counters[row.scope]);
-    finder.absence();
     finder.views();
-    finder.split_brain();
-    finder.isolation();
-    finder.quorum();
+    finder.fenced_split();
+    finder.recoveries();
   }
 }
 

@@ -5,40 +5,23 @@
 
 #include <fmt/ranges.h>
 #include "daemon/alerting/health/conditions/finders.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/warnings.hpp"
 
 namespace qw::journal {
 
-void find_silent_members(const Round& round, Findings& out) {
-  // A member may have been asked twice in a round.
-  std::set<std::string> silent;
-  for (const auto& one : round.facts->unanswered) {
-    const auto member = subject_of(one.member);
-    if (!silent.insert(member).second) continue;
-    out.holds({.kind = Kind::target,
-               .severity = Severity::warning,
-               .what = "member_silent",
-               .subject = member,
-               .text = "probe failed: " + sanitize(one.error.message(), kMaxText),
-               .evidence = {{"reason", std::string(name(one.error.kind()))}}});
-  }
+void find_recovered_members(const Round& round, Findings& out) {
   if (out.open_subjects("member_silent").empty()) return;
-  std::set<std::string> heard;
-  for (const auto& member : members_in(*round.facts)) heard.insert(subject_of(member));
-  for (const auto& member : out.open_subjects("member_silent")) {
-    if (!silent.contains(member))
-      out.fine(Kind::target, "member_silent", member,
-               heard.contains(member) ? "member is responding again"
-                                      : "member is no longer reported as unreachable");
-  }
+  for (const auto& member : members_in(*round.facts))
+    out.fine(Kind::target, "member_silent", subject_of(member), "member is responding again");
 }
 
 void find_warnings(const Round& round, Findings& out) {
   std::map<std::string, std::set<std::string>> by_member;
   for (const auto& warning : round.facts->warnings)
-    by_member[subject_of(warning.member)].insert(sanitize(warning.text, kMaxText));
+    by_member[subject_of(warning.member)].insert(shorten(warning.text, kMaxText));
   std::set<std::string> warned;
   for (const auto& [member, texts] : by_member) {
     warned.insert(member);
@@ -47,31 +30,10 @@ void find_warnings(const Round& round, Findings& out) {
                .severity = Severity::info,
                .what = "warned",
                .subject = member,
-               .text = sanitize(text, kMaxText),
+               .text = text,
                .evidence = {}});
   }
   out.fine_except(Kind::target, "warned", warned, "warning cleared");
-}
-
-void find_unmonitored_parts(const Round& round, Memory& memory, Findings& out) {
-  // A shorter gap is only a hint, because a restart or a failover causes one.
-  constexpr Nanoseconds kLasting = std::chrono::minutes(1);
-  auto before = std::exchange(memory.gaps, {});
-  for (const auto& part : out.open_subjects("incomplete")) before.try_emplace(part, round.started - kLasting);
-  std::set<std::string> lasting;
-  for (const auto& warning : round.facts->warnings) {
-    if (warning.part.empty()) continue;
-    const auto since = before.try_emplace(warning.part, round.started).first->second;
-    if (!memory.gaps.emplace(warning.part, since).second || round.started - since < kLasting) continue;
-    lasting.insert(warning.part);
-    out.holds({.kind = Kind::target,
-               .severity = Severity::warning,
-               .what = "incomplete",
-               .subject = warning.part,
-               .text = sanitize("not monitored: " + warning.text, kMaxText),
-               .evidence = {}});
-  }
-  out.fine_except(Kind::target, "incomplete", lasting, "monitored again");
 }
 
 void find_another_cluster(const Round& round, Memory& memory, Findings& out) {

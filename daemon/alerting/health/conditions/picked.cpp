@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::journal {
@@ -16,7 +17,12 @@ constexpr std::uint64_t kForgetAfter = 256;
 
 }  // namespace
 
-Picker::Topic Picker::topic_of(std::string_view family) {
+Picker::Topic Picker::topic_of(const MetricFamily& of_sample) {
+  const auto& fault = of_sample.fault;
+  // The verdict has no events, and has no problem until all members have a fault that `needs_all`.
+  if (fault.when == FaultWhen::rises || fault.needs_all) return Topic::state;
+  if (fault.when != FaultWhen::never) return is_of_verdict(fault.what) ? Topic::none : Topic::state;
+  const auto family = of_sample.name;
   if (family.starts_with(metric::kLeaderPrefix) || family.starts_with(metric::kQuorumPrefix) ||
       family.starts_with(metric::kSplitBrainPrefix) || family.starts_with(metric::kLockPrefix))
     return Topic::leadership;
@@ -41,8 +47,7 @@ Picked Picker::pick(const Round& round) {
     if (sample.series->family != family) {
       family = sample.series->family;
       const auto [known, is_new] = topics_.try_emplace(family, Topic::none);
-      if (is_new)
-        known->second = family->fault.when == FaultWhen::never ? topic_of(family->name) : Topic::state;
+      if (is_new) known->second = topic_of(*family);
       topic = known->second;
     }
     switch (topic) {

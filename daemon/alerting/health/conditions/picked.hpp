@@ -36,7 +36,7 @@ class Picker {
     rebalances,
     lost,
   };
-  static Topic topic_of(std::string_view family);
+  static Topic topic_of(const MetricFamily& of_sample);
 
   std::unordered_map<const MetricFamily*, Topic> topics_;
 };

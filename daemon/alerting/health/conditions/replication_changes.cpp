@@ -14,29 +14,6 @@ namespace {
 /// A lag event ends only below this fraction of the threshold, so that lag near the threshold does not flap.
 constexpr double kShortAgain = 2.0 / 3;
 
-Evidence evidence_of(const ReplicaRow& row) {
-  Evidence out;
-  add_evidence(out, metric::kReplicationLinkUp, row.link_up);
-  add_evidence(out, metric::kReplicationLagSeconds, row.seconds);
-  add_evidence(out, metric::kReplicationLagBytes, row.bytes);
-  add_evidence(out, metric::kReplicationLagEntries, row.entries);
-  return out;
-}
-
-void find_link(const ReplicaRow& row, const std::string& member, Findings& out) {
-  if (!row.link_up) return;
-  if (*row.link_up == 1) {
-    return out.fine(Kind::replication, "link_down", member, "replication link is up again", evidence_of(row));
-  }
-  out.holds({.kind = Kind::replication,
-             .severity = Severity::warning,
-             .what = "link_down",
-             .subject = member,
-             .text = describe(row),
-             .evidence = evidence_of(row),
-             .size = row.seconds});
-}
-
 void find_lag(const ReplicaRow& row, const std::string& member, const Tuning* tuning, Findings& out) {
   if (!row.seconds) return;
   const double critical = threshold_of(tuning, Threshold::replication_lag_critical);
@@ -46,14 +23,14 @@ void find_lag(const ReplicaRow& row, const std::string& member, const Tuning* tu
   if (!is_long) {
     return out.fine(Kind::replication, "lag", member,
                     fmt::format("replication lag is down to {}", spoken_duration(*row.seconds)),
-                    evidence_of(row));
+                    evidence_of_replica(row));
   }
   out.holds({.kind = Kind::replication,
              .severity = *row.seconds > critical ? Severity::critical : Severity::warning,
              .what = "lag",
              .subject = member,
              .text = describe(row),
-             .evidence = evidence_of(row),
+             .evidence = evidence_of_replica(row),
              .size = row.seconds});
 }
 
@@ -73,11 +50,8 @@ void find_replication(const Picked& samples, Findings& out) {
     for (const auto* what : {"link_down", "lag"})
       out.fine(Kind::replication, what, member, "replica became the leader");
   }
-  for (const auto& row : rows) {
-    const auto member = subject_of(name_in_scope(row.member, row.scope));
-    find_link(row, member, out);
-    find_lag(row, member, samples.tuning, out);
-  }
+  for (const auto& row : rows)
+    find_lag(row, subject_of(name_in_scope(row.member, row.scope)), samples.tuning, out);
 }
 
 }  // namespace qw::journal

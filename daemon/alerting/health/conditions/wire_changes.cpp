@@ -47,7 +47,7 @@ Evidence evidence_of(const Way& way) {
 
 std::string loss_words(const Way& way) {
   if (!way.loss || !way.samples) return "";
-  return fmt::format(": {:.1f} % of {:.0f} packets lost in the last minute", *way.loss * 100, *way.samples);
+  return fmt::format(": {:.1f}% of {:.0f} packets lost in the last minute", *way.loss * 100, *way.samples);
 }
 
 std::string time_words(const Way& way) {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/history/journal/watch.hpp"
 
@@ -22,6 +23,18 @@ inline WallTime wall(int second) {
   return WallTime(std::chrono::seconds(1'795'000'000 + second));
 }
 
+/// A watch that gets the problems of each round from a verdict, as in the daemon.
+class JudgedWatch : public Watch {
+ public:
+  std::vector<Event> on_round(const Round& round) {
+    verdict_.on_round(round);
+    return Watch::on_round(round, verdict_.problems_of(round.target));
+  }
+
+ private:
+  health::Verdict verdict_;
+};
+
 class Rounds {
  public:
   explicit Rounds(std::string system = "etcd", std::string name = "one")
@@ -37,6 +50,7 @@ class Rounds {
     return *this;
   }
   Rounds& silent(std::string member, std::string why = "connection refused") {
+    say("member_up", 0, {{"member", member}});
     unanswered_.push_back(
         {.member = std::move(member), .asked = {}, .error = Error(ErrorKind::refused, std::move(why))});
     return *this;
@@ -52,6 +66,7 @@ class Rounds {
   Round failed(int second, std::string why = "nobody home") {
     auto round = begin(second);
     round.reason = std::move(why);
+    round.samples = say("probe_success", 0).samples_.take();
     return round;
   }
   /// Its process, or itself, began anew.

@@ -6,7 +6,7 @@ namespace qw::journal {
 namespace {
 
 TEST(WatchOfScopes, NamesTheScopeAndKeepsEachApart) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   const auto round = [&](int second, std::string_view holder) {
     rounds.say("leader_absent_seconds", 0).say("leader_absent_seconds", 20, {{"scope", "0-5460"}});

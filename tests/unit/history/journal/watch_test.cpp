@@ -33,7 +33,7 @@ Rounds& elections(Rounds& rounds, double planned, double unplanned, double faile
 }
 
 TEST(Watch, APreparedRoundGivesTheSameEvents) {
-  Watch prepared, plain;
+  JudgedWatch prepared, plain;
   Rounds rounds;
   std::size_t events = 0;
   for (int i = 0; i < 8; ++i) {
@@ -52,7 +52,7 @@ TEST(Watch, APreparedRoundGivesTheSameEvents) {
 }
 
 TEST(Watch, AFirstRoundHasConditionsAndNothingThatHappened) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   elections(well(rounds), 5, 3, 1).say("leader_epoch_regressions_total", 2);
   EXPECT_THAT(watch.on_round(rounds.good(0)), IsEmpty());
@@ -68,7 +68,7 @@ TEST(Watch, LagEventsFollowTheConfiguredThresholds) {
   tuning->thresholds[Threshold::replication_lag] = 120;
   tuning->thresholds[Threshold::replication_lag_critical] = 200;
   tuning->thresholds[Threshold::consumer_lag_critical] = 200;
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   const auto at_lag = [&](int second, double lag) {
     rounds.say("replication_lag_seconds", lag, {{"member", "b:1"}});
@@ -85,7 +85,7 @@ TEST(Watch, LagEventsFollowTheConfiguredThresholds) {
 }
 
 TEST(Watch, AnElectionIsToldWithItsCauseItsEpochAndWhoLeadsNow) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   elections(well(rounds), 0, 0);
   watch.on_round(rounds.good(0));
@@ -105,7 +105,7 @@ TEST(Watch, AnElectionIsToldWithItsCauseItsEpochAndWhoLeadsNow) {
 }
 
 TEST(Watch, CountersThatBeginAnewGiveNoFalseEvents) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   elections(well(rounds), 4, 4);
   watch.on_round(rounds.good(0));
@@ -119,7 +119,7 @@ TEST(Watch, CountersThatBeginAnewGiveNoFalseEvents) {
 }
 
 TEST(Watch, WhatHappensWhileTheTargetIsSilentIsToldWhenItAnswers) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   elections(well(rounds), 0, 0);
   watch.on_round(rounds.good(0));
@@ -129,7 +129,7 @@ TEST(Watch, WhatHappensWhileTheTargetIsSilentIsToldWhenItAnswers) {
 }
 
 TEST(Watch, AnAbsentLeaderBecomesCriticalAndEnds) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   elections(well(rounds), 0, 0);
   watch.on_round(rounds.good(0));
@@ -145,15 +145,16 @@ TEST(Watch, AnAbsentLeaderBecomesCriticalAndEnds) {
   ASSERT_THAT(words(events), ElementsAre("happened no_leader"));
   EXPECT_EQ(events[0].severity, Severity::critical);
   EXPECT_EQ(watch.conditions()[0].since, wall(1));
-  elections(well(rounds, "b:1", 8), 0, 0);
-  events = watch.on_round(rounds.good(50));
+  EXPECT_THAT(watch.on_round(well(rounds, "b:1", 8).good(50)), IsEmpty()) << "the recovery is not confirmed";
+  events = watch.on_round(well(rounds, "b:1", 8).good(70));
   ASSERT_THAT(words(events), ElementsAre("ended no_leader"));
-  EXPECT_THAT(events[0].evidence, testing::Contains(std::pair("lasted_seconds", "49")));
+  EXPECT_EQ(events[0].text, "b:1 is the leader");
+  EXPECT_THAT(events[0].evidence, testing::Contains(std::pair("lasted_seconds", "69")));
   EXPECT_THAT(watch.conditions(), IsEmpty());
 }
 
 TEST(Watch, ASplitBrainHasItsBoundsAndItsBytesAsEvidence) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("redis", "sessions");
   watch.on_round(well(rounds).good(0));
   for (const std::string_view member : {"a:1", "b:1"}) rounds.say("leader_claim", 1, {{"member", member}});
@@ -163,25 +164,27 @@ TEST(Watch, ASplitBrainHasItsBoundsAndItsBytesAsEvidence) {
   rounds.say("split_brain_diverged_bytes", 48213).say("leader_views", 2).say("quorum_members", 3);
   rounds.say("quorum_failures_tolerated", -1);
   const auto events = watch.on_round(rounds.good(1));
-  EXPECT_THAT(words(events), ElementsAre("began views_disagree", "began unfenced", "began lost"))
+  EXPECT_THAT(words(events),
+              ElementsAre("began diverged_writes", "began views_disagree", "began unfenced", "began lost"))
       << "in the order of kinds";
-  const auto& split = events[1];
+  const auto& split = events.at(2);
   EXPECT_EQ(split.severity, Severity::critical);
   EXPECT_THAT(split.text, HasSubstr("a:1 and b:1 are leaders at the same time and accept writes"));
   EXPECT_THAT(split.text, HasSubstr("48.21kB"));
   EXPECT_THAT(split.evidence,
               testing::IsSupersetOf({std::pair("quorumwatch_leader_claim", "a:1"),
                                      std::pair("quorumwatch_split_brain_diverged_bytes", "48213")}));
-  EXPECT_THAT(events[2].text, HasSubstr("1 of 3 voters are available"));
+  EXPECT_THAT(events.at(3).text, HasSubstr("1 of 3 voters are available"));
   EXPECT_EQ(watch.conditions().front().severity, Severity::critical);
   // What nobody says any more is not over.
   well(rounds, "b:1", 8);
-  EXPECT_THAT(words(watch.on_round(rounds.good(2))),
-              UnorderedElementsAre("ended views_disagree", "ended unfenced", "ended lost"));
+  EXPECT_THAT(
+      words(watch.on_round(rounds.good(2))),
+      UnorderedElementsAre("ended diverged_writes", "ended views_disagree", "ended unfenced", "ended lost"));
 }
 
 TEST(Watch, TwoVotersTolerateNothingByDesign) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   rounds.say("quorum_members", 2).say("quorum_failures_tolerated", 0);
   EXPECT_THAT(watch.on_round(rounds.good(0)), IsEmpty());
@@ -190,7 +193,7 @@ TEST(Watch, TwoVotersTolerateNothingByDesign) {
 }
 
 TEST(Watch, AFailedRoundIsOneConditionAndMakesTheOthersUnknown) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   rounds.say("leader_absent_seconds", 3).silent("b:1");
   EXPECT_THAT(words(watch.on_round(rounds.good(0))),
@@ -207,27 +210,28 @@ TEST(Watch, AFailedRoundIsOneConditionAndMakesTheOthersUnknown) {
   EXPECT_EQ(conditions[1].unknown_since, wall(1));
   EXPECT_EQ(conditions[2].unknown_since, wall(1));
   rounds.say("leader_absent_seconds", 5);
-  EXPECT_THAT(words(watch.on_round(rounds.good(3))), ElementsAre("ended silent", "ended member_silent b:1"));
+  EXPECT_THAT(words(watch.on_round(rounds.good(3))),
+              UnorderedElementsAre("ended silent", "ended member_silent b:1"));
   ASSERT_EQ(watch.conditions().size(), 1U);
   EXPECT_FALSE(watch.conditions()[0].unknown_since);
   EXPECT_EQ(watch.conditions()[0].since, wall(0));
 }
 
 TEST(Watch, WhatNobodySpeaksOfIsUnknownAndGivenUpInTheEnd) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("redis", "one");
-  rounds.say("replication_link_up", 0, {{"member", "gone:1"}});
+  rounds.say("replication_lag_seconds", 40, {{"member", "gone:1"}});
   watch.on_round(rounds.good(0));
   EXPECT_THAT(watch.on_round(rounds.good(1)), IsEmpty());
   EXPECT_EQ(watch.conditions().at(0).unknown_since, wall(1));
   EXPECT_THAT(watch.on_round(rounds.good(800)), IsEmpty());
   const auto events = watch.on_round(rounds.good(901));
-  ASSERT_THAT(words(events), ElementsAre("ended link_down gone:1"));
+  ASSERT_THAT(words(events), ElementsAre("ended lag gone:1"));
   EXPECT_THAT(events[0].text, HasSubstr("the outcome is unknown"));
 }
 
 TEST(Watch, WhatWasWrongWithAMemberIsOverWhenItIsNoneAnyMore) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("redis", "one");
   rounds.silent("a:1").silent("b:1").say("replication_link_up", 0, {{"member", "a:1"}});
   ASSERT_EQ(watch.on_round(rounds.good(0)).size(), 3U);
@@ -242,7 +246,7 @@ TEST(Watch, WhatWasWrongWithAMemberIsOverWhenItIsNoneAnyMore) {
 }
 
 TEST(Watch, ReplicasLoseTheirLinkAndFallBehind) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("redis", "one");
   const Samples::Label b{"member", "b:1"};
   rounds.say("replication_link_up", 1, {b}).say("replication_lag_seconds", 0, {b});
@@ -260,7 +264,7 @@ TEST(Watch, ReplicasLoseTheirLinkAndFallBehind) {
 }
 
 TEST(Watch, AReplicaThatBecomesTheLeaderHasNoLinkToLose) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("redis", "one");
   const Samples::Label b{"member", "b:1"};
   rounds.say("replication_link_up", 0, {b}).say("replication_lag_seconds", 31, {b});
@@ -281,7 +285,7 @@ void consumer(Rounds& rounds, std::string_view status, double lost = 0) {
 }
 
 TEST(Watch, AConsumersStatusBeginsChangesAndEnds) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("kafka", "events");
   consumer(rounds, "ok");
   EXPECT_THAT(watch.on_round(rounds.good(0)), IsEmpty());
@@ -304,7 +308,7 @@ TEST(Watch, AConsumersStatusBeginsChangesAndEnds) {
 }
 
 TEST(Watch, RebalancesAreCounted) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("kafka", "events");
   for (int i = 0; i < 3; ++i) {
     rounds.say("consumer_rebalances_total", i * 2, {{"consumer_group", "billing"}});
@@ -317,7 +321,7 @@ TEST(Watch, RebalancesAreCounted) {
 }
 
 TEST(Watch, ALossHasItsDirectionWhereThatIsKnown) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("nodes", "mesh");
   const auto wire = [&](double any, double forward, double slow, bool answers = true) {
     const Samples::Label member{"member", "10.0.0.2"}, method{"method", "stamp"};
@@ -342,7 +346,7 @@ TEST(Watch, ALossHasItsDirectionWhereThatIsKnown) {
 }
 
 TEST(Watch, APeerThatRepliesToAnotherMethodIsNoProblem) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("nodes", "mesh");
   const Samples::Label member{"member", "10.0.0.2"};
   rounds.say("rtt_loss_samples", 3, {member, {"method", "icmp"}});
@@ -360,7 +364,7 @@ class Late {
     return words(last_);
   }
   const std::vector<Event>& last() const { return last_; }
-  Watch watch;
+  JudgedWatch watch;
 
  private:
   Rounds rounds_{"nodes", "mesh"};
@@ -369,7 +373,7 @@ class Late {
 };
 
 TEST(Watch, SaysHowLongAPeerHoldsPackets) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("nodes", "mesh");
   const Samples::Label member{"member", "b"}, method{"method", "stamp"};
   rounds.say("rtt_slow", 1, {member, method, {"part", "peer"}})
@@ -378,7 +382,7 @@ TEST(Watch, SaysHowLongAPeerHoldsPackets) {
   watch.on_round(rounds.good(0));
   ASSERT_EQ(watch.conditions().size(), 1U);
   EXPECT_EQ(watch.conditions()[0].text,
-            "peer is CPU-starved and delays its replies by 45 ms; round-trip time is 1.1 ms");
+            "peer is CPU-starved and delays its replies by 45ms; round-trip time is 1.1ms");
   rounds.say("rtt_slow", 1, {member, method, {"part", "peer"}})
       .say("rtt_peer_held_seconds", 0.000033, {member, method});
   watch.on_round(rounds.good(1));
@@ -434,7 +438,7 @@ TEST(Watch, WhatFlickersForLongIsOneEventWithItsTrueBeginningAndItsTrueEnd) {
 }
 
 TEST(Watch, ClocksAreProvedSkewedAndSet) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("clocks", "ntp");
   const auto clock = [&](double offset, bool skewed, double steps) {
     const Samples::Label member{"member", "ntp://a"};
@@ -452,7 +456,7 @@ TEST(Watch, ClocksAreProvedSkewedAndSet) {
   const auto events = watch.on_round(rounds.good(1));
   ASSERT_THAT(words(events), UnorderedElementsAre("began skewed ntp://a", "happened own_step forward",
                                                   "happened step ntp://a"));
-  EXPECT_THAT(events.back().text, HasSubstr("its offset changed by 2.5 s"));
+  EXPECT_THAT(events.back().text, HasSubstr("its offset changed by 2.5s"));
   // The same step of our own clock, as another target tells of it.
   Rounds other("host", "here");
   other.say("clock_own_steps_total", 0, {{"direction", "forward"}});
@@ -468,44 +472,43 @@ TEST(Watch, AFamilyDescribesItsOwnEvents) {
                                        MetricType::gauge,
                                        "x",
                                        "member alarm",
-                                       {.when = FaultWhen::not_zero, .what = "alarm", .label = "alarm"}};
+                                       {.when = FaultWhen::not_zero, .what = "flag", .label = "alarm"}};
   static constexpr MetricFamily kServing{
-      "serving", MetricType::gauge, "x", "member", {.when = FaultWhen::zero, .what = "not_serving"}};
+      "serving", MetricType::gauge, "x", "member", {.when = FaultWhen::zero, .what = "idle"}};
   static constexpr MetricFamily kLost{
       "lost", MetricType::counter, "x", "", {.when = FaultWhen::rises, .what = "lost"}};
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   const auto round = [&](int second, double alarm, double serving, double lost) {
     rounds.say(kAlarm, alarm, {{"member", "a:1"}, {"alarm", "NOSPACE"}});
     rounds.say(kServing, serving, {{"member", "b:1"}}).say(kLost, lost);
     return words(watch.on_round(rounds.good(second)));
   };
-  EXPECT_THAT(round(0, 1, 0, 5),
-              testing::UnorderedElementsAre("began alarm a:1 NOSPACE", "began not_serving b:1"));
-  EXPECT_THAT(round(1, 0, 1, 6), testing::UnorderedElementsAre("ended alarm a:1 NOSPACE",
-                                                               "ended not_serving b:1", "happened lost"));
+  EXPECT_THAT(round(0, 1, 0, 5), testing::UnorderedElementsAre("began flag a:1 NOSPACE", "began idle b:1"));
+  EXPECT_THAT(round(1, 0, 1, 6),
+              testing::UnorderedElementsAre("ended flag a:1 NOSPACE", "ended idle b:1", "happened lost"));
 }
 
 TEST(Watch, AFaultThatNeedsAllMembersIsAWarningUntilThen) {
   static constexpr MetricFamily kTilt{
-      "tilt",
+      "quorumwatch_sentinel_tilt",
       MetricType::gauge,
       "x",
       "member",
       {.when = FaultWhen::not_zero, .severity = Severity::critical, .what = "tilt", .needs_all = true}};
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   for (const int second : {0, 1}) {
     watch.on_round(
         rounds.say(kTilt, 1, {{"member", "a:1"}}).say(kTilt, second, {{"member", "b:1"}}).good(second));
-    ASSERT_EQ(std::ssize(watch.conditions()), 1 + second);
+    ASSERT_EQ(std::ssize(watch.conditions()), second == 0 ? 1 : 3);
     for (const auto& condition : watch.conditions())
-      EXPECT_EQ(condition.severity, second == 0 ? Severity::warning : Severity::critical);
+      EXPECT_EQ(condition.severity, condition.subject.empty() ? Severity::critical : Severity::warning);
   }
 }
 
 TEST(Watch, WarningsStandAsLongAsTheyAreTold) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("postgres", "orders");
   auto warned = well(rounds).good(0);
   warned.facts->warnings = {{.member = "a:1", .text = "columns are hidden"}};
@@ -517,10 +520,10 @@ TEST(Watch, WarningsStandAsLongAsTheyAreTold) {
 }
 
 TEST(Watch, APartThatStaysUnmonitoredIsAWarning) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds("postgres", "orders");
   const auto with_gap = [&](int second) {
-    auto round = well(rounds).good(second);
+    auto round = well(rounds).say("target_incomplete", 1, {{"part", "replication"}}).good(second);
     round.facts->warnings = {{.member = "a:1", .text = "no permission", .part = "replication"}};
     return words(watch.on_round(round));
   };
@@ -533,7 +536,7 @@ TEST(Watch, APartThatStaysUnmonitoredIsAWarning) {
 }
 
 TEST(Watch, AnotherClusterAtTheSameAddressesIsToldOnce) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   int second = 0;
   const auto led = [&](std::initializer_list<std::string> clusters) {
@@ -561,7 +564,7 @@ TEST(Watch, AnotherClusterAtTheSameAddressesIsToldOnce) {
 }
 
 TEST(Watch, IsBoundedForOneRoundAndForOneTarget) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   for (int i = 0; i < 1000; ++i)
     rounds.silent(fmt::format("member-{:04}:1", i), std::string(1'000'000, '\xff'));
@@ -577,7 +580,7 @@ TEST(Watch, IsBoundedForOneRoundAndForOneTarget) {
 }
 
 TEST(Watch, WhatFlapsForHoursDoesNotFillTheJournal) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   std::size_t began = 0, ended = 0;
   for (int i = 0; i < 3600; ++i) {
@@ -593,11 +596,11 @@ TEST(Watch, WhatFlapsForHoursDoesNotFillTheJournal) {
 }
 
 TEST(Watch, AnEarlierRunsConditionsGoOnWhereTheyBegan) {
-  Watch before;
+  JudgedWatch before;
   Rounds rounds;
   rounds.say("leader_absent_seconds", 3).silent("b:1");
   const auto open = before.on_round(rounds.good(0));
-  Watch watch;
+  JudgedWatch watch;
   Rounds again;
   again.silent("b:1");
   ASSERT_EQ(watch.on_round(again.good(100)).size(), 1U) << "a round before the journal is read";
@@ -614,8 +617,30 @@ TEST(Watch, AnEarlierRunsConditionsGoOnWhereTheyBegan) {
   EXPECT_THAT(events[1].evidence, testing::Contains(std::pair("lasted_seconds", "101")));
 }
 
+TEST(Watch, AProblemOfTheVerdictHasNoOtherSource) {
+  Rounds rounds;
+  rounds.silent("b:1").say("leader_absent_seconds", 99).say("split_brain", 1, {{"kind", "unfenced"}});
+  rounds.say("quorum_members", 3).say("quorum_failures_tolerated", -1);
+  const auto round = rounds.say("replication_link_up", 0, {{"member", "b:1"}}).good(0);
+  EXPECT_THAT(Watch().on_round(round, {}), IsEmpty());
+  std::vector<std::string> released;
+  for (const auto& event : JudgedWatch().on_round(round))
+    released.push_back(fmt::format("{} {}", name(event.kind), event.what));
+  EXPECT_THAT(released, ElementsAre("target member_silent", "election no_leader", "split_brain unfenced",
+                                    "quorum lost", "replication link_down"));
+}
+
+TEST(Watch, AConditionFromAnOlderReleaseEndsWithTheVerdict) {
+  Rounds rounds;
+  auto open = JudgedWatch().on_round(rounds.say("quorum_failures_tolerated", -1).good(0));
+  open.at(0).evidence.clear();
+  JudgedWatch watch;
+  watch.restore(open, wall(1));
+  EXPECT_THAT(words(watch.on_round(well(rounds).good(2))), ElementsAre("ended lost"));
+}
+
 TEST(Watch, AForgottenTargetHasNoConditions) {
-  Watch watch;
+  JudgedWatch watch;
   Rounds rounds;
   watch.on_round(rounds.failed(0));
   watch.forget({.system = "etcd", .name = "one"});

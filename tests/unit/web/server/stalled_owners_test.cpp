@@ -42,7 +42,7 @@ TEST(StalledOwners, AreNamedInTheApi) {
 TEST(StalledOwners, AreNamedInTheJournalAndOnThePage) {
   const auto round = std::make_shared<const Round>(round_with_stalled_instance());
   journal::Watch watch;
-  EXPECT_THAT(watch.on_round(*round).at(0).text,
+  EXPECT_THAT(watch.on_round(*round, {}).at(0).text,
               ::testing::EndsWith("; stalled partitions 1, 5 owned by stuck on 10.0.0.7"));
 
   auto snapshot = std::make_shared<store::Snapshot>();
