@@ -52,10 +52,6 @@ std::string_view part_of(const Event& event) {
   return {};
 }
 
-std::uint64_t symptom_hash(const Event& event) {
-  return stable_hash(fmt::format("{} {} {}", event.target.name, event.what, event.subject));
-}
-
 /// At equal severity and impact, a lasting condition says more than an alert, and an alert more than a cause.
 auto rank_of(const Event& event) {
   // An outage that ended within the failover time says less than the dead member behind it.
@@ -180,6 +176,7 @@ struct IncidentIndex::Entry {
     }
     if (symptoms.size() < kMaxLinks) symptoms.insert(symptom_hash(event));
     if (!lasts) return;
+    record.open_symptoms[symptom_hash(event)] = event.severity;
     const auto known = std::ranges::find(record.ongoing, about(event), about);
     if (known != record.ongoing.end()) record.ongoing.erase(known);
     add_ongoing(std::move(event));
@@ -208,6 +205,7 @@ struct IncidentIndex::Entry {
   }
 
   void observe_end(const Event& end) {
+    record.open_symptoms.erase(symptom_hash(end));
     std::erase_if(record.ongoing, [&end](const Event& event) { return about(event) == about(end); });
     for (auto& cause : record.causes) {
       if (about(cause.diagnosis) == about(end)) cause.ended = end.at;
@@ -432,6 +430,7 @@ IncidentIndex::EntryPtr IncidentIndex::merge(EntryPtr first, EntryPtr second) {
   for (const auto& target : other.targets) first->add_target(target);
   kept.causes.insert(kept.causes.end(), other.causes.begin(), other.causes.end());
   for (auto& event : other.ongoing) first->add_ongoing(std::move(event));
+  kept.open_symptoms.merge(other.open_symptoms);
   kept.merged_ids.merge(other.merged_ids);
   kept.merged_ids.insert(other.id);
   first->links.merge(second->links);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
@@ -17,6 +18,17 @@ bool is_among(const std::vector<Event>& events, const Event& event) {
 }
 
 }  // namespace
+
+std::uint64_t symptom_hash(const Event& event) {
+  return stable_hash(
+      fmt::format("{} {} {} {}", event.target.system, event.target.name, event.what, event.subject));
+}
+
+Severity IncidentRecord::current_severity() const {
+  auto out = Severity::warning;
+  for (const auto& [hash, level] : open_symptoms) out = std::max(out, level);
+  return out;
+}
 
 std::string IncidentRecord::headline() const {
   const auto& event = alert && alert->severity >= worst.severity ? *alert : worst;

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -32,9 +33,12 @@ struct IncidentRecord {
   std::vector<Event> ongoing = {};            ///< the worst few of the open problems and alerts, worst first
   std::optional<Event> alert = std::nullopt;  ///< the worst that has fired
   unsigned episodes = 1;
-  std::vector<WallTime> episode_starts = {};           ///< only the latest are kept
-  std::set<std::string, std::less<>> merged_ids = {};  ///< of incidents that turned out to share its cause
+  std::vector<WallTime> episode_starts = {};             ///< only the latest are kept
+  std::set<std::string, std::less<>> merged_ids = {};    ///< of incidents that turned out to share its cause
+  std::map<std::uint64_t, Severity> open_symptoms = {};  ///< all open problems and alerts, by symptom_hash()
 
+  /// Of the problems and alerts that are still open. A cause alone is a warning.
+  Severity current_severity() const;
   bool has_paged() const { return alert && alert->severity == Severity::critical; }
   /// "postgres orders: no leader". Once the worst problem has an alert, it is the title of that notification.
   std::string headline() const;
@@ -56,6 +60,9 @@ using OpenIncidents = std::shared_ptr<const std::vector<IncidentRecord>>;
 
 /// The incident that a current cause is attached to, or null.
 const IncidentRecord* incident_of(const std::vector<IncidentRecord>& open, const causes::Cause& cause);
+
+/// Identifies a problem or an alert.
+std::uint64_t symptom_hash(const Event& event);
 
 /// The impact that the verdict gave to a condition or an alert.
 health::Impact impact_of(const Event& event);

@@ -41,11 +41,7 @@ struct TargetVerdict {
     add(event.severity, impact_of(event), describe(event, /*has_ended=*/false));
   }
   void add(const status::Problem& problem) {
-    for (const auto* condition : problem.conditions) {
-      auto event = beginning_of(*condition);
-      event.evidence = condition->evidence;
-      add(event);
-    }
+    for (const auto* condition : problem.conditions) add(beginning_of(*condition));
     for (const auto* alert : problem.alerts)
       add(alert->severity, health::impact_of(alert->name, alert->severity),
           alert->summary.empty() ? alert->name : alert->summary);
@@ -136,8 +132,7 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
   std::erase_if(incidents, [wanted](const auto& incident) { return !incident.affects(wanted); });
 
   TargetVerdict overall;
-  overall.severity = std::max(targets.empty() ? journal::Severity::info : targets.front().severity,
-                              incidents.empty() ? journal::Severity::info : journal::Severity::warning);
+  overall.severity = status::overall_severity(view, wanted);
   std::erase_if(targets, [](const TargetVerdict& target) { return target.id.name.empty(); });
   overall.is_known = std::ranges::all_of(targets, [&](const TargetVerdict& target) {
     return target.is_known || (wanted.empty() && std::ranges::count(probed, target.id) == 0);

@@ -120,7 +120,7 @@ void write_host(Html& html, const HostState& host, const Grid& grid) {
 
 /// A problem of a whole target, such as a missing leader, belongs to no cell.
 void write_columns(Html& html, const Grid& grid, const View& view) {
-  const auto problems = find_problems(view).unexplained;
+  const auto problems = problems_by_target(view);
   const auto head = html.in("thead");
   const auto line = html.in("tr");
   html.leaf("td", "");

@@ -7,6 +7,8 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/history/journal/open_events.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/probe_failure.hpp"
 
 namespace qw::status {
@@ -18,10 +20,11 @@ using journal::Severity;
 using HostMap = std::map<std::string_view, HostState>;
 using CellsByMember = std::map<std::string_view, HostCell*>;
 
-constexpr HealthState kNoReply{.health = Health::failed, .word = "no reply"};
+constexpr std::string_view kNoReply = "no reply";
 
-void worsen(HealthState& state, HealthState to) {
-  if (to.health > state.health) state = to;
+void worsen(HealthState& state, Severity severity, std::string_view word) {
+  const auto health = severity == Severity::critical ? Health::failed : Health::degraded;
+  if (!word.empty() && health > state.health) state = {.health = health, .word = std::string(word)};
 }
 
 CellsByMember add_members(const Round& round, HostMap& hosts) {
@@ -39,7 +42,7 @@ CellsByMember add_members(const Round& round, HostMap& hosts) {
     if (value == 0) {
       ++cell.down;
       const auto failure = failures[member];
-      cell.state = {.health = Health::failed, .word = failure.word};
+      cell.state = {.health = Health::failed, .word = std::string(failure.word)};
       cell.host_responded = cell.host_responded || failure.host_responded;
     }
     out[member] = &cell;
@@ -60,81 +63,56 @@ HostCell* find_cell(const CellsByMember& cells, std::string_view subject) {
   return found == cells.end() ? nullptr : found->second;
 }
 
-std::string_view word_for(const Condition& condition) {
-  const auto& what = condition.what;
-  if (what == "link_down") return "link down";
-  if (what == "lag") return "lagging";
-  if (what == "not_serving") return "not serving";
-  if (condition.kind == journal::Kind::clock) return "clock";
-  if (condition.kind == journal::Kind::round_trip) return what.starts_with("slow") ? "slow" : "loss";
-  return journal::name(condition.severity);
-}
-
 void add_condition(const Condition& condition, const CellsByMember& cells) {
-  const auto health = condition.severity == Severity::critical ? Health::failed : Health::degraded;
+  const auto title = title_of(beginning_of(condition));
   if (condition.kind == journal::Kind::split_brain && condition.subject.empty()) {
     for (const auto& [member, cell] : cells) {
-      if (cell->leader) worsen(cell->state, {.health = health, .word = "split brain"});
+      if (cell->leader) worsen(cell->state, condition.severity, title);
     }
   } else if (auto* cell = find_cell(cells, condition.subject)) {
-    worsen(cell->state, {.health = health, .word = word_for(condition)});
+    worsen(cell->state, condition.severity, title);
   }
 }
 
-/// The state of the host, and of its members that are at fault.
-std::pair<HealthState, HealthState> states_of(causes::Kind kind) {
-  switch (kind) {
-    case causes::Kind::host_unreachable:
-      return {{Health::failed, "unreachable"}, kNoReply};
-    case causes::Kind::host_partitioned:
-      return {{Health::failed, "partitioned"}, {Health::failed, "cut off"}};
-    case causes::Kind::clock_skewed:
-      return {{Health::failed, "clock skewed"}, {Health::failed, "clock"}};
-    case causes::Kind::disk_fault:
-      return {{Health::failed, "disk fault"}, {Health::degraded, "disk"}};
-    case causes::Kind::link_fault:
-    case causes::Kind::bad_path:
-      return {{Health::degraded, "bad network path"}, {}};
-    case causes::Kind::monitor_isolated:
-    case causes::Kind::resolver_failing:
-    case causes::Kind::login_rejected:
-    case causes::Kind::process_unresponsive:
-    case causes::Kind::member_isolated:
-      break;
-  }
-  return {};
+/// The words for the host, and for its members that are at fault.
+std::pair<std::string_view, std::string_view> words_for(causes::Kind kind) {
+  using enum causes::Kind;
+  if (kind == host_unreachable) return {"unreachable", kNoReply};
+  if (kind == host_partitioned) return {"partitioned", "cut off"};
+  if (kind == clock_skewed) return {"clock skewed", "clock skew"};
+  if (kind == disk_fault) return {"disk fault", "disk"};
+  return {kind == link_fault || kind == bad_path ? "bad network path" : "", ""};
 }
 
-void add_cause(const causes::Cause& cause, std::string_view name, HostMap& hosts) {
+void add_cause(const causes::Cause& cause, Severity severity, std::string_view name, HostMap& hosts) {
   const auto host = hosts.find(name);
   if (host == hosts.end()) return;
-  const auto [of_host, of_members] = states_of(cause.kind);
-  worsen(host->second.state, of_host);
+  const auto [of_host, of_members] = words_for(cause.kind);
+  worsen(host->second.state, severity, of_host);
   for (auto& [target, cell] : host->second.cells) {
     const auto* affected = cause.find(target);
     if (affected == nullptr) continue;
-    if (!affected->members.empty()) worsen(cell.state, of_members);
+    if (!affected->members.empty()) worsen(cell.state, severity, of_members);
     // A timeout says nothing about the host, but the cause has other evidence.
-    if (cause.kind == causes::Kind::process_unresponsive && cell.state.word == kNoReply.word)
+    if (cause.kind == causes::Kind::process_unresponsive && cell.state.word == kNoReply)
       cell.host_responded = true;
   }
 }
 
 /// An isolated daemon cannot know whether a host that it does not reach is down.
 void conclude(HostState& host, bool isolated) {
-  constexpr HealthState kUnknown{.health = Health::unknown, .word = "unknown"};
+  const HealthState unknown{.health = Health::unknown, .word = "unknown"};
   const bool all_down = std::ranges::all_of(
       host.cells, [](const auto& entry) { return entry.second.down == entry.second.members; });
   const bool unreachable = all_down && std::ranges::none_of(host.cells, [](const auto& entry) {
                              return entry.second.host_responded;
                            });
-  if (all_down && !unreachable)
-    worsen(host.state, {.health = Health::degraded, .word = "responds, but probes fail"});
+  if (all_down && !unreachable) worsen(host.state, Severity::warning, "responds, but probes fail");
   if (unreachable)
-    host.state = isolated ? kUnknown : HealthState{.health = Health::failed, .word = "unreachable"};
+    host.state = isolated ? unknown : HealthState{.health = Health::failed, .word = "unreachable"};
   host.worst = host.state.health;
   for (auto& [target, cell] : host.cells) {
-    if (unreachable && isolated) cell.state = kUnknown;
+    if (unreachable && isolated) cell.state = unknown;
     host.worst = std::max(host.worst, cell.state.health);
   }
 }
@@ -151,8 +129,10 @@ std::vector<HostState> host_states(const View& view) {
       add_condition(condition, target->second);
   }
   for (const auto& cause : view.causes) {
-    add_cause(cause, cause.host, hosts);
-    add_cause(cause, cause.peer, hosts);
+    const auto* incident = journal::incident_of(*view.incidents, cause);
+    const auto severity = incident == nullptr ? Severity::warning : incident->current_severity();
+    for (const auto& host : {cause.host, cause.peer}) add_cause(cause, severity, host, hosts);
+    for (const auto& host : cause.hosts) add_cause(cause, severity, host, hosts);
   }
   const bool isolated = std::ranges::any_of(view.causes, [](const causes::Cause& cause) {
     return std::ranges::any_of(cause.affected, &causes::Affected::blind) ||

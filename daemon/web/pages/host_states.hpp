@@ -14,7 +14,7 @@ enum class Health : std::uint8_t { good, unknown, degraded, failed };
 
 struct HealthState {
   Health health = Health::good;
-  std::string_view word;  ///< empty if the health is good
+  std::string word;  ///< empty if the health is good
 };
 
 /// The members that one target has on one host.

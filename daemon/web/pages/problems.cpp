@@ -7,7 +7,9 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/history/journal/explained.hpp"
+#include "daemon/core/base/prose.hpp"
+#include "daemon/history/journal/open_events.hpp"
+#include "daemon/history/journal/report.hpp"
 
 namespace qw::status {
 namespace {
@@ -42,7 +44,7 @@ auto most_important_first(const Condition* condition) {
   const int rank = what == "member_silent" ? 0 : what == "slow_peer" ? 2 : 1;
   const auto since = condition->since.time_since_epoch();
   return std::tuple(-static_cast<int>(condition->severity), rank, -(since / kSimultaneous), condition->kind,
-                    -since);
+                    -since, numeric_order(condition->subject));
 }
 
 class Grouping {
@@ -100,16 +102,37 @@ const journal::IncidentRecord* incident_of(const View& view, const Problem& prob
   return found;
 }
 
+/// The cause of the condition's incident. Of several causes, the one that affects its member is preferred.
+const causes::Cause* cause_of_symptom(const std::vector<Fault>& faults, const Condition& condition) {
+  if (faults.empty() || is_damage(condition)) return nullptr;
+  const auto hash = symptom_hash(beginning_of(condition));
+  const auto member = condition.subject.substr(0, condition.subject.find(' '));
+  const causes::Cause* found = nullptr;
+  for (const auto& fault : faults) {
+    if (fault.incident == nullptr || !fault.incident->open_symptoms.contains(hash)) continue;
+    const auto* affected = fault.cause->find(condition.target);
+    if (affected != nullptr && (found == nullptr || std::ranges::count(affected->members, member) > 0))
+      found = fault.cause;
+  }
+  return found;
+}
+
 Problems group(const View& view, const causes::Causes& all) {
+  Problems out;
+  for (const auto& cause : all) {
+    const auto* incident = journal::incident_of(*view.incidents, cause);
+    out.faults.push_back({.cause = &cause, .incident = incident});
+    if (incident != nullptr) out.faults.back().severity = incident->current_severity();
+  }
+
   // The key is null for what no cause explains.
   std::map<const causes::Cause*, Grouping> groups;
   std::map<const causes::Cause*, std::vector<const AlertView*>> own_alerts;
   for (const auto& condition : view.conditions) {
     if (condition.severity == Severity::info || condition.kind == Kind::cause || is_own_load(condition))
       continue;
-    groups[journal::explained_by(all, condition)].add(condition);
+    groups[cause_of_symptom(out.faults, condition)].add(condition);
   }
-
   for (const auto& alert : view.alerts.shown) {
     if (!alert.firing || alert.severity == Severity::info) continue;
     if (const auto* cause = cause_reported_by(all, alert)) {
@@ -119,22 +142,12 @@ Problems group(const View& view, const causes::Causes& all) {
     }
   }
 
-  Problems out{.faults = {}, .unexplained = std::move(groups[nullptr]).sorted()};
+  out.unexplained = std::move(groups[nullptr]).sorted();
   for (auto& problem : out.unexplained) problem.incident = incident_of(view, problem);
-  for (const auto& cause : all) {
-    Fault fault{.cause = &cause,
-                .incident = journal::incident_of(*view.incidents, cause),
-                .alerts = std::move(own_alerts[&cause]),
-                .symptoms = std::move(groups[&cause]).sorted()};
-    for (const auto* alert : fault.alerts) fault.severity = std::max(fault.severity, alert->severity);
-    for (const auto& problem : fault.symptoms) fault.severity = std::max(fault.severity, problem.severity);
-    for (const auto& problem : out.unexplained) {
-      if (fault.incident != nullptr && fault.incident == problem.incident)
-        fault.severity = std::max(fault.severity, problem.severity);
-    }
-    out.faults.push_back(std::move(fault));
+  for (auto& fault : out.faults) {
+    fault.alerts = std::move(own_alerts[fault.cause]);
+    fault.symptoms = std::move(groups[fault.cause]).sorted();
   }
-
   std::ranges::sort(out.faults, {}, [](const Fault& fault) {
     return std::pair(-static_cast<int>(fault.severity), fault.cause);
   });
@@ -145,6 +158,18 @@ Problems group(const View& view, const causes::Causes& all) {
 
 bool is_own_load(const Condition& condition) {
   return condition.what == "slow_self";
+}
+
+bool is_damage(const Condition& condition) {
+  return impact_of(beginning_of(condition)) >= health::Impact::outage;
+}
+
+Severity overall_severity(const View& view, std::string_view wanted) {
+  for (const auto& problem : problems_by_target(view)) {
+    if (journal::is_about(problem.target, wanted)) return problem.severity;
+  }
+  const auto is_affected = [wanted](const auto& incident) { return incident.affects(wanted); };
+  return std::ranges::any_of(*view.incidents, is_affected) ? Severity::warning : Severity::info;
 }
 
 Problems find_problems(const View& view) {

@@ -22,9 +22,8 @@ struct Problem {
 struct Fault {
   const causes::Cause* cause = nullptr;
   const journal::IncidentRecord* incident = nullptr;
-  /// The worst of its alerts, its symptoms and the other current problems of its incident.
-  journal::Severity severity = journal::Severity::warning;
-  std::vector<const AlertView*> alerts = {};  ///< the alerts of the cause itself
+  journal::Severity severity = journal::Severity::warning;  ///< the current severity of its incident
+  std::vector<const AlertView*> alerts = {};                ///< the alerts of the cause itself
   std::vector<Problem> symptoms = {};
 };
 
@@ -38,7 +37,12 @@ Problems find_problems(const View& view);
 /// The daemon's own CPU load makes measurements less precise, but is no fault of the target.
 bool is_own_load(const journal::Condition& condition);
 
-/// Everything, whether a cause explains it or not.
+/// Whether the verdict counts the condition as an outage or as a risk to data.
+bool is_damage(const journal::Condition& condition);
+
+/// The state of each unhealthy target, worst first. The API and all pages take it from here.
 std::vector<Problem> problems_by_target(const View& view);
+/// Of the worst target. An open incident is at least a warning. `wanted` is as for journal::is_about().
+journal::Severity overall_severity(const View& view, std::string_view wanted = "");
 
 }  // namespace qw::status

@@ -33,7 +33,7 @@ struct View {
   Trends trends;
   WallTime wall;
   SteadyTime now;
-  causes::Causes causes = {};  ///< the current ones; journal::explained_by() finds the cause of a condition
+  causes::Causes causes = {};                        ///< the current ones
   std::shared_ptr<const History> history = nullptr;  ///< null until the first sample
   std::shared_ptr<const Week> week = nullptr;
   journal::OpenIncidents incidents = std::make_shared<const std::vector<journal::IncidentRecord>>();

@@ -139,14 +139,9 @@ void write_cards(Html& html, const std::vector<Problem>& troubles, WallTime now)
   cards.finish(html, troubles.size(), " unhealthy targets");
 }
 
-/// A missing or second leader is damage even while it is only a warning.
-bool is_minor(const Problem& trouble) {
-  return trouble.severity < Severity::critical && std::ranges::none_of(
-                                                      trouble.conditions,
-                                                      [](const Condition* condition) {
-                                                        return condition->kind == journal::Kind::election ||
-                                                               condition->kind == journal::Kind::split_brain;
-                                                      });
+bool is_minor(const Problem& problem) {
+  const auto harms = [](const Condition* condition) { return is_damage(*condition); };
+  return problem.severity < Severity::critical && std::ranges::none_of(problem.conditions, harms);
 }
 
 /// Below a cause, other warnings take one line, so that the grid stays near the top.
@@ -248,15 +243,12 @@ std::string all_clear(const View& view, const TargetId* target) {
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
-std::string headline(const Problems& troubles, const View& view) {
-  std::map<TargetId, Severity> unhealthy;
-  for (const auto& trouble : troubles.unexplained) unhealthy[trouble.target] = trouble.severity;
-  for (const auto& cause : view.causes) {
-    for (const auto& affected : cause.affected) unhealthy.emplace(affected.target, Severity::warning);
-  }
+std::string headline(const View& view) {
+  const auto unhealthy = problems_by_target(view);
+  if (unhealthy.empty() && !view.incidents->empty()) return view.incidents->front().headline();
   if (unhealthy.empty())
     return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
-  const auto critical = std::ranges::count(troubles.unexplained, Severity::critical, &Problem::severity);
+  const auto critical = std::ranges::count(unhealthy, Severity::critical, &Problem::severity);
   return fmt::format("{} {} unhealthy{}.", count(unhealthy.size(), "target"),
                      unhealthy.size() == 1 ? "is" : "are",
                      critical > 0 ? fmt::format(" ({} critical)", critical) : "");
@@ -291,12 +283,10 @@ std::string what_else(const View& view) {
 }  // namespace
 
 void write_wrong_now(const View& view, Html& html) {
-  const auto troubles = find_problems(view);
-  const auto& [faults, unexplained] = troubles;
-  const auto of_faults = faults.empty() ? Severity::info : faults.front().severity;
-  const auto worst = std::max(of_faults, unexplained.empty() ? Severity::info : unexplained.front().severity);
+  const auto [faults, unexplained] = find_problems(view);
+  const auto worst = overall_severity(view);
   // A minor fault must not take the headline from an unrelated outage.
-  const bool cause_first = !faults.empty() && of_faults == worst;
+  const bool cause_first = !faults.empty() && faults.front().severity >= worst;
   const bool fine = worst == Severity::info;
   const auto section = html.in(
       "section",
@@ -305,7 +295,7 @@ void write_wrong_now(const View& view, Html& html) {
     // What changes in here is read out; the script leaves it alone while it stays the same.
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
-    html.text(cause_first ? faults.front().cause->summary : headline(troubles, view));
+    html.text(cause_first ? faults.front().cause->summary : headline(view));
   }
   if (cause_first) {
     write_faults(html, faults, true, view.wall);

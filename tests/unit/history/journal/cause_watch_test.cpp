@@ -4,7 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "daemon/history/journal/explained.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
@@ -165,22 +164,6 @@ TEST(CauseWatch, AnAlertThatEndsBesideACauseIsNotCalledFixed) {
   EXPECT_EQ(events[1].text, events[0].text);
   EXPECT_EQ(events[2].text, "the alert is now firing");
   EXPECT_EQ(events[3].text, kPendingEnded);
-}
-
-TEST(ExplainedBy, FoldsSymptomsButNotDamage) {
-  const auto is_folded = [](const causes::Causes& all, const char* what, const char* subject) {
-    Condition condition;
-    condition.target = {"etcd", "main"};
-    condition.what = what;
-    condition.subject = subject;
-    return explained_by(all, condition) != nullptr;
-  };
-  EXPECT_TRUE(is_folded(dead_host(), "member_silent", "a:1"));
-  EXPECT_TRUE(is_folded(dead_host(), "link_down", "b:1"));
-  EXPECT_FALSE(is_folded(dead_host(), "member_silent", "a:10"));
-  EXPECT_FALSE(is_folded(dead_host(), "no_leader", ""));
-  EXPECT_TRUE(is_folded(dead_host(causes::Kind::monitor_isolated), "no_leader", ""));
-  EXPECT_FALSE(is_folded(dead_host(causes::Kind::monitor_isolated), "unfenced", ""));
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ journal::Condition& add_condition(View& view, const TargetId& target, Kind kind,
   auto& out = view.conditions.emplace_back();
   out.target = target;
   out.kind = kind;
+  if (what == "no_leader") out.evidence = {{"impact", "outage"}};
   out.what = std::move(what);
   out.subject = std::move(subject);
   out.text = std::move(text);
@@ -74,6 +75,7 @@ causes::Cause cause_on_a(causes::Kind kind, std::string summary) {
 
 void add_incidents(View& view) {
   journal::IncidentIndex index;
+  for (auto& cause : view.causes) cause.incident = cause.summary;
   for (const auto& event : journal::CauseWatch().on_causes(view.causes, kNoon)) index.take(event);
   for (const auto& condition : view.conditions) index.take(beginning_of(condition));
   view.incidents = index.open();
@@ -97,7 +99,7 @@ TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
   add_incidents(view);
   EXPECT_THAT(
       visible_in(view, "part-wrong"),
-      AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2 min ago). Affects etcd control, "
+      AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2m ago). Affects etcd control, "
                        "postgres orders. View incident (has not paged yet)Alert QuorumwatchHostUnreachable"),
             HasSubstr("Evidence and 4 symptoms"),
             HasSubstr("critical postgres orders View incident (has not paged yet)No known leader"),
@@ -114,10 +116,23 @@ TEST(CauseOnThePage, OtherWarningsTakeOneLineButAMissingLeaderDoesNot) {
   auto view = dead_host();
   add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader");
   add_condition(view, {"nodes", "mesh"}, Kind::round_trip, "slow_peer", "b", "CPU-starved");
+  add_incidents(view);
   EXPECT_THAT(visible_in(view, "part-wrong"),
               AllOf(HasSubstr("No known leader"), HasSubstr("Other warnings: nodes mesh"),
                     Not(HasSubstr("CPU-starved"))));
   EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("b: CPU-starved"));
+}
+
+TEST(CauseOnThePage, FoldsOnlyTheProblemsOfItsIncident) {
+  auto view = dead_host();
+  add_condition(view, kPostgres, Kind::consumer, "stopped", "jobs", "no consumer").severity =
+      Severity::critical;
+  add_condition(view, kEtcd, Kind::election, "no_leader", "", "no known leader").evidence = {
+      {"impact", "blind"}};
+  add_incidents(view);
+  EXPECT_THAT(visible_in(view, "part-wrong"),
+              AllOf(HasSubstr("jobs: no consumer"), HasSubstr("Evidence and 4 symptoms"),
+                    Not(HasSubstr("No known leader"))));
 }
 
 TEST(CauseOnThePage, DoesNotOutrankAnUnrelatedOutage) {
@@ -136,7 +151,10 @@ TEST(CauseOnThePage, TwoCausesAreBothVisibleWithTheCriticalOneFirst) {
                          .host = "c",
                          .summary = "The clock of c is ahead.",
                          .critical = true});
-  add_alert(view, "QuorumwatchHostClockSkewed", {}, "host", "c").severity = Severity::critical;
+  view.causes.back().since = kNoon - std::chrono::minutes(1);
+  view.causes.back().affected = {{.target = kEtcd, .members = {"c:1"}}};
+  add_condition(view, kEtcd, Kind::clock, "skewed", "c:1", "ahead").severity = Severity::critical;
+  add_incidents(view);
   EXPECT_THAT(visible_in(view, "part-wrong"), AllOf(StartsWith("! The clock of c is ahead."),
                                                     HasSubstr("warning Host a is down or cut off.")));
 }
@@ -202,9 +220,14 @@ TEST(HostGrid, AHostWhoseOnlyProcessHangsIsNotUnreachable) {
   EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a responds, but probes fail✕ no reply"));
 }
 
-TEST(HostGrid, APartitionedHostIsRedAlthoughItResponds) {
+TEST(HostGrid, APartitionedHostHasTheSeverityOfItsIncident) {
   auto view = view_with({cluster(kEtcd), cluster(kPostgres), cluster({"redis", "sessions"})});
   view.causes = {cause_on_a(causes::Kind::host_partitioned, "Host a is partitioned.")};
+  add_incidents(view);
+  EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a partitioned! cut off! cut off✓ okb"));
+  add_condition(view, kEtcd, Kind::election, "no_leader", "", "no known leader").severity =
+      Severity::critical;
+  add_incidents(view);
   EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("a partitioned✕ cut off✕ cut off✓ okb"));
 }
 
@@ -274,7 +297,7 @@ TEST(FoldedSections, PathsAreNotGreenDuringAPartitionOrAnOutage) {
   dead.add(kPackets, 9, {peer}).add(kLoss, 1, {peer});
   for (const auto* direction : {"forward", "backward"})
     dead.add(kByDirection, 0, {peer, {"direction", direction}});
-  EXPECT_THAT(visible_in(view_with({dead.build()}), "part-round-trips"), HasSubstr("100 %unknownunknown"));
+  EXPECT_THAT(visible_in(view_with({dead.build()}), "part-round-trips"), HasSubstr("100%unknownunknown"));
 }
 
 }  // namespace
