@@ -39,6 +39,7 @@ class RulePlayer {
   /// An estimate of the memory that its series and alerts take. Walks over all series.
   std::size_t bytes() const;
   const rules::RuleEngine& engine() const { return engine_; }
+  const store::Store& series() const { return store_; }
   const journal::Watch& watch() const { return changes_; }
 
  private:

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/requirements.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -21,6 +22,9 @@ std::vector<Advice> find_advice(const View& view, const TargetId* target) {
   for (const auto& round : view.snapshot->rounds) {
     for (const auto& warning : round->facts->warnings)
       out.push_back({&round->target, warning.member, warning.text});
+    if (target == nullptr || !round->risks) continue;
+    for (const auto& risky : round->risks->settings)
+      out.push_back({&round->target, risky.setting, risky.text});
   }
   for (const auto& condition : view.conditions) {
     const bool is_risk = condition.kind == journal::Kind::target &&

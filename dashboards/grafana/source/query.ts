@@ -55,10 +55,13 @@ export const FIRING =
 
 const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
 const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
-const TARGET_ALERTS = of("ALERTS", 'target!="",alertname=~"Quorumwatch.*",alertstate="firing",severity=~"critical|warning"');
-/** Threshold rules have no text in the verdict. */
-const OTHER_ALERTS = `label_join(${TARGET_ALERTS} unless on (system, target) ${REPORTED}, "text", " ", "severity", "alertname")`;
-const OF_TARGETS = `label_join(${PROBLEMS} or ${OTHER_ALERTS}, "reason", " ", "system", "target")`;
+const alerts = (severity: string): string =>
+  of("ALERTS", `target!="",alertname=~"Quorumwatch.*",alertstate="firing",severity="${severity}"`);
+/** Threshold rules have no text in the verdict. A warning never hides a page. */
+const OTHER_ALERTS =
+  `(${alerts("critical")} unless on (system, target) ${of("quorumwatch_problem_info", 'severity="critical"')}) or ` +
+  `(${alerts("warning")} unless on (system, target) ${REPORTED})`;
+const OF_TARGETS = `label_join(${PROBLEMS} or label_join(${OTHER_ALERTS}, "text", "", "alertname"), "reason", " ", "severity", "system", "target")`;
 
 /** One series for each reported problem and each cause. The label `reason` is a sentence. */
 export const INCIDENTS = `count by (reason) (label_join(${OF_TARGETS}, "reason", ": ", "reason", "text") or ${of("quorumwatch_cause_info")})`;

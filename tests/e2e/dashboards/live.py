@@ -47,8 +47,8 @@ EXPECTED = {
     ],
     "postgres-split": [
         ("split-brain", "Diverged writes", "postgres .*", r"[\d.]+ (B|KiB|MiB)", "red"),
-        ("overview", "Current incidents", ".*", "postgres orders: .* accept writes.*", ""),
-        ("overview", "Incidents", "Incident", "postgres orders: .* accept writes.*", "orange"),
+        ("overview", "Current incidents", ".*", "critical postgres orders: .* accept writes.*", ""),
+        ("overview", "Incidents", "Incident", "critical postgres orders: .* accept writes.*", "orange"),
     ],
     "kafka-stall": [("consumer-lag", "Status", ".* shipping .*", "stalled", "orange")],
     "link-loss": [("round-trip", "Confirmed packet loss", ".* to 10.63.0.2 .*", "LOSS", "orange")],

@@ -1,5 +1,6 @@
-// Replays recordings, and compares severity, cause, start and end across the alerts, the API, the pages and
-// the report. tests/deep/views passes all recordings in QW_VIEW_RECORDINGS.
+// Replays recordings, and compares severity, cause, start and end across the alerts, the API, the pages,
+// the report, `once` and the queries of Grafana's overview. tests/deep/views passes all recordings in
+// QW_VIEW_RECORDINGS.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,11 +8,15 @@
 #include <boost/json.hpp>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <map>
 
 #include "daemon/alerting/causes/finder.hpp"
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/alerting/health/verdict.hpp"
+#include "daemon/alerting/promql/evaluator.hpp"
+#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/app/commands/once.hpp"
 #include "daemon/app/inputs.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
@@ -33,6 +38,20 @@ namespace {
 
 using testing::HasSubstr;
 
+/// The query of a panel of Grafana's overview, with all systems and targets selected.
+promql::ExprPtr overview_query(std::string_view title) {
+  std::ifstream file(fmt::format("{}/dashboards/grafana/overview.json", test::source_dir()));
+  const auto dashboard = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
+  std::string query;
+  for (const auto& panel : dashboard.at("panels").as_array()) {
+    if (panel.at("title").as_string() == title) query = panel.at("targets").at(0).at("expr").as_string();
+  }
+  for (const std::string_view variable : {"$system", "$target"}) {
+    while (query.contains(variable)) query.replace(query.find(variable), variable.size(), ".*");
+  }
+  return promql::parse(query).value();
+}
+
 /// Connects the parts as the daemon does.
 class ViewsOfRecording {
  public:
@@ -46,6 +65,7 @@ class ViewsOfRecording {
     const auto round = signals_.play(std::move(recorded));
     rounds_[round->target] = round;
     now_ = round->at + (round->finished - round->started);
+    latest_ = std::max(latest_, round->finished);
     const auto update = finder_.on_round(*round);
     if (update.series) player_.observe(update.series);
     if (update.changed) player_.set_causes(finder_.causes());
@@ -57,6 +77,8 @@ class ViewsOfRecording {
     if (events_.size() == before) return;
     compare_alerts();
     compare_current_views();
+    compare_once(*round);
+    compare_grafana(*round);
   }
 
   /// Returns one line for each incident.
@@ -174,8 +196,80 @@ class ViewsOfRecording {
     }
   }
 
+  /// `once` gets the same round, but has none of the verdict's history.
+  void compare_once(const Round& round) const {
+    const auto once = conditions_in({round}, finder_.causes()).front();
+    auto shown = player_.watch().conditions();
+    std::erase_if(shown, [&round](const auto& condition) { return condition.target != round.target; });
+    const auto key = [](const journal::Condition& condition) {
+      return std::pair(condition.what, condition.subject);
+    };
+    for (const auto& condition : once) {
+      SCOPED_TRACE(condition.text);
+      const auto same = std::ranges::find(shown, key(condition), key);
+      ASSERT_NE(same, shown.end());
+      // Only the daemon can wait for an election, or for locks to become readable.
+      if (condition.what == "no_leader" || condition.what == "locks_unavailable") continue;
+      EXPECT_EQ(condition.severity, same->severity);
+      EXPECT_EQ(condition.text, same->text);
+    }
+    const auto verdict = boost::json::parse(exporting::verdict_json(once));
+    for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
+      if (problem.presence != health::Presence::observed || problem.severity != journal::Severity::critical)
+        continue;
+      EXPECT_THAT(text(verdict, "state"),
+                  testing::AnyOf("critical", problem.entry.may_be_routine ? "warning" : "critical"))
+          << problem.text;
+    }
+  }
+
+  /// The values of a query, by the values of two labels.
+  std::map<std::string, double> evaluate(const promql::Expr& query, std::string_view first,
+                                         std::string_view second = "") {
+    const auto at = latest_.time_since_epoch() / std::chrono::milliseconds(1);
+    const auto answer = promql::evaluate(query, promql::StoreSource(series_, {}), at + 1, {}).value();
+    std::map<std::string, double> out;
+    for (const auto& sample : std::get<promql::Vector>(answer.value))
+      out[fmt::format("{}/{}", sample.labels.get(first), sample.labels.get(second))] = sample.value;
+    return out;
+  }
+
+  void compare_grafana(const Round& round) {
+    static const auto kIncidents = overview_query("Current incidents"), kVerdict = overview_query("Verdict");
+    std::string table;
+    for (const auto& [row, count] : evaluate(*kIncidents, "reason")) table += row + "\n";
+    const auto row = fmt::format("{} {}", round.target.system, round.target.name);
+    bool is_listed = false, is_critical = false;
+    std::map<std::string, double> levels;
+    for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
+      auto& level = levels[fmt::format("{}/{}", row, name(problem.impact))];
+      level = std::max(level, problem.stage == health::Stage::waiting ? 1.0 : 2.0);
+      if (problem.stage != health::Stage::reported) continue;
+      EXPECT_THAT(table, HasSubstr(fmt::format("{}: {}", row, problem.text.substr(0, 100))));
+      is_listed = true;
+      is_critical = is_critical || problem.severity == journal::Severity::critical;
+    }
+    for (const auto& alert : status::alerts_of(player_.engine(), {}).shown) {
+      if (!alert.firing || alert.target != round.target || alert.severity == journal::Severity::info)
+        continue;
+      is_listed = true;
+      is_critical = is_critical || alert.severity == journal::Severity::critical;
+    }
+    EXPECT_EQ(table.contains(row + ": "), is_listed) << row << '\n' << table;
+    EXPECT_EQ(table.contains(fmt::format("critical {}: ", row)), is_critical) << row << '\n' << table;
+    for (const auto& cause : finder_.causes()) {
+      if (cause.find(round.target) == nullptr) continue;
+      EXPECT_THAT(table, HasSubstr(cause.summary));
+    }
+    auto grid = evaluate(*kVerdict, "row", "impact");
+    std::erase_if(
+        grid, [&row](const auto& cell) { return cell.second == 0 || !cell.first.starts_with(row + "/"); });
+    EXPECT_EQ(grid, levels);
+  }
+
   replay::SignalPlayer signals_;
   replay::RulePlayer player_;
+  promql::StoreIndex series_{player_.series()};
   causes::Finder finder_;
   journal::CauseWatch causes_;
   journal::IncidentIndex index_;
@@ -183,6 +277,7 @@ class ViewsOfRecording {
   std::map<TargetId, RoundPtr> rounds_;
   std::map<std::string, std::string> links_;  ///< with the incident that each opened first
   WallTime now_;
+  SteadyTime latest_;
 };
 
 /// Each recording with its configuration.

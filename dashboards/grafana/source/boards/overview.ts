@@ -21,6 +21,11 @@ const HOST_STATES = [
   MEMBERS_UP,
 ];
 
+/** A target whose probe fails exports no risk, so the answer for its hosts is unknown. */
+const STOP_RISK =
+  `max by (host) (${of("quorumwatch_stop_risk")} or (${of("quorumwatch_member_up", 'host!=""')} * 0 + 1 ` +
+  `and on (instance, system, target) ${of("quorumwatch_probe_success")} == 0))`;
+
 export const overview = (rule: Find): Board => ({
   name: "overview",
   title: "Overview",
@@ -63,6 +68,16 @@ export const overview = (rule: Find): Board => ({
           [[0, "NO REPLY", "red"], [1, "ok", "green"], [2, "PARTITIONED", "red"], [3, "CLOCK SKEWED", "red"], [4, "DISK FAULT", "red"], [5, "LINK FAULT", "orange"]],
           "host", "column",
           `label_join(${HOST_STATES.join(" or ")}, "column", " ", "system", "target")`,
+        ),
+        grid(
+          {
+            title: "Hosts that can be stopped", width: 24,
+            is: "Whether the selected clusters would keep serving without each host. Each answer is for one host alone. Before you stop a host, run `quorumwatch ok-to-stop`, which checks all clusters and gives the reasons.",
+            absent: "no selected target has a member on a known host.",
+          },
+          [[0, "yes", "green"], [1, "unknown", "orange"], [2, "no", "yellow"]],
+          "host", "column",
+          `label_replace(${STOP_RISK}, "column", "for the selected targets", "", "")`,
         ),
       ],
     },
