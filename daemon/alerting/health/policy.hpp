@@ -21,6 +21,8 @@ struct Policy {
   bool keep_without_data = true;  ///< `rules.no_data`
   /// Whether `alerting.relabel` drops an alert with these labels. May be null.
   std::function<bool(const Labels&)> is_dropped;
+  /// Whether another daemon reaches a `one_node` target that this daemon does not. May be null.
+  std::function<bool(const TargetId&)> is_relieved;
 
   std::string_view severity_label(const Code& code) const;
   Severity severity_of(const Code& code) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/gauges.hpp"
 #include "daemon/core/base/stable_sort.hpp"
@@ -47,6 +48,7 @@ struct Subject {
   Memory memory;
   Members members;
   Reach reach;
+  bool has_lost_most_peers = false;
   Gauges gauges;
 };
 
@@ -150,6 +152,7 @@ struct Verdict::Impl {
   bool update(const TargetId& id, Step step, SteadyTime at);
   static void begin_watching(Subject& target, SteadyTime at);
   bool seems_isolated() const;
+  bool seems_in_minority(const Round& round) const;
   const Problem* apply_blindness(Survey& survey, Problems& found);
   bool needs_disk_page(const causes::Cause& cause) const;
   bool has_cause_ended(const Problem& problem) const;
@@ -201,6 +204,15 @@ bool Verdict::Impl::seems_isolated() const {
   return targets > 1 && hosts.size() > 1;
 }
 
+/// The same for a daemon on the smaller side of a partition.
+bool Verdict::Impl::seems_in_minority(const Round& round) const {
+  const auto is_lost = [](const Unanswered& failure) {
+    return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
+  };
+  return std::ranges::any_of(round.facts->unanswered, is_lost) &&
+         std::ranges::any_of(subjects, [](const auto& entry) { return entry.second.has_lost_most_peers; });
+}
+
 /// Marks the problems that may exist only in the daemon's view. Returns the reported cause of that, if any.
 const Problem* Verdict::Impl::apply_blindness(Survey& survey, Problems& found) {
   if (found.empty()) return nullptr;
@@ -224,7 +236,7 @@ const Problem* Verdict::Impl::apply_blindness(Survey& survey, Problems& found) {
       target.blinded_by = with_team(problem->labels, target);
     break;
   }
-  if (!is_blind && !seems_isolated()) return nullptr;
+  if (!is_blind && !seems_isolated() && !seems_in_minority(survey.round())) return nullptr;
 
   for (auto& problem : found) {
     if (problem.code->inferred) problem.impact = Impact::blind;
@@ -315,7 +327,13 @@ bool Verdict::on_round(const Round& round) {
     self.unpublished.insert(round.target);
 
   Survey survey(round);
+  // The other daemon judges the cluster, and this one only warns that it cannot reach the members.
+  const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
+  if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
+  if (is_relieved)
+    std::erase_if(survey.found(), [](const Problem& problem) { return problem.code->inferred; });
+  target.has_lost_most_peers = causes::has_lost_most_peers(round);
   if (const auto& own = round.facts->traits.own_host; !own.empty() && survey.system() != "host")
     self.own_host = machine_of(round.tuning.get(), own);
   target.reach = reach_in(survey, self.own_host);
@@ -327,6 +345,7 @@ bool Verdict::on_round(const Round& round) {
   step.observed = std::move(survey.found());
   step.blinding = self.apply_blindness(survey, step.observed);
   step.has_ended = [&](const Problem& problem) {
+    if (is_relieved && problem.code->inferred) return true;
     const bool could_be_found = is_warm || !problem.is_restored || !problem.code->needs_history;
     return (could_be_found || is_disproved(problem, survey)) && survey.shows_end_of(problem);
   };
