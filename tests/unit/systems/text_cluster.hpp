@@ -74,6 +74,11 @@ class TextCluster {
     rounds.spawn("round", measure());
     turn([&rounds] { return rounds.size() == 0; });
   }
+  /// Runs a round that also reports the requirements.
+  void list_risks() {
+    target_->list_risks({});
+    run_round();
+  }
   /// The last one.
   const Round& round() const { return round_; }
   std::optional<double> value(std::string_view family, std::string_view label = "",
