@@ -13,6 +13,7 @@
 #include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/systems/application/application_lock.hpp"
+#include "probes/systems/application/patroni.hpp"
 
 namespace qw::probes {
 namespace {
@@ -47,10 +48,14 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
   Application(const ProbeContext& context, std::deque<HttpMember> members, const ApplicationOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         options_(options),
+        selectors_(options.selectors.begin(), options.selectors.end()),
         last_round_(context.last_round),
         same_(options.access),
         tenures_(context.memory.keep<Tenures>()) {
     if (options.lock && last_round_) lock_.emplace(*options.lock, options.access, context.memory);
+    if (options.selectors[Part::leader].pointer != "/role" || !options.selectors[Part::scope].empty()) return;
+    patroni_.emplace(options.lock);
+    std::ranges::copy(Patroni::selectors(), std::back_inserter(selectors_));
   }
 
  private:
@@ -68,7 +73,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (!reply) co_return std::unexpected(reply.error());
 
     const auto refusal = member.refusal_in(*reply);
-    const auto select = [selectors = options_.selectors](std::string_view body) {
+    const auto select = [selectors = selectors_](std::string_view body) {
       return wire::select_values(body, selectors);
     };
     auto parts = co_await member.read<std::vector<wire::Selection>>(std::move(reply->body), select);
@@ -214,6 +219,24 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     facts.claims.push_back(std::move(claim));
   }
 
+  Task<void> check_service(std::span<const Answer<InstanceState>> answers, Facts& into,
+                           SteadyTime deadline) override {
+    if (!patroni_ || into.claims.empty()) co_return;
+    std::vector<PatroniMember> leaders, replicas;
+    for (const auto& [member, times, state] : answers) {
+      if (state.parts.empty() || same_.representative(member) != member) continue;
+      auto& group = claim_in(state, "") == Claim::leader ? leaders : replicas;
+      group.push_back({member, std::span(state.parts).subspan(Part::parts)});
+    }
+    for (const auto& absent : into.unanswered) replicas.push_back({absent.member});
+    if (leaders.size() == 1)
+      co_await patroni_->add_facts(client_of(leaders[0].name), leaders[0], replicas, question(), into,
+                                   deadline);
+  }
+
+  /// An unreachable member must leave time to read Patroni's settings.
+  bool sends_read_checks() const override { return patroni_ && options_.lock; }
+
   void finish(Facts& facts, bool is_confirmation) override {
     // Web frameworks cache their Date, and its whole seconds could never prove a clock right.
     facts.clocks.clear();
@@ -258,6 +281,8 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
   };
 
   ApplicationOptions options_;
+  std::vector<wire::Selector> selectors_;  ///< those of the options, then those of `patroni_`
+  std::optional<Patroni> patroni_;
   std::function<RoundPtr(const TargetId&)> last_round_;
   SameServer same_;
   std::optional<ApplicationLock> lock_;
@@ -329,7 +354,9 @@ extern const ProbeKind kApplication;
 const ProbeKind kApplication{
     .system = "application",
     .summary = "Any service whose instances report over HTTP whether they are the leader",
-    .asks = "GET of one path on every instance. The response is JSON or Prometheus metrics.",
+    .asks =
+        "GET of one path on every instance. The response is JSON or Prometheus metrics. For Patroni, also "
+        "GET /config on the leader once a minute.",
     .metrics = kFamilies,
     .read = read,
     .programs = kApplicationPrograms,
