@@ -20,6 +20,7 @@
 #include "probes/common/connections/access.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/clock_profile.hpp"
+#include "probes/common/members/failover_requirements.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
@@ -28,6 +29,7 @@
 #include "probes/systems/postgres/postgres_cluster.hpp"
 #include "probes/systems/postgres/postgres_failover.hpp"
 #include "probes/systems/postgres/postgres_patroni.hpp"
+#include "probes/systems/postgres/postgres_requirements.hpp"
 #include "probes/systems/postgres/postgres_service.hpp"
 #include "probes/systems/postgres/postgres_statements.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
@@ -64,6 +66,10 @@ struct PostgresRenewal {
   PostgresConnection connection;
   bool is_due = false;
 };
+
+bool is_postgres_primary(const PostgresOutcome& server) {
+  return server.said && !server.said->in_recovery;
+}
 
 struct Options {
   Access access;
@@ -113,12 +119,14 @@ class PostgresProbe final : public Probe {
     if (!second_look) {
       service_.add_facts(outcomes, facts);
       add_patroni_lock(outcomes, context_.last_rounds, facts);
-      co_await find_failover_manager(outcomes, deadline);
+      if (failover_time_ == Nanoseconds{} || question.risks)
+        co_await find_failover_manager(outcomes, deadline);
       co_await explain_missing_wal(outcomes, facts, deadline);
     }
     facts.traits.failover_time =
         failover_time_ > Nanoseconds{} ? failover_time_ : failover_->failover_time(members_.size() > 1);
     if (second_look) co_return facts;
+    if (question.risks) add_requirements(outcomes, facts);
     co_await check_writes(facts, deadline);
     co_await check_connections(facts, deadline);
     co_return facts;
@@ -147,9 +155,25 @@ class PostgresProbe final : public Probe {
     return deadline - (deadline - context_.clock.steady()) / 2;
   }
 
+  void add_requirements(const std::vector<PostgresOutcome>& outcomes, Facts& into) {
+    const auto primary = std::ranges::find_if(outcomes, &is_postgres_primary);
+    if (primary == outcomes.end()) return;
+    auto manager =
+        into.traits.failover_time == Nanoseconds{} ? PostgresManager::none : PostgresManager::other;
+    if (failover_->has_patroni()) manager = PostgresManager::patroni;
+    if (manager != PostgresManager::none &&
+        add_patroni_requirement(*primary->said, context_.last_rounds, into)) {
+      has_patroni_target_ = true;
+    } else if (has_patroni_target_) {
+      into.requirements.push_back(unpredictable("the Patroni target does not report this primary"));
+    } else {
+      add_postgres_requirements(*primary->said, cluster_.streams_of(primary->member), outcomes, manager,
+                                into);
+    }
+  }
+
   /// Any server will do, because a manager configures the standbys like the primary.
   Task<void> find_failover_manager(const std::vector<PostgresOutcome>& outcomes, SteadyTime deadline) {
-    if (failover_time_ > Nanoseconds{}) co_return;
     const bool is_due = failover_->is_due(context_.clock.steady());
     for (const auto& outcome : outcomes) {
       if (!outcome.said) continue;
@@ -163,8 +187,7 @@ class PostgresProbe final : public Probe {
 
   Task<void> explain_missing_wal(const std::vector<PostgresOutcome>& outcomes, Facts& into,
                                  SteadyTime deadline) {
-    const auto primary =
-        std::ranges::find_if(outcomes, [](const auto& one) { return one.said && !one.said->in_recovery; });
+    const auto primary = std::ranges::find_if(outcomes, &is_postgres_primary);
     if (primary == outcomes.end()) co_return;
     Member& source = member_named(primary->member);
     for (const auto& standby : outcomes) {
@@ -268,6 +291,7 @@ class PostgresProbe final : public Probe {
   ConnectionCheck connection_check_;
   Nanoseconds failover_time_;
   std::shared_ptr<PostgresFailover> failover_;
+  bool has_patroni_target_ = false;
   HandshakeTurns turns_;
   std::deque<Member> members_;
 };

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,6 +40,10 @@ class PostgresCluster {
                      const Result<std::vector<wire::TimelineSwitch>>& history);
 
   Facts read(const std::vector<PostgresOutcome>& outcomes);
+  /// The sender's replicas in the last poll.
+  std::span<const PostgresStream> streams_of(const std::string& sender) const {
+    return receivers_.contains(sender) ? receivers_.at(sender) : std::span<const PostgresStream>();
+  }
 
  private:
   using Timeline = std::pair<std::string, std::uint64_t>;  ///< system identifier and timeline

@@ -78,6 +78,8 @@ Result<void> read_role(const PostgresTable& table, PostgresSaid& into) {
   }
   into.may_replicate = row.flag(Column::may_replicate);
   into.may_read_files = row.flag(Column::may_read_files);
+  into.synchronous_commit = row.name(Column::synchronous_commit);
+  into.sender_timeout = row.milliseconds(Column::sender_timeout).value_or(Nanoseconds{});
   return {};
 }
 
@@ -144,7 +146,10 @@ void read_senders(const PostgresTable& table, PostgresSaid& into) {
                             .replayed = row.lsn(Column::replayed),
                             .replied = row.name(Column::replied),
                             .slot = row.name(Column::slot),
-                            .logical = row.flag(Column::logical)});
+                            .logical = row.flag(Column::logical),
+                            .eligible = row.text(Column::sync_state).value_or("async") != "async",
+                            .preferred = row.text(Column::sync_state) == "sync",
+                            .flushed = row.lsn(Column::flushed)});
   }
 }
 
@@ -193,7 +198,11 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .cluster_name = row.name(Column::cluster_name),
                    .connections_exhausted = row.flag(Column::connections_exhausted),
                    .stopped_subscriptions = sanitize(row.text(Column::stopped_subscriptions).value_or("")),
-                   .has_subscriptions = row.flag(Column::has_subscriptions)};
+                   .has_subscriptions = row.flag(Column::has_subscriptions),
+                   .xid_age = row.number(Column::xid_age),
+                   .multixact_age = row.number(Column::multixact_age),
+                   .connections = row.number(Column::connections),
+                   .connection_limit = row.number(Column::connection_limit)};
 }
 
 struct PartReader {

@@ -30,9 +30,12 @@ struct PostgresSender {
   std::string state;    ///< "streaming", "catchup", "startup", "backup", "stopping"
   bool synchronous = false;
   std::optional<std::uint64_t> replayed;
-  std::string replied;   ///< when it last replied, by its own clock; another text means another reply
-  std::string slot;      ///< from which it receives; empty: none
-  bool logical = false;  ///< it gets changes, and no copy of the log: change capture, a subscriber
+  std::string replied;     ///< when it last replied, by its own clock; another text means another reply
+  std::string slot;        ///< from which it receives; empty: none
+  bool logical = false;    ///< it gets changes, and no copy of the log: change capture, a subscriber
+  bool eligible = false;   ///< synchronous_standby_names matches it
+  bool preferred = false;  ///< chosen by FIRST, so that commits wait for this very standby
+  std::optional<std::uint64_t> flushed = std::nullopt;
 };
 
 struct PostgresSlot {
@@ -70,6 +73,8 @@ struct PostgresActivity {
   bool connections_exhausted = false;      ///< only reserved connections are left
   std::string stopped_subscriptions = {};  ///< the names of those that are enabled and receive nothing
   bool has_subscriptions = true;           ///< also true if that is unknown
+  std::optional<std::uint64_t> xid_age = {}, multixact_age = {};         ///< of the oldest database
+  std::optional<std::uint64_t> connections = {}, connection_limit = {};  ///< the limit excludes reserved ones
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.
@@ -92,6 +97,8 @@ struct PostgresSaid {
   std::optional<bool> fed_by_archive;  ///< a standby that is told of an archive, and of no sender
   std::uint64_t segment_size = 0;      ///< what is archived at a time
   std::optional<unsigned> synchronous_wanted;  ///< so many standbys must have a commit; nothing: none
+  std::string synchronous_commit;
+  Nanoseconds sender_timeout{};
 
   std::optional<std::uint64_t> written, replayed;
   std::optional<std::uint64_t> timeline;  ///< of a primary: in which it writes

@@ -15,7 +15,8 @@ const std::string_view PostgresFailover::kStatement =
     "  OR EXISTS (SELECT FROM pg_replication_slots WHERE slot_name ~ "
     "'^(stolon|pgautofailover|_cnpg)_'))::int,"
     " EXISTS (SELECT FROM pg_roles WHERE rolname IN"
-    "  ('rdsadmin', 'cloudsqladmin', 'alloydbadmin', 'azure_pg_admin', 'avnadmin', 'doadmin'))::int";
+    "  ('rdsadmin', 'cloudsqladmin', 'alloydbadmin', 'azure_pg_admin', 'avnadmin', 'doadmin'))::int,"
+    " EXISTS (SELECT FROM pg_stat_activity WHERE application_name ~* '^patroni')::int";
 
 void PostgresFailover::observe(const PostgresSaid& server) {
   has_standby_ = has_standby_ || server.in_recovery || !server.senders.empty() || !server.slots.empty();
@@ -23,11 +24,12 @@ void PostgresFailover::observe(const PostgresSaid& server) {
 
 void PostgresFailover::observe_signs(const Result<PostgresTable>& signs, SteadyTime now) {
   next_ = now + std::chrono::minutes(1);
-  if (!signs || signs->size() != 1 || signs->front().size() != 3) return;
+  if (!signs || signs->size() != 1 || signs->front().size() < 3) return;
   const auto& row = signs->front();
   is_known_ = is_known_ || row[0] == "1";
   has_manager_ = has_manager_ || row[1] == "1";
   is_service_ = is_service_ || row[2] == "1";
+  has_patroni_ = has_patroni_ || (row.size() > 3 && row[3] == "1");
   // The statement costs the server about as much as a probe round, and its result rarely changes.
   next_ = now + std::chrono::minutes(10);
 }

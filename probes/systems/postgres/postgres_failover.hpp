@@ -6,10 +6,12 @@
 
 namespace qw::probes {
 
+enum class PostgresManager : std::uint8_t { none, patroni, other };
+
 /// Whether anything would promote a standby. It remembers the result while the servers are down.
 class PostgresFailover {
  public:
-  /// One row: whether the role can read all settings, and the signs of a manager and of a managed service.
+  /// One row: whether the role can read all settings, and the signs of a manager, a service and Patroni.
   static const std::string_view kStatement;
 
   bool is_due(SteadyTime now) const { return now >= next_ && !is_service_; }
@@ -18,12 +20,13 @@ class PostgresFailover {
   void observe_signs(const Result<PostgresTable>& signs, SteadyTime now);
   /// Zero if no failover can come. Nothing if one may.
   std::optional<Nanoseconds> failover_time(bool has_other_members) const;
+  bool has_patroni() const { return has_patroni_; }
 
  private:
   SteadyTime next_;
   bool is_known_ = false;
   /// Never reset: a manager's own session may be absent for a moment.
-  bool has_manager_ = false, is_service_ = false, has_standby_ = false;
+  bool has_manager_ = false, is_service_ = false, has_standby_ = false, has_patroni_ = false;
 };
 
 }  // namespace qw::probes

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "daemon/core/model/fact_members.hpp"
+#include "probes/common/members/failover_requirements.hpp"
 
 namespace qw::probes {
 namespace {
@@ -34,6 +35,22 @@ void add_patroni_lock(const std::vector<PostgresOutcome>& outcomes,
 
   if (holders.size() != 1) return;
   for (auto& claim : into.claims) claim.holds_lock = holders.contains(claim.member);
+}
+
+bool add_patroni_requirement(const PostgresSaid& primary,
+                             const std::function<std::vector<RoundPtr>()>& last_rounds, Facts& into) {
+  if (!last_rounds) return false;
+  const auto hash = hash_managed_primary(primary.system, primary.activity.cluster_name, primary.member);
+  for (const auto& round : last_rounds()) {
+    if (round->facts->traits.managed_primary != hash) continue;
+    // The Patroni target raises the alert for a single point of failure.
+    into.requirements.push_back({.consequence = "Patroni would have no writable primary",
+                                 .redundant = false,
+                                 .store_system = round->target.system,
+                                 .store_target = round->target.name});
+    return true;
+  }
+  return false;
 }
 
 }  // namespace qw::probes

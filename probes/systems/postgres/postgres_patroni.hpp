@@ -12,4 +12,8 @@ namespace qw::probes {
 void add_patroni_lock(const std::vector<PostgresOutcome>& outcomes,
                       const std::function<std::vector<RoundPtr>()>& last_rounds, Facts& into);
 
+/// If a Patroni target manages `primary`, makes this target depend on it, and returns true.
+bool add_patroni_requirement(const PostgresSaid& primary,
+                             const std::function<std::vector<RoundPtr>()>& last_rounds, Facts& into);
+
 }  // namespace qw::probes

@@ -31,6 +31,20 @@ void add_postgres_process(const PostgresSaid& server, Facts& into) {
   into.processes.push_back(std::move(process));
 }
 
+void add_postgres_headroom(const PostgresSaid& server, Facts& into) {
+  const auto add = [&](const char* resource, std::optional<std::uint64_t> used, std::uint64_t limit) {
+    if (used && limit > 0)
+      into.headroom.push_back(
+          {server.member, resource, static_cast<double>(*used), static_cast<double>(limit)});
+  };
+  const auto& activity = server.activity;
+  if (server.may_read_statistics)
+    add("connections", activity.connections, activity.connection_limit.value_or(0));
+  if (server.in_recovery) return;
+  add("transaction_ids", activity.xid_age, INT32_MAX);
+  add("multixact_ids", activity.multixact_age, INT32_MAX);
+}
+
 void add_postgres_write_evidence(const PostgresSaid& primary, Facts& into) {
   const auto& activity = primary.activity;
   const auto refuse = [&](std::string reason) {
@@ -86,6 +100,7 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
                               .outcome = ServiceOutcome::succeeded});
     }
     add_postgres_process(server, into);
+    add_postgres_headroom(server, into);
     if (server.activity.connections_exhausted) {
       into.service.push_back(reported_refusal(server.member, server.asked, Operation::read,
                                               !server.in_recovery,

@@ -33,7 +33,8 @@ constexpr std::string_view kRole =
     "  coalesce(substring(lower(current_setting('synchronous_standby_names')) FROM"
     "   '^[[:space:]]*(?:(?:first|any)[[:space:]]+)?([0-9]{1,9})[[:space:]]*[(]'), '1') END,"
     " (SELECT (rolreplication OR rolsuper)::int FROM pg_roles WHERE rolname = current_user),"
-    " has_function_privilege('pg_read_file(text)', 'execute')::int"
+    " has_function_privilege('pg_read_file(text)', 'execute')::int, current_setting('synchronous_commit'),"
+    " (extract(epoch FROM current_setting('wal_sender_timeout')::interval) * 1000)::bigint"
     " FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now_us OFFSET 0) AS clock";
 
 // Servers without a WAL of their own (Amazon Aurora) refuse this statement. The timeline comes from the
@@ -59,7 +60,7 @@ constexpr std::string_view kReceiver =
 // Logical decoding (change capture, subscribers) always uses a slot.
 constexpr std::string_view kSenders =
     "SELECT application_name, host(client_addr), state, (sync_state IN ('sync', 'quorum'))::int, replay_lsn,"
-    " reply_time::text, slot_name, (slot_type = 'logical')::int"
+    " reply_time::text, slot_name, (slot_type = 'logical')::int, sync_state, flush_lsn"
     " FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid"
     " ORDER BY application_name, client_addr LIMIT {}";
 
@@ -90,10 +91,7 @@ constexpr std::string_view kActivity =
     " count(*) FILTER (WHERE {data_wait}),"
     " (array_agg(pid || wait_event || query_start ORDER BY query_start, pid) FILTER (WHERE "
     "{data_wait}))[1:2],"
-    " (SELECT (max(age(datfrozenxid)) >= 2147483647 - {xids})::int FROM pg_database WHERE datconnlimit <> "
-    "-2),"
-    " (SELECT (max(mxid_age(datminmxid)) >= 2147483647 - {multixacts})::int FROM pg_database"
-    "  WHERE datconnlimit <> -2),"
+    " (max(xid_age) >= 2147483647 - {xids})::int, (max(multixact_age) >= 2147483647 - {multixacts})::int,"
     " (SELECT txid_snapshot_xmax(s) - (SELECT count(*) FROM txid_snapshot_xip(s))"
     "  FROM txid_current_snapshot() AS s), {changed_rows}, {sessions},"
     " CASE WHEN count(*) FILTER (WHERE {client} AND coalesce(state, '') NOT LIKE 'idle%') = 0 THEN"
@@ -101,11 +99,14 @@ constexpr std::string_view kActivity =
     "   FILTER (WHERE {client}), 0) END,"
     " count(*) FILTER (WHERE application_name LIKE 'quorumwatch%' AND"
     "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'), {subscriptions},"
-    " (count(*) FILTER (WHERE backend_type = 'client backend') >= current_setting('max_connections')::int"
-    "  - current_setting('superuser_reserved_connections')::int"
-    "  - coalesce(current_setting('reserved_connections', true)::int, 0))::int,"
-    " EXISTS (SELECT FROM pg_subscription)::int"
-    " FROM pg_stat_get_activity(NULL)";
+    " (count(*) FILTER (WHERE backend_type = 'client backend') >= max(connection_limit))::int,"
+    " EXISTS (SELECT FROM pg_subscription)::int, max(xid_age), max(multixact_age),"
+    " count(*) FILTER (WHERE backend_type = 'client backend'), max(connection_limit)"
+    " FROM pg_stat_get_activity(NULL),"
+    " (SELECT max(age(datfrozenxid)) AS xid_age, max(mxid_age(datminmxid)) AS multixact_age,"
+    "  current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int"
+    "  - coalesce(current_setting('reserved_connections', true)::int, 0) AS connection_limit"
+    "  FROM pg_database WHERE datconnlimit <> -2) AS limits";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =
     "(SELECT sum(pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)"

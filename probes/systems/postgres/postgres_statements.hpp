@@ -26,7 +26,9 @@ struct RoleColumn {
     segment_size,
     synchronous_wanted,
     may_replicate,
-    may_read_files
+    may_read_files,
+    synchronous_commit,
+    sender_timeout
   };
 };
 struct LogColumn {
@@ -48,7 +50,18 @@ struct ReceiverColumn {
   };
 };
 struct SenderColumn {
-  enum : std::size_t { application, address, state, synchronous, replayed, replied, slot, logical };
+  enum : std::size_t {
+    application,
+    address,
+    state,
+    synchronous,
+    replayed,
+    replied,
+    slot,
+    logical,
+    sync_state,
+    flushed
+  };
 };
 struct SlotColumn {
   enum : std::size_t { name, active, lost, retained, confirmed, logical };
@@ -74,7 +87,11 @@ struct ActivityColumn {
     cluster_name,
     stopped_subscriptions,
     connections_exhausted,
-    has_subscriptions
+    has_subscriptions,
+    xid_age,
+    multixact_age,
+    connections,
+    connection_limit
   };
 };
 

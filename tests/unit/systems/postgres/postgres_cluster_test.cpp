@@ -1,9 +1,13 @@
 // Converts the responses of a cluster's members into facts.
+#include <gmock/gmock.h>
+
 #include <algorithm>
 #include <set>
 
 #include "daemon/core/base/text.hpp"
+#include "probes/systems/postgres/postgres_requirements.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
+#include "tests/support/cpp/stop_answers.hpp"
 #include "tests/unit/systems/postgres/postgres_fixture.hpp"
 
 namespace qw::probes {
@@ -576,6 +580,32 @@ TEST_F(PostgresClusterTest, AFailingSubscriptionIsALinkThatStaysDownWhileItsWork
   EXPECT_EQ(link(""), Link::unknown);
   for (const auto* stopped : {"orders", "", "orders", ""}) EXPECT_EQ(link(stopped), Link::down);
   EXPECT_EQ(link(""), Link::up);
+}
+
+TEST_F(PostgresClusterTest, ASynchronousStandbyMayStopOnlyIfANamedSpareHasCaughtUp) {
+  const auto stop = [this](const std::string& member, const std::string& spare,
+                           const std::string& replayed = "0/3000100",
+                           PostgresManager manager = PostgresManager::none) {
+    auto primary = primary_rows();
+    primary.role[postgres::RoleColumn::synchronous_wanted] = "1";
+    primary.role.insert(primary.role.end(), {"on", "60000"});
+    const auto replied = std::to_string(now_.time_since_epoch().count());
+    primary.senders = {sender("b", "10.0.0.2", "streaming", replied),
+                       sender("c", "10.0.0.3", "streaming", replied)};
+    primary.senders[0].emplace_back("sync");
+    primary.senders[1].emplace_back(spare);
+    const std::vector outcomes{responding(0, primary), responding(1, standby_rows()),
+                               responding(2, standby_rows(replayed))};
+    auto facts = poll(outcomes);
+    add_postgres_requirements(*outcomes[0].said, cluster_.streams_of(kFirst), outcomes, manager, facts);
+    return answer_for_stop(facts, {member});
+  };
+  EXPECT_THAT(stop(kFirst, "potential"), testing::StartsWith("no: writes would fail"));
+  EXPECT_THAT(stop(kSecond, "async"), testing::StartsWith("no: commits would hang"));
+  EXPECT_THAT(stop(kThird, "async"), testing::StartsWith("yes"));
+  EXPECT_THAT(stop(kSecond, "potential"), testing::MatchesRegex("yes: .*pause for up to 1m.*"));
+  EXPECT_THAT(stop(kSecond, "potential", "0/3000000"), testing::StartsWith("no"));
+  EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::patroni), testing::StartsWith("unknown"));
 }
 
 }  // namespace
