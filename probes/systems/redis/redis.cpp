@@ -27,7 +27,9 @@
 #include "probes/systems/redis/redis_list.hpp"
 #include "probes/systems/redis/redis_locks.hpp"
 #include "probes/systems/redis/redis_options.hpp"
+#include "probes/systems/redis/redis_requirements.hpp"
 #include "probes/systems/redis/redis_service.hpp"
+#include "probes/systems/redis/redis_settings.hpp"
 #include "probes/systems/redis/redis_stream.hpp"
 #include "probes/systems/redis/redis_write_check.hpp"
 
@@ -62,6 +64,7 @@ class RedisProbe final : public Probe {
     std::string master = {};  ///< of a Sentinel: the name to ask for; empty until it is known
     std::optional<Warning> warning = std::nullopt;
     std::shared_ptr<RedisWrites> writes = nullptr;  ///< of a data node
+    RedisSettings settings = {};
   };
   Task<std::vector<RedisResponse>> ask_servers(Question question, SteadyTime deadline);
   Facts read(std::vector<RedisResponse> said);
@@ -76,6 +79,8 @@ class RedisProbe final : public Probe {
   bool reads_messages() const {
     return !options_.streams.empty() || !options_.lists.empty() || !options_.events.empty();
   }
+  Task<RedisResponse> add_settings(Server& server, Task<RedisResponse> poll, const Question& question,
+                                   SteadyTime deadline);
   Task<RedisResponse> ask_node(Server& node, SteadyTime deadline);
   Task<RedisResponse> ask_sentinel(Server& sentinel, SteadyTime deadline);
   Task<RedisResponse> ask_for_master(Server& sentinel, SteadyTime deadline);
@@ -166,7 +171,8 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   const bool with_keys = !second_look && (kept_->locks.any() || reads_messages());
   auto soon = with_keys ? clock_.steady() + (deadline - clock_.steady()) / 2 : deadline;
   if (!second_look && !with_keys) soon = reserve_.members_deadline(clock_.steady(), deadline);
-  auto said = co_await ask_servers(std::move(question), soon);
+  if (question.fresh_since) cluster_.expire_lists(*question.fresh_since);
+  auto said = co_await ask_servers(question, soon);
   if (!second_look) reserve_.observe(clock_.steady(), soon);
   bool complete = true;
   if (!second_look) {
@@ -174,7 +180,8 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
     auto found = follow_cluster();
     complete = found.empty() || clock_.steady() < soon;
     if (!found.empty() && complete) {
-      auto more = co_await ask_servers(Question(std::move(found)), soon);
+      question.only = std::move(found);
+      auto more = co_await ask_servers(question, soon);
       std::ranges::move(more, std::back_inserter(said));
       cluster_.learn(said, clock_.steady());
     }
@@ -188,6 +195,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   }
   if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
   set_failover_time(said, facts.traits);
+  if (question.risks) add_redis_requirements(said, options_, facts);
   if (!second_look) co_await check_service(said, facts, deadline);
   co_return facts;
 }
@@ -256,10 +264,11 @@ Task<std::vector<RedisResponse>> RedisProbe::ask_servers(Question question, Stea
   };
   std::vector<Task<RedisResponse>> asked;
   for (Server& node : nodes_) {
-    if (wanted(node)) asked.push_back(ask_node(node, deadline));
+    if (wanted(node)) asked.push_back(add_settings(node, ask_node(node, deadline), question, deadline));
   }
   for (Server& sentinel : sentinels_) {
-    if (wanted(sentinel)) asked.push_back(ask_sentinel(sentinel, deadline));
+    if (wanted(sentinel))
+      asked.push_back(add_settings(sentinel, ask_sentinel(sentinel, deadline), question, deadline));
   }
   co_return co_await async::all(std::move(asked));
 }
@@ -332,6 +341,17 @@ RedisLocks::Master RedisProbe::master_of_queue(std::string_view type, const Redi
             fmt::format("the {} {} is not monitored: its key has no reachable master, or more than one", type,
                         key.name())));
   return master;
+}
+
+Task<RedisResponse> RedisProbe::add_settings(Server& server, Task<RedisResponse> poll,
+                                             const Question& question, SteadyTime deadline) {
+  auto response = co_await std::move(poll);
+  if (!question.risks) co_return response;
+  if (auto* const node = std::get_if<RedisNodeState>(&response))
+    co_await server.settings.query(server.connection, question, *node, deadline);
+  if (auto* const sentinel = std::get_if<RedisSentinelState>(&response))
+    co_await server.settings.query(server.connection, question, *sentinel, deadline);
+  co_return response;
 }
 
 Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
@@ -555,7 +575,9 @@ const ProbeKind kRedis{
         "(+sentinel|replicas). CLUSTER INFO and NODES in a "
         "Redis Cluster (+cluster|info +cluster|nodes). TYPE, PTTL and GET or HKEYS for each lock. XINFO, "
         "XPENDING and XRANGE for each stream. LLEN and LINDEX for each list. SELECT for keys outside "
-        "database 0. The write check sends SET over a second connection (+set on its keys).",
+        "database 0. The write check sends SET over a second connection (+set on its keys). "
+        "Optionally, for ok-to-stop: SENTINEL REPLICAS, and CONFIG GET of save and min-replicas-to-write "
+        "(+config|get).",
     .metrics = redis_families(),
     .read = &read,
     .runbook_variables = add_redis_variables,

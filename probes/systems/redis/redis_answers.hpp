@@ -37,6 +37,13 @@ struct RedisNodeState {
   std::string tenure;                       ///< the replid at the start of its tenure
   std::optional<std::uint64_t> data_until;  ///< beyond this there is only traffic of the system itself
   ClientWrites writes = ClientWrites::unreported;
+  // Set by RedisSettings, if the user may read them.
+  std::optional<std::uint64_t> min_replicas;
+  std::optional<bool> saves;
+  // Set by RedisCluster.
+  std::uint64_t cluster_primaries = 0;  ///< that own slots
+  bool in_cluster_contact = false;      ///< it reaches the primaries, and is not flagged as failed
+  bool no_failover = false;
 
   bool leads() const { return role == wire::RedisRole::master && !loading; }
   bool follows() const { return role == wire::RedisRole::replica && !loading; }
@@ -53,6 +60,7 @@ struct RedisSentinelState {
   wire::SentinelInfo info;
   std::optional<wire::SentinelQuorum> quorum;
   std::optional<RedisClock> clock;
+  std::optional<std::vector<wire::SentinelMaster>> replicas;  ///< set by RedisSettings
 };
 
 /// The state of one server, or the reason why it is unknown.

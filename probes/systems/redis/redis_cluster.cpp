@@ -60,12 +60,22 @@ Task<void> RedisCluster::query(RedisConnection& connection, RedisNodeState& stat
   if (!whole_ && state.informed.sent < next_try_) co_return;
   const auto outcome = co_await query_node(connection, state, deadline);
   if (outcome) reports_.at(state.member).current = true;
+  if (outcome) describe_voter(reports_.at(state.member), state);
   if (!outcome && outcome.error().kind() == ErrorKind::rejected) {
     refusal_ = outcome.error();
     next_try_ = state.informed.received + kTryRefusedAgain;
   }
   // A role and an epoch from different moments would suggest an election that never happened.
   if (whole_ && (!outcome || reports_.at(state.member).self.replica == state.leads())) state.role.reset();
+}
+
+void RedisCluster::describe_voter(const Report& report, RedisNodeState& into) const {
+  into.cluster_primaries = report.info.masters;
+  const auto listed = directory_.find(report.self.id);
+  if (listed == directory_.end()) return;
+  into.no_failover = report.self.no_failover || listed->second.no_failover;
+  into.in_cluster_contact =
+      report.info.serves && report.info.slots_ok >= informant_.info.slots_ok && !listed->second.failed;
 }
 
 Task<Result<void>> RedisCluster::query_node(RedisConnection& connection, const RedisNodeState& state,
@@ -80,8 +90,8 @@ Task<Result<void>> RedisCluster::query_node(RedisConnection& connection, const R
     const auto& report = known->second;
     const bool same =
         report.info == *info && report.history == history && report.self.replica != state.leads();
-    if (same && now - report.listed < kListAgain) co_return Result<void>();
-    if (now - listing_since_ >= kListAgain) {
+    if (same && now - report.listed < kListAgain && report.listed >= fresh_since_) co_return Result<void>();
+    if (now - listing_since_ >= kListAgain || listing_since_ < fresh_since_) {
       listing_since_ = now;
       lists_again_ = 0;
     }

@@ -26,6 +26,8 @@ class RedisCluster {
   /// Queries a node about its cluster, if it is in one. Clears the role in `state` if it has changed
   /// meanwhile.
   Task<void> query(RedisConnection& connection, RedisNodeState& state, SteadyTime deadline);
+  /// Makes the lists of nodes from before `since` due, within the limit on repeated listings.
+  void expire_lists(SteadyTime since) { fresh_since_ = since; }
   /// Combines the reports of one poll.
   void learn(std::span<const RedisResponse> responses, SteadyTime now);
 
@@ -54,6 +56,7 @@ class RedisCluster {
   Task<Result<void>> query_node(RedisConnection& connection, const RedisNodeState& state,
                                 SteadyTime deadline);
   void observe_list(const std::string& member, Report report, std::vector<wire::RedisClusterNode> nodes);
+  void describe_voter(const Report& report, RedisNodeState& into) const;
   void find_members(const RedisSlots::Nodes& nodes);
   void count_replicas(const RedisSlots::Nodes& nodes);
   void assign_shards(Facts& facts) const;
@@ -77,7 +80,7 @@ class RedisCluster {
   std::map<std::string, std::string> announced_ips_;
   std::set<std::string> entrances_;
   std::optional<Error> refusal_;  ///< why the nodes reject CLUSTER commands
-  SteadyTime listing_since_;
+  SteadyTime listing_since_, fresh_since_;
   unsigned lists_again_ = 0;  ///< nodes whose unchanged list was due since then
   SteadyTime next_try_;
 };

@@ -76,8 +76,12 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
   if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id};
   add_history(node, storage, has_restarted, master, *poll->facts);
 
+  const auto clients = storage.clients + node.info.replicas.size();
+  if (storage.max_clients > 0)
+    poll->facts->headroom.push_back(
+        {member, "connections", static_cast<double>(clients), static_cast<double>(storage.max_clients)});
   // The connection check follows this up in each round.
-  if (storage.free_clients && *storage.free_clients <= node.info.replicas.size()) {
+  if (storage.max_clients > 0 && clients >= storage.max_clients) {
     poll->facts->service.push_back(reported_refusal(member, node.informed, Operation::read, true,
                                                     "new connections fail: maxclients is reached"));
   }

@@ -94,6 +94,7 @@ Result<std::vector<RedisClusterNode>> parse_cluster_nodes(std::string_view text)
     if (!flagged("noaddr")) read_node_address(words[kAddress], node);
     node.myself = flagged("myself");
     node.failed = flagged("fail");
+    node.no_failover = flagged("nofailover");
     node.replica = !flagged("master");
     if (node.replica) node.master = sanitize(words[kMasterId], 64);
     node.epoch = *epoch;

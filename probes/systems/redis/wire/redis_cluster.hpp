@@ -39,6 +39,7 @@ struct RedisClusterNode {
   std::string master;  ///< the id of a replica's
   std::uint64_t epoch = 0;
   std::vector<SlotRange> slots;
+  bool no_failover = false;
 };
 /// Exactly one node is `myself`. Nodes in the handshake state are left out.
 Result<std::vector<RedisClusterNode>> parse_cluster_nodes(std::string_view text);

@@ -148,6 +148,8 @@ void take_line(const Line& line, RedisInfo& info) {
     info.link_silent_seconds = parse_uint64(value);
   else if (key == "min_slaves_good_slaves")
     info.good_replicas = parse_uint64(value);
+  else if (key == "slave_priority")
+    info.priority = parse_uint64(value);
   else if (key == "master_failover_state")
     info.failing_over = value != "no-failover";
   else if (key == "rdb_changes_since_last_save")
@@ -171,6 +173,8 @@ void take_flags(std::string_view flags, SentinelMaster& master) {
       master.subjectively_down = true;
     else if (flag == "o_down")
       master.objectively_down = true;
+    else if (flag == "disconnected")
+      master.disconnected = true;
     else if (flag == "failover_in_progress")
       master.failing_over = true;
     else if (flag == "force_failover")

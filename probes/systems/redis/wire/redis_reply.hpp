@@ -62,6 +62,7 @@ struct RedisInfo {
   std::optional<std::uint64_t> last_save;      ///< rdb_last_save_time: `changes` begins anew with it
   std::optional<std::uint64_t> good_replicas;  ///< reported only if min-replicas-to-write is set
   bool has_aof = false;
+  std::optional<std::uint64_t> priority;  ///< Sentinel never promotes a replica with 0
 };
 
 /// Adds what `text`, the reply to one INFO, says. Unknown lines are skipped.
@@ -78,6 +79,7 @@ struct SentinelMaster {
   std::string run_id;
   bool subjectively_down = false;
   bool objectively_down = false;
+  bool disconnected = false;
   bool failing_over = false;  ///< this Sentinel carries out a fail-over
   bool forced = false;        ///< because SENTINEL FAILOVER told it to
   std::optional<std::uint64_t> config_epoch;

@@ -17,14 +17,14 @@ std::uint64_t first_redis_count(std::string_view value) {
 
 RedisStorage read_redis_storage(std::string_view info) {
   RedisStorage out;
-  std::uint64_t used = 0, not_counted = 0, limit = 0, clients = 0, max_clients = 0;
+  std::uint64_t used = 0, not_counted = 0, limit = 0;
   for (const auto line : split(info, '\n')) {
     const auto colon = line.find(':');
     if (colon == std::string_view::npos) continue;
     const auto name = line.substr(0, colon);
     const auto value = trim(line.substr(colon + 1));
-    if (name == "connected_clients" || name == "cluster_connections") clients += first_redis_count(value);
-    if (name == "maxclients") max_clients = first_redis_count(value);
+    if (name == "connected_clients" || name == "cluster_connections") out.clients += first_redis_count(value);
+    if (name == "maxclients") out.max_clients = first_redis_count(value);
     if (name == "used_memory") used = first_redis_count(value);
     if (name == "mem_not_counted_for_evict") not_counted = first_redis_count(value);
     if (name == "maxmemory") limit = first_redis_count(value);
@@ -38,7 +38,6 @@ RedisStorage read_redis_storage(std::string_view info) {
     if (name.starts_with("db") && value.starts_with("keys=")) out.keys += first_redis_count(value);
   }
   out.exceeds_maxmemory = limit > 0 && used - std::min(used, not_counted) > limit;
-  if (max_clients > 0) out.free_clients = max_clients - std::min(clients, max_clients);
   return out;
 }
 

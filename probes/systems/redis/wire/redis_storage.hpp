@@ -16,7 +16,8 @@ struct RedisStorage {
   bool has_saved = false;                    ///< an RDB file since the start; not reported before 7
   std::optional<std::uint64_t> loaded_keys;  ///< from an RDB file or a master; since 7
   std::uint64_t keys = 0;
-  std::optional<std::uint64_t> free_clients;  ///< below maxclients, without counting replicas; since 6.2
+  std::uint64_t clients = 0;      ///< without replicas
+  std::uint64_t max_clients = 0;  ///< 0 before 6.2
 };
 RedisStorage read_redis_storage(std::string_view info);
 

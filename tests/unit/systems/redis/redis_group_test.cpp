@@ -2,10 +2,12 @@
 #include "probes/systems/redis/redis_group.hpp"
 
 #include <fmt/format.h>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <algorithm>
 
+#include "probes/systems/redis/redis_requirements.hpp"
+#include "tests/support/cpp/stop_answers.hpp"
 #include "tests/unit/systems/redis/redis_fixture.hpp"
 
 namespace qw::probes {
@@ -393,6 +395,66 @@ TEST(RedisGroup, KeepsTheStateOfTheMembersThatStay) {
   const Facts dropped = redis.read({master(kA, "a", cluster), sentinel(kS1, {.epoch = 0})});
   EXPECT_EQ(leaders(dropped), 1u);
   EXPECT_EQ(claim_of(dropped, kS1)->tenure.epoch, 0u);
+}
+
+/// A primary, two replicas and three Sentinels.
+class RedisRequirements : public testing::Test {
+ protected:
+  RedisRequirements() {
+    servers_.push_back(master(primary_, "h", "aof_enabled:1\nmaster_repl_offset:480\nslave0:port=0\n"));
+    std::vector<wire::SentinelMaster> replicas;
+    for (const std::string name : {"b:1", "c:1"}) {
+      servers_.push_back(replica(name, "10.0.0.1", 6379, "h"));
+      replicas.emplace_back().run_id = "run-" + name;
+    }
+    for (const auto* name : {"s:1", "s:2", "s:3"})
+      std::get<RedisSentinelState>(servers_.emplace_back(sentinel(name))).replicas = replicas;
+  }
+  RedisNodeState& data_node(std::size_t index) { return std::get<RedisNodeState>(servers_[index]); }
+  RedisSentinelState& last_sentinel() { return std::get<RedisSentinelState>(servers_.back()); }
+  std::string stop(const HostSet& members) {
+    RedisGroup::Options group;
+    group.members = {primary_, "b:1", "c:1", "s:1", "s:2", "s:3"};
+    auto facts = RedisGroup(group).read(servers_);
+    RedisOptions options;
+    options.has_sentinels = true;
+    add_redis_requirements(servers_, options, facts);
+    return answer_for_stop(facts, members);
+  }
+
+  std::string primary_ = "10.0.0.1:6379";
+  std::vector<RedisResponse> servers_;
+};
+
+TEST_F(RedisRequirements, AFailoverNeedsAMajorityOfAllRememberedSentinels) {
+  EXPECT_THAT(stop({primary_, "s:1"}), testing::MatchesRegex("yes: .*would be lost.*"));
+  last_sentinel().master->other_sentinels = 3;
+  EXPECT_THAT(stop({primary_, "s:1"}), testing::StartsWith("no: too few Sentinels"));
+}
+
+TEST_F(RedisRequirements, ACandidateNeedsAPriorityAndMustBeVisibleToTheSentinels) {
+  data_node(1).info.priority = 0;
+  EXPECT_THAT(stop({primary_}), testing::StartsWith("yes"));
+  last_sentinel().replicas->back().silent = 5s;
+  EXPECT_THAT(stop({primary_}), testing::StartsWith("no: the Sentinels would have no replica"));
+  last_sentinel().replicas.reset();
+  EXPECT_THAT(stop({primary_}), testing::MatchesRegex("unknown: .*sentinel.replicas"));
+}
+
+TEST_F(RedisRequirements, ThePromotionUsesUpOneOfTheRequiredReplicas) {
+  data_node(1).info.good_replicas = 0;
+  EXPECT_THAT(stop({primary_}), testing::MatchesRegex("unknown: .*config.get"));
+  data_node(1).min_replicas = 1;
+  EXPECT_THAT(stop({primary_}), testing::StartsWith("yes"));
+  EXPECT_THAT(stop({primary_, "c:1"}), testing::StartsWith("no: writes would fail"));
+}
+
+TEST_F(RedisRequirements, APrimaryThatSavesNothingMustNotRestart) {
+  data_node(0).info.has_aof = false;
+  EXPECT_THAT(stop({primary_}), testing::StartsWith("unknown"));
+  data_node(0).saves = false;
+  EXPECT_THAT(stop({primary_}), testing::StartsWith("no: the primary saves nothing"));
+  EXPECT_THAT(stop({"b:1"}), testing::StartsWith("yes"));
 }
 
 }  // namespace

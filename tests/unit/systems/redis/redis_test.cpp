@@ -809,5 +809,19 @@ TEST_F(RedisProbe, TheFullDiskOfAReplacedMasterIsStillReported) {
   EXPECT_FALSE(refusals[0].essential) << "the new master serves the clients";
 }
 
+TEST_F(RedisProbe, RepeatsADeniedConfigGetOnlyOnceForEachStopRequest) {
+  auto script = node(master_info("min_slaves_good_slaves:1\r\n"));
+  script.replies["CONFIG GET min-replicas-to-write"] = "-NOPERM no\r\n";
+  auto& server = serve(script);
+  const auto probe = make({{"members", {server.address()}}});
+  Question question;
+  question.risks = true;
+  for (const int requests : {1, 2}) {
+    for (int round = 0; round < 3; ++round) EXPECT_TRUE(ask(*probe, 5s, question).warnings.empty());
+    EXPECT_EQ(std::ranges::count(server.commands, "CONFIG GET save"), requests);
+    question.fresh_since = clock_.steady();
+  }
+}
+
 }  // namespace
 }  // namespace qw::probes
