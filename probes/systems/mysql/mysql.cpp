@@ -22,6 +22,7 @@
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
+#include "probes/systems/mysql/mysql_requirements.hpp"
 #include "probes/systems/mysql/mysql_service.hpp"
 #include "probes/systems/mysql/mysql_write_check.hpp"
 #include "probes/wire/foreign_time.hpp"
@@ -34,7 +35,8 @@ constexpr std::string_view kMysqlVariables =
     "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version','server_uuid','server_id','hostname','port',"
     "'datadir','log_bin','read_only','innodb_read_only','gtid_mode','aurora_server_id','wsrep_on','wsrep_"
     "provider',"
-    "'max_connections',"
+    "'max_connections','rpl_semi_sync_master_timeout','rpl_semi_sync_source_timeout',"
+    "'rpl_semi_sync_master_wait_for_slave_count','rpl_semi_sync_source_wait_for_replica_count',"
     "'wsrep_node_name','wsrep_sync_wait','group_replication_group_name','group_replication_single_primary_"
     "mode','rpl_semi_sync_master_enabled','rpl_semi_sync_source_enabled','innodb_flush_log_at_timeout')";
 constexpr std::string_view kMysqlStatus =
@@ -45,10 +47,14 @@ constexpr std::string_view kMysqlStatus =
     "'Com_load','Binlog_cache_use','Binlog_stmt_cache_use','Ongoing_anonymous_transaction_count',"
     "'Rpl_semi_sync_master_status','Rpl_semi_sync_master_wait_sessions','Rpl_semi_sync_master_yes_tx',"
     "'Rpl_semi_sync_source_status','Rpl_semi_sync_source_wait_sessions','Rpl_semi_sync_source_yes_tx',"
+    "'Rpl_semi_sync_master_clients','Rpl_semi_sync_source_clients','Rpl_semi_sync_slave_status',"
+    "'Rpl_semi_sync_replica_status','wsrep_cluster_weight',"
     "'Innodb_lsn_current','Innodb_lsn_flushed','Innodb_redo_log_current_lsn','Innodb_redo_log_flushed_to_"
     "disk_lsn',"
     "'wsrep_flow_control_active','wsrep_local_send_queue','wsrep_last_committed','Connection_errors_max_"
     "connections')";
+// The value has several kilobytes, so it is read only for the requirements.
+constexpr std::string_view kGaleraOptions = "SHOW GLOBAL VARIABLES LIKE 'wsrep_provider_options'";
 constexpr std::string_view kMysqlNow =
     "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) AS micros";
 constexpr std::string_view kMysqlLogStatus = "SHOW BINARY LOG STATUS";
@@ -89,7 +95,7 @@ class MysqlPoll {
         deadline_(deadline),
         answer_{server.name(), {}, {}} {}
 
-  Task<Result<MysqlAnswer>> run() {
+  Task<Result<MysqlAnswer>> run(bool with_requirements) {
     co_await query_values(kMysqlVariables);
     answer_.times = last_.times;
     if (state().values["server_id"].empty())
@@ -100,6 +106,7 @@ class MysqlPoll {
     // In MariaDB, the status waits for the same lock as SHOW REPLICA STATUS. Only Galera depends on it.
     if (state().is_galera() || !skips(kMysqlStatus, GapPart::replication))
       co_await query_values(kMysqlStatus);
+    if (with_requirements && state().is_galera()) co_await query_values(kGaleraOptions);
     co_await query_channels();
     if (state().is_grouped() && !skips(kMysqlGroupMembers, GapPart::membership)) {
       state().group = co_await rows(kMysqlGroupMembers);
@@ -261,7 +268,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
                                          SteadyTime deadline) override {
     member.allow_renewal(connection_check_.has_connected(member.name()));
     MysqlPoll poll(member, !by_position_.empty(), deadline);
-    auto answer = co_await poll.run();
+    auto answer = co_await poll.run(question().risks);
     if (!answer) co_return answer;
     by_position_.erase(member.name());
     if (answer->state.follows_by_position()) by_position_.insert(member.name());
@@ -304,6 +311,13 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
                              std::make_shared<MysqlConnection>(client_of(name).for_logins()));
     };
     co_await connection_check_.run(prepare, into, deadline);
+  }
+
+  void add_risks(std::span<const MysqlAnswer> answers, Facts& into) override {
+    const auto primary = std::ranges::find_if(
+        answers, [this](const auto& answer) { return service_.is_primary(answer.member); });
+    const bool has_manager = options_.failover_time > Nanoseconds{} || !mysql_failover_time(answers);
+    add_mysql_requirements(answers, primary == answers.end() ? nullptr : &*primary, has_manager, into);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <set>
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "probes/common/members/member_metrics.hpp"
@@ -91,6 +92,14 @@ void describe_outsider(const MysqlState& server, ClusterView& view) {
 }
 
 }  // namespace
+
+bool has_two_mysql_groups(const Facts& facts) {
+  std::set<std::string_view> sides;
+  for (const auto& view : facts.views) {
+    if (!view.side.empty()) sides.insert(view.side);
+  }
+  return sides.size() > 1;
+}
 
 MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self) {
   MysqlGroupView out;

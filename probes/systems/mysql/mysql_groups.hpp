@@ -8,6 +8,9 @@ extern const MetricFamily kMysqlGroupSize, kGaleraState, kGaleraPaused, kGaleraQ
 /// Adds the cluster views of Galera and Group Replication members. `members` includes the unreachable ones.
 void add_mysql_groups(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into);
 
+/// Whether two sides of the cluster each have a quorum.
+bool has_two_mysql_groups(const Facts& facts);
+
 /// One member's view of its replication group.
 struct MysqlGroupView {
   std::string state = "OFFLINE";         ///< the member's own

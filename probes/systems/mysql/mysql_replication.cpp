@@ -18,12 +18,6 @@ const MetricFamily kMysqlSemiSync{
 
 namespace {
 
-/// MySQL 8.0.26 added a plugin whose variable names have "source" instead of "master".
-std::string semi_sync_name(const MysqlState& server, std::string_view suffix) {
-  const bool renamed = !server.values["rpl_semi_sync_source_enabled"].empty();
-  return std::string(renamed ? "rpl_semi_sync_source_" : "rpl_semi_sync_master_").append(suffix);
-}
-
 WriterState writer_state_of(const MysqlAnswer& answer) {
   const auto& server = answer.state;
   const auto number = [&server](std::string_view name) { return parse_uint64(server.values[name]); };
@@ -49,9 +43,9 @@ WriterState writer_state_of(const MysqlAnswer& answer) {
   }
   if (!server.gtids && number("binlog_cache_use"))
     out.logged = number("binlog_cache_use").value_or(0) + number("binlog_stmt_cache_use").value_or(0);
-  if (server.is_on(semi_sync_name(server, "enabled"))) {
-    out.unacknowledged = number(semi_sync_name(server, "wait_sessions"));
-    out.acknowledged = number(semi_sync_name(server, "yes_tx"));
+  if (server.is_on(server.semi_sync_name("enabled"))) {
+    out.unacknowledged = number(server.semi_sync_name("wait_sessions"));
+    out.acknowledged = number(server.semi_sync_name("yes_tx"));
   }
   return out;
 }
@@ -69,7 +63,7 @@ void MysqlReplication::add(std::span<const MysqlAnswer> answers, Facts& into) {
     const auto out = Readings(into).of("member", answer.member);
     out.add(kMysqlWritable, state.writable);
     if (state.writable && state.unacknowledged)
-      out.add(kMysqlSemiSync, server.is_on(semi_sync_name(server, "status")));
+      out.add(kMysqlSemiSync, server.is_on(server.semi_sync_name("status")));
   }
 }
 

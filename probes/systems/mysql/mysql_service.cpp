@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "daemon/core/base/text.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/signals/service/agreed_leader.hpp"
+#include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
@@ -40,14 +40,6 @@ LeadershipClaim apparent_mysql_role(const MysqlAnswer& answer, std::span<const M
   });
   claim.follows = source != answers.end() ? source->member : channels->front().address;
   return claim;
-}
-
-bool has_two_mysql_groups(const Facts& facts) {
-  std::set<std::string_view> sides;
-  for (const auto& view : facts.views) {
-    if (!view.side.empty()) sides.insert(view.side);
-  }
-  return sides.size() > 1;
 }
 
 }  // namespace
@@ -115,7 +107,11 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
   const auto before = std::exchange(servers_.at(answer.member)->rejected_connections, rejected);
   // MariaDB does not count the clients that it rejects after their login.
   const auto limit = number("max_connections");
-  if ((before && rejected > before) || (limit && number("threads_connected") >= limit)) {
+  const auto clients = number("threads_connected");
+  if (clients && limit > 0U)
+    into.headroom.push_back(
+        {answer.member, "connections", static_cast<double>(*clients), static_cast<double>(*limit)});
+  if ((before && rejected > before) || (limit && clients >= limit)) {
     into.service.push_back(reported_refusal(answer.member, answer.times, Operation::read, is_primary,
                                             "new connections fail: max_connections is reached"));
   }

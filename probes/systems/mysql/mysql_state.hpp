@@ -37,6 +37,11 @@ struct MysqlState {
     return channels && std::ranges::any_of(
                            *channels, [](const auto& channel) { return channel.log_position.has_value(); });
   }
+  /// MySQL 8.0.26 added a plugin whose variable names have "source" instead of "master".
+  std::string semi_sync_name(std::string_view suffix) const {
+    const bool renamed = !values["rpl_semi_sync_source_enabled"].empty();
+    return std::string(renamed ? "rpl_semi_sync_source_" : "rpl_semi_sync_master_").append(suffix);
+  }
   /// The server's ID in the GTIDs of its transactions.
   std::string origin() const;
   /// Unique among servers, although Galera nodes share a server_id and Aurora nodes a server_uuid.

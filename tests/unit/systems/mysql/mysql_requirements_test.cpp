@@ -1,0 +1,65 @@
+#include "probes/systems/mysql/mysql_requirements.hpp"
+
+#include "tests/support/cpp/stop_answers.hpp"
+#include "tests/unit/systems/mysql/mysql_servers.hpp"
+
+namespace qw::probes {
+namespace {
+
+class MysqlRequirements : public MysqlServers {
+ protected:
+  void add_galera_node(const std::string& name, int weight, int total) {
+    add(name, true)
+        .values.values.insert(
+            {{"wsrep_on", "ON"},
+             {"wsrep_ready", "ON"},
+             {"wsrep_cluster_status", "Primary"},
+             {"wsrep_local_state", "4"},
+             {"wsrep_provider_options", "a = b; pc.weight = " + std::to_string(weight) + "; "}});
+    set(name, "wsrep_cluster_weight", total);
+  }
+  /// The first server is the primary.
+  std::string stop(const HostSet& members) {
+    Facts facts;
+    std::vector<MysqlAnswer> answers;
+    for (const auto& [name, server] : servers_) {
+      answers.push_back({name, {}, server});
+      facts.responded.push_back({name});
+    }
+    add_mysql_groups(answers, answers.size(), facts);
+    add_mysql_requirements(answers, answers.data(), false, facts);
+    return answer_for_stop(facts, members);
+  }
+};
+
+TEST_F(MysqlRequirements, TheTimeoutDecidesWhetherTheLastSemiSynchronousReplicaMayStop) {
+  add("a", true).values.values["rpl_semi_sync_source_enabled"] = "ON";
+  add("b", false, "a:1-9", "a").values.values["rpl_semi_sync_replica_status"] = "ON";
+  add("c", false, "a:1-9", "a");
+  set("a", "rpl_semi_sync_source_timeout", 10'000);
+  EXPECT_THAT(stop({"a"}), testing::StartsWith("no: writes would fail"));
+  EXPECT_THAT(stop({"b"}), testing::MatchesRegex("yes: .*wait 10s.*"));
+  set("a", "rpl_semi_sync_source_timeout", 3'600'000);
+  EXPECT_THAT(stop({"b"}), testing::StartsWith("no: commits would wait 1h"));
+  EXPECT_THAT(stop({"c"}), testing::StartsWith("yes"));
+}
+
+TEST_F(MysqlRequirements, GaleraCountsWeightsAndNeedsASyncedNode) {
+  add_galera_node("a", 2, 4);
+  add_galera_node("b", 1, 4);
+  add_galera_node("c", 1, 4);
+  EXPECT_THAT(stop({"a"}), testing::StartsWith("no: the cluster would lose its quorum"));
+  EXPECT_THAT(stop({"b"}), testing::StartsWith("yes"));
+  set("a", "wsrep_local_state", 2);
+  set("c", "wsrep_local_state", 2);
+  EXPECT_THAT(stop({"b"}), testing::StartsWith("no: no synced"));
+}
+
+TEST_F(MysqlRequirements, AnArbitratorMayRunOnAnyHost) {
+  add_galera_node("a", 1, 3);
+  add_galera_node("b", 1, 3);
+  EXPECT_THAT(stop({"a"}), testing::StartsWith("unknown"));
+}
+
+}  // namespace
+}  // namespace qw::probes
