@@ -82,7 +82,7 @@ def check_report(report):
     incidents = report.partition("## Incidents")[2].partition("\n## ")[0]
     assert re.search(r"\bpath\b.* node-\d", incidents) and "consul discovery" in incidents, report
     assert "kafka events" in incidents and "instance acts as leader" in at_risk, report
-    assert re.search(r"round-trip time is 5\d\d(\.\d)? ms", report), report
+    assert re.search(r"round-trip time is 5\d\d(\.\d)?ms", report), report
     assert "lock delay" not in report.partition("## Events before")[2].partition("\n## ")[0], report
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
     assert all(name in first for name in ALERTS) and "Stop this instance" in first and "Runbook: " in first, report

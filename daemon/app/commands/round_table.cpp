@@ -12,13 +12,16 @@
 #include "daemon/app/commands/scope_table.hpp"
 #include "daemon/app/commands/text_table.hpp"
 #include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/requirements.hpp"
 #include "daemon/core/model/role_words.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/model/wires.hpp"
@@ -34,7 +37,7 @@ constexpr std::size_t kMaxConsumers = 20;
 constexpr std::size_t kMaxWires = 40;
 
 std::string shown(std::string_view text) {
-  return sanitize(text, kMaxCell) + (text.size() > kMaxCell ? "…" : "");
+  return shorten(text, kMaxCell);
 }
 
 /// The samples of one round by name. The signals are the judges: nothing is computed a second time here.
@@ -102,13 +105,6 @@ std::string exact_time(WallTime at) {
   return print_timestamp(at).substr(0, kToTheSecond) + "Z";
 }
 
-std::string small_time(double value) {
-  const double size = std::abs(value);
-  if (size < 0.001) return fmt::format("{:.0f} us", value * 1e6);
-  if (size < 1) return fmt::format("{:.1f} ms", value * 1e3);
-  return fmt::format("{:.2f} s", value);
-}
-
 std::string count(double value) {
   return fmt::format("{:.0f}", value);
 }
@@ -133,7 +129,7 @@ class Printer {
   std::string print(const std::vector<journal::Condition>& conditions) {
     std::string out =
         fmt::format("{} {}   {}, took {}\n", round_.target.system, shown(round_.target.name),
-                    exact_time(round_.at), small_time(seconds(round_.finished - round_.started)));
+                    exact_time(round_.at), spoken_duration(seconds(round_.finished - round_.started)));
     if (!round_.success) {
       out += fmt::format("  {}\n", paint("PROBE FAILED", Tone::bad, color_));
       out += fmt::format("  {}\n", shorten(round_.reason, 500));
@@ -148,6 +144,9 @@ class Printer {
     out += consumer_table();
     for (const auto& [subject, text] : journal::details_of(round_))
       out += fmt::format("  {}: {}\n", subject, shorten(text, 500));
+    if (!round_.risks) return out;
+    for (const auto& risky : round_.risks->settings)
+      out += fmt::format("  risky setting: {}: {}\n", shown(risky.setting), shorten(risky.text, 500));
     return out;
   }
 
@@ -284,17 +283,20 @@ class Printer {
 
   /// The way to each node, those in trouble first.
   std::string wire_table() {
-    const auto wires = wires_of(round_.samples);
+    auto wires = wires_of(round_.samples);
+    sort_stably(wires,
+                [](const WireRow& wire) { return std::pair(!in_trouble(wire), numeric_order(wire.member)); });
     if (wires.empty()) return "";
     TextTable table({"PEER", "METHOD", "RTT", "JITTER", "LOST", "PROBLEM"});
     for (const auto& wire : wires) {
       if (table.size() == kMaxWires) break;
       const auto words = describe(wire);
-      table.add({shown(wire.member), shown(wire.method), wire_time_cell(wire),
-                 wire.jitter_seconds ? Cell(small_time(*wire.jitter_seconds)) : Cell(kUnknown, Tone::bad),
-                 wire_loss_cell(wire),
-                 words.empty() ? Cell(kNone, Tone::faint)
-                               : Cell(words, in_trouble(wire) ? Tone::bad : Tone::plain)});
+      table.add(
+          {shown(wire.member), shown(wire.method), wire_time_cell(wire),
+           wire.jitter_seconds ? Cell(spoken_duration(*wire.jitter_seconds)) : Cell(kUnknown, Tone::bad),
+           wire_loss_cell(wire),
+           words.empty() ? Cell(kNone, Tone::faint)
+                         : Cell(words, in_trouble(wire) ? Tone::bad : Tone::plain)});
     }
     auto out = table.print(color_);
     if (wires.size() > table.size()) out += fmt::format("  and {} more\n", wires.size() - table.size());
@@ -303,8 +305,8 @@ class Printer {
 
   static Cell wire_time_cell(const WireRow& wire) {
     if (!wire.seconds) return {kUnknown, Tone::bad};
-    return small_time(*wire.seconds) +
-           (wire.error_seconds ? fmt::format(" +- {}", small_time(*wire.error_seconds)) : "");
+    return spoken_duration(*wire.seconds) +
+           (wire.error_seconds ? fmt::format(" +- {}", spoken_duration(*wire.error_seconds)) : "");
   }
 
   /// "0 of 50"; the ratio is of the last minute, which in one round is this round.
@@ -325,10 +327,10 @@ class Printer {
     const auto error = consumer.error_seconds.value_or(0);
     const bool at_least = std::isinf(error);
     if (!consumer.seconds) return {kUnknown, at_least ? Tone::plain : Tone::bad};
-    if (*consumer.seconds == 0) return "0 s";
+    if (*consumer.seconds == 0) return "0s";
     if (at_least) note(">= behind: a lower bound, because the age of the oldest message is unknown");
-    return fmt::format("{}{}{}", at_least ? ">= " : "", small_time(*consumer.seconds),
-                       at_least || error < 0.01 ? "" : fmt::format(" +- {}", small_time(error)));
+    return fmt::format("{}{}{}", at_least ? ">= " : "", spoken_duration(*consumer.seconds),
+                       at_least || error < 0.01 ? "" : fmt::format(" +- {}", spoken_duration(error)));
   }
 
   std::vector<Cell> row(const std::string& name, const Member& member) {
@@ -389,7 +391,7 @@ class Printer {
           judged_.find(metric::kReplicationLagIsLowerBound, "member", name).value_or(0) == 1;
       if (at_least)
         note(">= behind: the lag began before this probe; the daemon measures it from its history");
-      out += fmt::format(", {}{}", at_least ? ">= " : "", *lag == 0 ? "0 s" : small_time(*lag));
+      out += fmt::format(", {}{}", at_least ? ">= " : "", spoken_duration(*lag));
     }
     if (!out.empty()) return out;
     if (!member.position) return missing(member);
@@ -413,10 +415,10 @@ class Printer {
 
   Cell sample_cell(std::string_view family, const std::string& name, const Member& member) {
     const auto value = judged_.find(family, "member", name);
-    return value ? Cell(small_time(*value)) : missing(member);
+    return value ? Cell(spoken_duration(*value)) : missing(member);
   }
 
-  /// "+250.0 ms +- 12 us by ntp, in sync".
+  /// "+250.0ms +- 12us by ntp, in sync".
   Cell clock_cell(const std::string& name, const Member& member) {
     const auto offset = judged_.find(metric::kClockOffsetSeconds, "member", name);
     const auto bound = judged_.find(metric::kClockBoundSeconds, "member", name);
@@ -442,7 +444,7 @@ class Printer {
   }
 
   static std::string interval_text(double offset, double bound) {
-    return fmt::format("{}{} +- {}", offset < 0 ? "" : "+", small_time(offset), small_time(bound));
+    return fmt::format("{}{} +- {}", offset < 0 ? "-" : "+", spoken_duration(offset), spoken_duration(bound));
   }
 
   std::string narrowest_source(const std::string& name) const {

@@ -6,6 +6,7 @@
 #include <map>
 #include <string_view>
 
+#include "daemon/core/base/byte_size.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -70,10 +71,11 @@ std::string split_brain(const LeadershipRow& row) {
   if (is_set(row.unfenced) && has_no_leader_role(row)) return "separate partitions are accepting writes";
   const auto how_many = row.leaders.value_or(0) > 2 ? fmt::format("{:.0f}", *row.leaders) : "two";
   if (is_set(row.unfenced)) {
-    return fmt::format(
-        "{} leaders at once, {} accepting writes{}", how_many, how_many == "two" ? "both" : "all",
-        row.diverged_bytes.value_or(0) > 0 ? fmt::format(": {:.0f} bytes have diverged", *row.diverged_bytes)
-                                           : "");
+    return fmt::format("{} leaders at once, {} accepting writes{}", how_many,
+                       how_many == "two" ? "both" : "all",
+                       row.diverged_bytes.value_or(0) > 0
+                           ? fmt::format(": {} have diverged", print_bytes(*row.diverged_bytes))
+                           : "");
   }
   if (is_set(row.fenced)) {
     return fmt::format(

@@ -29,7 +29,7 @@ struct ClocksRow {
 
 /// Nothing where no clock of the target is read.
 std::optional<ClocksRow> clocks_of(std::span<const Sample> samples);
-/// "ahead by 250 ms ± 300 us, which exceeds the threshold of 100 ms". Empty: nothing
+/// "ahead by 250ms ± 300us, which exceeds the threshold of 100ms". Empty: nothing
 /// is wrong.
 std::string describe(const ClockRow& row, const ClocksRow& all);
 

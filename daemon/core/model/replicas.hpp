@@ -22,7 +22,7 @@ std::string name_in_scope(std::string_view member, std::string_view scope);
 
 /// All of them; a link that is down first, then the longest lag first, then by name.
 std::vector<ReplicaRow> replicas_of(std::span<const Sample> samples);
-/// "the replication link is down; 12.4 s behind (1048576 bytes)". Empty: nothing is wrong: it is linked and
+/// "the replication link is down; 12.4s behind (1048576 bytes)". Empty: nothing is wrong: it is linked and
 /// less than a second behind.
 std::string describe(const ReplicaRow& row);
 

@@ -4,6 +4,8 @@
 #include <span>
 #include <tuple>
 
+#include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/web/pages/clock_strip.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -34,6 +36,8 @@ std::vector<Clocks> find_clocks(const View& view) {
   for (const auto& round : view.snapshot->rounds) {
     auto row = clocks_of(round->samples);
     if (!row) continue;
+    sort_stably(row->members,
+                [](const ClockRow& clock) { return std::pair(clock.proof, numeric_order(clock.member)); });
     const auto wrong = std::ranges::count_if(row->members, is_wrong);
     out.push_back({round.get(), std::move(*row), static_cast<std::size_t>(wrong)});
   }

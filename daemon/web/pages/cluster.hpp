@@ -58,7 +58,7 @@ struct Cluster {
 };
 Cluster cluster_of(const Round& round);
 
-/// "no lag", "12 s behind (3.1kB)" or "lag unknown".
+/// "no lag", "12s behind (3.1kB)" or "lag unknown".
 std::string describe_replica_lag(const ReplicaRow& replica);
 
 }  // namespace qw::status

@@ -1,8 +1,10 @@
 #include "daemon/web/pages/heat.hpp"
 
-#include <fmt/format.h>
+#include <cmath>
 
 #include <utility>
+
+#include "daemon/core/base/duration.hpp"
 
 namespace qw::status {
 
@@ -27,17 +29,15 @@ std::string_view heat_of_loss(const std::optional<double>& ratio) {
 
 std::string rounded_time(const std::optional<double>& seconds) {
   if (!seconds) return "no reply";
-  if (*seconds < 0.001) return fmt::format("{:.0f} us", *seconds * 1e5 * 10);
-  return *seconds < 0.01 ? fmt::format("{:.1f} ms", *seconds * 1e3)
-                         : fmt::format("{:.0f} ms", *seconds * 1e3);
+  return spoken_duration(*seconds < 0.01 ? *seconds : std::round(*seconds * 1e3) / 1e3);
 }
 
 void write_heat_legend(Html& html) {
   const auto legend = html.in("p", {{"class", "legend soft"}});
   html.text("RTT: ");
   const std::pair<std::string_view, std::string_view> steps[] = {
-      {"heat h0", "< 0.5 ms"}, {"heat h1", "< 2 ms"},   {"heat h2", "< 10 ms"},
-      {"heat h3", "< 50 ms"},  {"heat h4", "< 150 ms"}, {"heat h5", "more"}};
+      {"heat h0", "< 0.5ms"}, {"heat h1", "< 2ms"},   {"heat h2", "< 10ms"},
+      {"heat h3", "< 50ms"},  {"heat h4", "< 150ms"}, {"heat h5", "more"}};
   for (const auto& [name, text] : steps) html.leaf("span", {{"class", name}}, text);
 }
 

@@ -61,7 +61,7 @@ std::string words_of(const Line& line) {
   if (!event.subject.empty()) out += event.subject + ": ";
   const auto entry = journal::timeline_entry(event);
   out += entry.label + (entry.label.empty() || entry.text.empty() ? "" : ": ") + entry.text;
-  if (line.times > 1) out += fmt::format(" ({} times in 5 min)", line.times);
+  if (line.times > 1) out += fmt::format(" ({} times in 5m)", line.times);
   return out;
 }
 

@@ -19,7 +19,7 @@ const Trend* trend_of(const View& view, const SeriesPtr& series);
 
 void write_trend(Html& html, const Trend* trend);
 void write_catch_up(Html& html, const std::optional<double>& seconds);
-/// "40 s", "at least 40 s" or "unknown".
+/// "40s", "at least 40s" or "unknown".
 std::string describe_lag(const std::optional<double>& seconds, bool lower_bound);
 
 }  // namespace qw::status

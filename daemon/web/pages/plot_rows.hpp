@@ -25,7 +25,7 @@ double recency(const History::Slots<Value>& slots, IsBad is_bad) {
   return static_cast<double>(slots.rend() - std::find_if(slots.rbegin(), slots.rend(), is_bad));
 }
 
-/// The length of so many slots: "about 2 min".
+/// The length of so many slots: "about 2m".
 std::string lasted(std::ptrdiff_t slots, const TimeAxis& axis);
 
 /// A row: the name, what `draw` writes, and the summary.

@@ -33,10 +33,10 @@ std::string age(Nanoseconds duration) {
   using std::chrono::minutes;
   const auto whole = floor<std::chrono::seconds>(duration).count();
   if (whole < 10) return "just now";
-  if (duration < minutes(1)) return fmt::format("{} s", whole / 10 * 10);
-  if (duration < hours(1)) return fmt::format("{} min", floor<minutes>(duration).count());
-  if (duration < days(2)) return fmt::format("{} h", floor<hours>(duration).count());
-  return fmt::format("{} d", floor<days>(duration).count());
+  if (duration < minutes(1)) return fmt::format("{}s", whole / 10 * 10);
+  if (duration < hours(1)) return fmt::format("{}m", floor<minutes>(duration).count());
+  if (duration < days(2)) return fmt::format("{}h", floor<hours>(duration).count());
+  return fmt::format("{}d", floor<days>(duration).count());
 }
 
 void write_time(Html& html, WallTime at, WallTime now) {
@@ -95,7 +95,7 @@ std::string duration(const std::optional<double>& seconds) {
 
 std::string percent(const std::optional<double>& ratio) {
   if (!ratio) return "unknown";
-  return *ratio > 0 && *ratio < 0.001 ? "< 0.1 %" : fmt::format("{:.3g} %", *ratio * 100);
+  return *ratio > 0 && *ratio < 0.001 ? "< 0.1%" : fmt::format("{:.3g}%", *ratio * 100);
 }
 
 std::string count(std::size_t number, std::string_view noun) {

@@ -10,7 +10,7 @@
 /// What the sections have in common: how ages, targets and severities are said.
 namespace qw::status {
 
-/// "just now", "40 s", "12 min", "3 h", "5 d": coarse, so that a section does not change with every second.
+/// "just now", "40s", "12m", "3h", "5d": coarse, so that a section does not change with every second.
 std::string age(Nanoseconds duration);
 /// <time>: the time of day, or the date where it was not today, and the age in brackets.
 void write_time(Html& html, WallTime at, WallTime now);
@@ -26,9 +26,9 @@ void write_severity(Html& html, journal::Severity severity);
 
 /// "48213", "0.25"; "unknown" where there is none.
 std::string number(const std::optional<double>& value);
-/// "3.4 ms"; "unknown" where there is none.
+/// "3.4ms"; "unknown" where there is none.
 std::string duration(const std::optional<double>& seconds);
-/// "2.5 %"; "unknown" where there is none.
+/// "2.5%"; "unknown" where there is none.
 std::string percent(const std::optional<double>& ratio);
 /// "1 target", "2 targets".
 std::string count(std::size_t number, std::string_view noun);

@@ -286,7 +286,7 @@ class FailoverPath(Watching):
         )
         daemon.expect_alert("CertificateRefused", f"by the clock of {address}:443")
         daemon.expect_text(
-            r"clock is [23] d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2 d|1 d 23 h) by the local clock"
+            r"clock is [23]d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2d|1d 23h) by the local clock"
         )
         daemon.expect_values("q_certificate_file_newer", 1)
         daemon.expect_alert("CertificateNotLoaded")

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "daemon/app/commands/once.hpp"
 #include "daemon/app/commands/text_table.hpp"
-#include "daemon/history/journal/watch.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/signals/judgement.hpp"
 #include "tests/support/cpp/in_order.hpp"
@@ -74,9 +74,7 @@ class TableTest : public testing::Test {
     round.facts = facts;
     if (round.success) round.samples = samples.take();
     std::vector<std::string> notes;
-    journal::Watch watch;
-    watch.on_round(round);
-    const auto text = print_round(round, watch.conditions(), color, notes);
+    const auto text = print_round(round, conditions_in({round}, {}).front(), color, notes);
     return text + print_notes(notes, color);
   }
 
@@ -101,7 +99,7 @@ TEST_F(TableTest, AHealthyClusterSaysWhoLeadsInWhichEpochAndWhoIsBehind) {
   EXPECT_THAT(text, HasSubstr("leader: a:1, epoch 7, since ?"));
   EXPECT_THAT(text, HasSubstr("18446744073709550900")) << "positions are exact";
   EXPECT_THAT(text, HasSubstr("100B")) << text;
-  EXPECT_THAT(text, HasSubstr("2.0 ms"));
+  EXPECT_THAT(text, HasSubstr("2ms"));
   EXPECT_THAT(text, HasSubstr("up"));
   EXPECT_THAT(text, HasSubstr("? since:")) << "what is unknown has a note";
   EXPECT_THAT(text, Not(HasSubstr("SPLIT BRAIN")));
@@ -143,7 +141,7 @@ TEST_F(TableTest, NodesHaveTheWayToEachAndNoColumnsOfLeaders) {
   const auto text = print();
   EXPECT_THAT(text, Not(HasSubstr("EPOCH")));
   EXPECT_THAT(text, HasSubstr("PEER"));
-  EXPECT_THAT(text, HasSubstr("120 us +- 4 us"));
+  EXPECT_THAT(text, HasSubstr("120us +- 4us"));
   EXPECT_THAT(text, HasSubstr("0 of 50"));
   EXPECT_THAT(text, HasSubstr("1 of 50"));
   EXPECT_THAT(text, HasSubstr("no response"));
@@ -209,7 +207,7 @@ TEST_F(TableTest, WhatTheSystemItselfComplainsOfIsThere) {
   claim("a:1", Claim::leader);
   readings.push_back(
       {.family = &probes::kAlarmActive, .labels = {{"member", "a:1"}, {"alarm", "NOSPACE"}}, .value = 1});
-  EXPECT_THAT(print(), HasSubstr("a:1 NOSPACE: the cluster has raised this alarm"));
+  EXPECT_THAT(print(), HasSubstr("the NOSPACE alarm is active on a:1"));
 }
 
 TEST_F(TableTest, WhatAPersonShouldPutRightIsThereWithItsCure) {
@@ -293,10 +291,10 @@ TEST_F(TableTest, AClockHasItsBoundItsSourceAndItsState) {
   shows("c:1", milliseconds(9000), milliseconds(2));
   shows("d:1", milliseconds(0), milliseconds(1400));
   const auto text = print();
-  EXPECT_THAT(text, HasSubstr("+3.0 ms +- 1.1 ms by ntp, in sync"));
-  EXPECT_THAT(text, HasSubstr("-4.0 ms +- 1.1 ms by ntp, in sync"));
-  EXPECT_THAT(text, HasSubstr("+9.00 s +- 1.1 ms by ntp, SKEWED"));
-  EXPECT_THAT(text, HasSubstr("+- 700.1 ms by ntp, ?"));
+  EXPECT_THAT(text, HasSubstr("+3ms +- 1.1ms by ntp, in sync"));
+  EXPECT_THAT(text, HasSubstr("-4ms +- 1.1ms by ntp, in sync"));
+  EXPECT_THAT(text, HasSubstr("+9s +- 1.1ms by ntp, SKEWED"));
+  EXPECT_THAT(text, HasSubstr("+- 700.1ms by ntp, ?"));
   EXPECT_THAT(text, HasSubstr("c:1: clock disagrees with the majority of members"));
   EXPECT_THAT(text, Not(HasSubstr("host's clock disagrees")));
 }
@@ -309,7 +307,7 @@ TEST_F(TableTest, AClaimAboutAClockIsShownAsOne) {
   told.offset = -milliseconds(250);
   told.bound = std::chrono::microseconds(2);
   facts.clock_states.push_back(told);
-  EXPECT_THAT(print(), HasSubstr("-250.0 ms +- 2 us from true time (self-reported)"));
+  EXPECT_THAT(print(), HasSubstr("-250ms +- 2us from true time (self-reported)"));
 }
 
 }  // namespace

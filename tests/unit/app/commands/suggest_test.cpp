@@ -76,8 +76,8 @@ TEST(Suggest, SilencesRecurringLagAndKeepsTheIncident) {
   const auto text = suggestions_for(recording, "    consumers: [{match: 's.*', labels: {team: mail}}]\n");
   EXPECT_THAT(text, HasSubstr("too short to judge"));
   EXPECT_THAT(text, HasSubstr("    # Replicas: 6 lag alerts before, 1 after.\n    #   still alerts: "));
-  EXPECT_THAT(
-      text, HasSubstr("for 40 min, with a lag of up to 8 min 20 s\n    thresholds: {replication_lag: 2m}\n"));
+  EXPECT_THAT(text,
+              HasSubstr("for 40m, with a lag of up to 8m 20s\n    thresholds: {replication_lag: 2m}\n"));
   EXPECT_THAT(text, HasSubstr("# send on mail.out: 4 lag alerts before, 0 after.\n"));
   EXPECT_THAT(text, HasSubstr(R"(- {match: "send", topic: "mail\\.out", thresholds: {consumer_lag: 20m}, )"
                               R"(labels: {team: "mail"}})"));

@@ -119,20 +119,10 @@ TEST(SpokenDuration, IsShortAndRounded) {
     std::string_view text;
   };
   const Case cases[] = {
-      {0, "0 us"},
-      {0.00012, "120 us"},
-      {0.0009996, "1 ms"},
-      {0.0034, "3.4 ms"},
-      {-0.25, "250 ms"},
-      {0.99996, "1 s"},
-      {12.43, "12.4 s"},
-      {59.96, "1 min"},
-      {192, "3 min 12 s"},
-      {3599.7, "1 h"},
-      {5 * 3600 + 200, "5 h 3 min"},
-      {86'399, "1 d"},
-      {187'300, "2 d 4 h"},
-      {8'640'000, "100 d"},
+      {0, "0s"},          {0.00012, "120us"},  {0.0009996, "1ms"},        {0.0034, "3.4ms"},
+      {-0.25, "250ms"},   {0.99996, "1s"},     {12.43, "12.4s"},          {59.96, "1m"},
+      {192, "3m 12s"},    {3599.7, "1h"},      {5 * 3600 + 200, "5h 3m"}, {86'399, "1d"},
+      {187'300, "2d 4h"}, {8'640'000, "100d"},
   };
   for (const auto& c : cases) EXPECT_EQ(spoken_duration(c.seconds), c.text) << c.seconds;
   EXPECT_EQ(spoken_duration(std::numeric_limits<double>::quiet_NaN()), "an unknown time");

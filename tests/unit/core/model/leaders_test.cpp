@@ -19,7 +19,7 @@ TEST(Leaders, SayWhatIsWrongInWords) {
   headless.leaders = 0;
   headless.absent_seconds = 12.4;
   headless.failures_tolerated = -1;
-  EXPECT_EQ(describe(headless), "no leader for 12.4 s; quorum is lost: 1 more of the 3 voters needed");
+  EXPECT_EQ(describe(headless), "no leader for 12.4s; quorum is lost: 1 more of the 3 voters needed");
 
   auto upgraded = row;
   upgraded.left_behind = 1;
@@ -37,13 +37,13 @@ TEST(Leaders, SayWhatIsWrongInWords) {
   split.diverged_bytes = 48213;
   split.views = 2;
   EXPECT_EQ(describe(split),
-            "two leaders at once, both accepting writes: 48213 bytes have diverged; members report 2 "
+            "two leaders at once, both accepting writes: 48.21kB have diverged; members report 2 "
             "different leaders");
   split.leaders = 3;
   split.identity = 1;
   split.views = 1;
   EXPECT_EQ(describe(split),
-            "3 leaders at once, all accepting writes: 48213 bytes have diverged; members belong to different "
+            "3 leaders at once, all accepting writes: 48.21kB have diverged; members belong to different "
             "clusters");
 }
 

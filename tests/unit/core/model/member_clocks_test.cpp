@@ -13,10 +13,10 @@ TEST(MemberClocks, SayWhatIsWrongInWords) {
   row.offset_seconds = -0.25;
   row.bound_seconds = 0.0003;
   row.proof = ClockProof::proved_skewed;
-  EXPECT_EQ(describe(row, all), "behind by 250 ms ± 300 us, which exceeds the threshold of 100 ms");
+  EXPECT_EQ(describe(row, all), "behind by 250ms ± 300us, which exceeds the threshold of 100ms");
   row.outlier = 1;
   EXPECT_EQ(describe(row, all),
-            "behind by 250 ms ± 300 us, which exceeds the threshold of 100 ms; the clock disagrees with the "
+            "behind by 250ms ± 300us, which exceeds the threshold of 100ms; the clock disagrees with the "
             "majority of the others");
   row.outlier = 0;
   row.offset_seconds = 0.05;
@@ -24,8 +24,8 @@ TEST(MemberClocks, SayWhatIsWrongInWords) {
   row.proof = ClockProof::cannot_prove;
   all.own_outlier = 1;
   EXPECT_EQ(describe(row, all),
-            "ahead by 50 ms ± 500 ms, too imprecise to confirm that it is within the threshold of "
-            "100 ms; however, the local clock is the one that disagrees with the majority");
+            "ahead by 50ms ± 500ms, too imprecise to confirm that it is within the threshold of "
+            "100ms; however, the local clock is the one that disagrees with the majority");
   row.proof = ClockProof::proved_in_sync;
   EXPECT_EQ(describe(row, all), "") << "whatever is wrong with ours, it is not this one's fault";
   row.slewing = 1;

@@ -15,12 +15,12 @@ TEST(Replicas, SayWhatIsWrongInWords) {
   EXPECT_EQ(describe(row), "");
   row.seconds = 12.43;
   row.bytes = 1048576;
-  EXPECT_EQ(describe(row), "12.4 s behind (1.049MB)");
+  EXPECT_EQ(describe(row), "12.4s behind (1.049MB)");
   row.link_up = 0;
   row.lower_bound = 1;
   row.bytes.reset();
   row.entries = 7;
-  EXPECT_EQ(describe(row), "the replication link is down; at least 12.4 s behind (7 entries)");
+  EXPECT_EQ(describe(row), "the replication link is down; at least 12.4s behind (7 entries)");
   row.seconds = 0;
   EXPECT_EQ(describe(row), "the replication link is down");
 }

@@ -63,7 +63,7 @@ class Overviews : public testing::Test {
   }
 
   Rounds rounds{"redis", "sessions"};
-  Watch watch;
+  JudgedWatch watch;
   std::vector<Event> journal;
 };
 
@@ -72,8 +72,8 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
     split_for(second);
     probe(second);
   }
-  EXPECT_THAT(report(0, 320), HasSubstr("* **Duration:** 5 min 15 s so far, **ongoing**\n"));
-  EXPECT_THAT(report(0, 320), HasSubstr("for at least 4 min 35 s, start not observed; 27.5kB were "
+  EXPECT_THAT(report(0, 320), HasSubstr("* **Duration:** 5m 15s so far, **ongoing**\n"));
+  EXPECT_THAT(report(0, 320), HasSubstr("for at least 4m 35s, start not observed; 27.5kB were "
                                         "written only to the old leader (as of 11:11:15) |"));
   split_for(320, 0);
   probe(325);
@@ -83,10 +83,10 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
                          "* **Incident:** redis sessions: split brain (critical, ended before it paged)\n"
                          "* **Cause:** cause not identified\n"
                          "* **Start:** 2026-11-18 11:06:45 UTC\n"
-                         "* **Duration:** 5 min 20 s, until 2026-11-18 11:12:05 UTC\n"
+                         "* **Duration:** 5m 20s, until 2026-11-18 11:12:05 UTC\n"
                          "* **Affected clusters:** redis sessions\n"
                          "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
-                         "the same time and accepted writes, for at least 5 min 20 s, start not observed; "
+                         "the same time and accepted writes, for at least 5m 20s, start not observed; "
                          "32kB were written only to the old leader.\n\n"));
   EXPECT_THAT(report(0, 400), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
   EXPECT_EQ(newest_of(journal, Search()).events.size(), 2U) << "nor does the API";
@@ -100,8 +100,8 @@ TEST_F(Overviews, AnOutageOlderThanTheReportHasItsWorstSeverity) {
   EXPECT_THAT(report(999, 1000), HasSubstr("| critical | **redis sessions**: no known leader for 1"));
   journal.resize(1);
   add(50, Kind::election, Change::happened, Severity::critical, journal[0].target, "no_leader",
-      "no known leader for 50 s");
-  EXPECT_THAT(report(0, 60), HasSubstr("| critical | **redis sessions**: no known leader for 50 s"))
+      "no known leader for 50s");
+  EXPECT_THAT(report(0, 60), HasSubstr("| critical | **redis sessions**: no known leader for 50s"))
       << "as earlier releases stored it";
 }
 
@@ -111,7 +111,7 @@ TEST_F(Overviews, LagThatRecoversKeepsItsPeak) {
     rounds.say("replication_lag_seconds", lag, {{"member", "b:1"}});
     probe(second += 5);
   }
-  EXPECT_THAT(report(0, 60), testing::ContainsRegex("critical . [*]+redis sessions[*]+ b:1: [^|]*12 min"));
+  EXPECT_THAT(report(0, 60), testing::ContainsRegex("critical . [*]+redis sessions[*]+ b:1: [^|]*12m"));
 }
 
 TEST_F(Overviews, AnIsolatedLeaderPutsDataAtRisk) {
@@ -161,7 +161,7 @@ TEST_F(Overviews, StandingWarningsAndOtherIncidentsDoNotMoveTheStart) {
   EXPECT_THAT(text, HasSubstr("| critical | etcd control: quorum lost |"));
   const auto from = text.find("## Events before");
   const auto precursors = text.substr(from, text.find("## Timeline") - from);
-  EXPECT_THAT(precursors, HasSubstr("5 s earlier: **nodes mesh**: packet loss"));
+  EXPECT_THAT(precursors, HasSubstr("5s earlier: **nodes mesh**: packet loss"));
   EXPECT_THAT(precursors, Not(testing::AnyOf(HasSubstr("lock delay"), HasSubstr("old note"))));
 }
 

@@ -56,14 +56,14 @@ Story incident() {
   Story story;
   story.add(-90'000, Kind::daemon, happened, info, {}, "", "started", "the daemon has started");
   story.add(-80'000, Kind::replication, began, warning, kEtcd, "old:1", "lag", "of the day before");
-  story.ends(-79'000, Kind::replication, kEtcd, "old:1", "lag", "it is 0 s behind");
+  story.ends(-79'000, Kind::replication, kEtcd, "old:1", "lag", "it is 0s behind");
   story.add(10, Kind::round_trip, began, warning, kMesh, "10.0.0.1 by stamp", "loss_forward",
-            "packet loss to the peer: 40.0 % of 300 packets lost in the last minute",
+            "packet loss to the peer: 40.0% of 300 packets lost in the last minute",
             {{"quorumwatch_rtt_loss_ratio", "0.4"}});
   story.add(17, Kind::target, began, warning, kEtcd, "10.0.0.1:2379", "member_silent",
             "probe failed: deadline exceeded", {{"reason", "timeout"}});
   story.add(17, Kind::election, began, warning, kEtcd, "", "no_leader",
-            "no known leader for 1.2 s; last leader: 10.0.0.1:2379");
+            "no known leader for 1.2s; last leader: 10.0.0.1:2379");
   story.add(20, Kind::election, happened, warning, kEtcd, "10.0.0.2:2379", "unplanned",
             "became leader after an unplanned election, epoch 8; previous leader: 10.0.0.1:2379",
             {{"quorumwatch_leader_epoch", "8"}});
@@ -77,7 +77,7 @@ Story incident() {
             "delivery to Alertmanager is failing: 1 alert queued");
   story.ends(40, Kind::delivery, {}, "http://am:9093", "takes_none", "Alertmanager accepts alerts again");
   story.add(40, Kind::delivery, happened, info, {}, "http://am:9093", "acknowledged",
-            "Alertmanager acknowledged the alert changes; the last request took 3.0 ms");
+            "Alertmanager acknowledged the alert changes; the last request took 3.0ms");
   story.add(100, Kind::daemon, happened, info, {}, "", "started", "the daemon has started",
             {{"last_alive", print_timestamp(wall(60))}, {"targets", "2"}});
   story.ends(101, Kind::target, kEtcd, "10.0.0.1:2379", "member_silent", "member is responding again");
@@ -203,7 +203,7 @@ TEST(Report, OfALongTroubleTellsWhatIsStillSoAndTheNewestAndHowMuchElse) {
   EXPECT_THAT(part(report, "Timeline"), HasSubstr("48000 earlier events are omitted"));
   const auto alerts = part(report, "Alerts and delivery");
   EXPECT_THAT(alerts, HasSubstr("8000 earlier alerts are omitted"));
-  EXPECT_THAT(alerts, HasSubstr("Down m9999:1 | 2026-11-19 14:53:12 | 3 s | after 1 s by http"));
+  EXPECT_THAT(alerts, HasSubstr("Down m9999:1 | 2026-11-19 14:53:12 | 3s | after 1s by http"));
   const auto unknown = part(report, "Periods without data");
   EXPECT_THAT(unknown, HasSubstr("8001 earlier periods are omitted"));
   EXPECT_THAT(unknown, HasSubstr(" to now: **etcd control-plane** dead:1"));
@@ -266,7 +266,7 @@ TEST(Report, BeginsWithTwoLeadersAndDoesNotBuryThemUnderWhatFlaps) {
   const auto report = report_of(story.events, options(0, 40));
   EXPECT_THAT(part(report, "What to do first"),
               HasSubstr("1. **Split** (critical): Stop one.\n2. **Storm**"));
-  EXPECT_THAT(part(report, "Summary"), HasSubstr("| 10 times in 19 s |"));
+  EXPECT_THAT(part(report, "Summary"), HasSubstr("| 10 times in 19s |"));
   EXPECT_THAT(part(report, "Timeline"), HasSubstr("nobody leads (and 7 more like this until 11:06:58.000)"));
 }
 

@@ -32,7 +32,7 @@ TEST(AlertView, SeparatesFiringSinceFromActiveSince) {
   EXPECT_THAT(pending, testing::HasSubstr("pending since 00:01:00"));
   EXPECT_THAT(pending, testing::Not(testing::HasSubstr("active since")));
   EXPECT_THAT(list_at(120'000),
-              testing::HasSubstr("firing since 00:02:00 (just now)active since 00:01:00 (1 min ago)"));
+              testing::HasSubstr("firing since 00:02:00 (just now)active since 00:01:00 (1m ago)"));
 }
 
 }  // namespace

@@ -68,12 +68,11 @@ TEST_F(ClusterPage, ShowsWhoLeadsAndWhoIsBehindInTheSystemsTerms) {
   add_member("s:2", "a:1", /*may_lead=*/false);
   samples.add(kReplicaLag, 0, {{"member", "b:1"}}).add(kReplicaLag, 40, {{"member", "c:1"}});
   samples.add(kLinkUp, 0, {{"member", "c:1"}});
-  EXPECT_THAT(
-      text("topology"),
-      ContainsRegex("primarya:1replicab:1no lagreplicac:1.* link down40 s behindSentinel, votess:2$"));
+  EXPECT_THAT(text("topology"),
+              ContainsRegex("primarya:1replicab:1no lagreplicac:1.* link down40s behindSentinel, votess:2$"));
   EXPECT_THAT(section("topology"), ContainsRegex("b:1.*<ul><li class=\"broken\">.*c:1"))
       << "it follows a replica";
-  EXPECT_THAT(text("members"), AllOf(HasSubstr("link downreplicab:140 s behind"), Not(HasSubstr("epoch"))));
+  EXPECT_THAT(text("members"), AllOf(HasSubstr("link downreplicab:140s behind"), Not(HasSubstr("epoch"))));
   EXPECT_EQ(section("samples"), "");
 }
 
@@ -195,10 +194,10 @@ TEST_F(ClusterPage, AMeshShowsThePathsThatPeersMeasure) {
   };
   add("n1", Outcome::succeeded, 0.004);
   add("n3", Outcome::lossy, 0.3);
-  EXPECT_THAT(text("mesh"), ContainsRegex("ton1n3n1.* no replyn24.0 ms! 30 % lostRTT"));
+  EXPECT_THAT(text("mesh"), ContainsRegex("ton1n3n1.* no replyn24ms! 30% lostRTT"));
 }
 
-/// 30 nodes in three zones. Each node measures the next two, at 1 ms within a zone and 20 ms between zones.
+/// 30 nodes in three zones. Each node measures the next two, at 1ms within a zone and 20ms between zones.
 class LargeMeshPage : public ClusterPage {
  protected:
   static std::string node(int number) { return fmt::format("n{:02}", number % 30); }
@@ -230,9 +229,8 @@ class LargeMeshPage : public ClusterPage {
 
 TEST_F(LargeMeshPage, IsShownByZoneAndNamesTheWorstPaths) {
   add_zones(30);
-  EXPECT_THAT(text("mesh"),
-              AllOf(HasSubstr("toz0z1z2z01.0 ms20 msz1✕ no reply 1 of 17 paths20 msz220 ms1.0 ms"),
-                    HasSubstr("The worst of 60 pathsn12 to n14: ✕ no replyn08 to n10: 20 ms")));
+  EXPECT_THAT(text("mesh"), AllOf(HasSubstr("toz0z1z2z01ms20msz1✕ no reply 1 of 17 paths20msz220ms1ms"),
+                                  HasSubstr("The worst of 60 pathsn12 to n14: ✕ no replyn08 to n10: 20ms")));
 }
 
 TEST_F(LargeMeshPage, NodesWithoutAZoneShareARow) {

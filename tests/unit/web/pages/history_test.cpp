@@ -61,16 +61,16 @@ TEST_F(StatusHistory, HealthyHostsShareOnePlotOfEachKind) {
       text(),
       AllOf(HasSubstr("12:0512:1012:1512:2012:25now"), HasSubstr("Reachabilityall 3 hostsno probe failed"),
             HasSubstr("Leaderredis sessionsno change seena:1"),
-            HasSubstr("Round-trip timeall 3 hostspeak 2 ms"), HasSubstr("Packet lossall 3 hostsnone")));
+            HasSubstr("Round-trip timeall 3 hostspeak 2ms"), HasSubstr("Packet lossall 3 hostsnone")));
 }
 
 TEST_F(StatusHistory, AnOutageIsPlottedWhereItHappenedAndIsNotPacketLoss) {
   pass(20min, {round_of({})});
   pass(2min, {round_of({.leader = "", .unreachable = "a:1", .lag = 40})});
   pass(8min, {round_of({.leader = "b:1"})});
-  EXPECT_THAT(text(), AllOf(HasSubstr("aall probes failed for about 2 min2 other hostsno probe failed"),
-                            HasSubstr("no leader for about 2 min, 1 changea:1b:1"),
-                            HasSubstr("Packet lossall 3 hostsnone"), HasSubstr("redis sessionspeak 40 s")));
+  EXPECT_THAT(text(), AllOf(HasSubstr("aall probes failed for about 2m2 other hostsno probe failed"),
+                            HasSubstr("no leader for about 2m, 1 changea:1b:1"),
+                            HasSubstr("Packet lossall 3 hostsnone"), HasSubstr("redis sessionspeak 40s")));
   EXPECT_THAT(html_in(view, "part-history"), AllOf(HasSubstr("class=\"down\" d=\"M80 0h8v20H80z\""),
                                                    HasSubstr("d=\"M0 20V19h80V0h8V19h32V20z\"")));
   pass(23min, {round_of({.leader = "b:1"})});
@@ -81,7 +81,7 @@ TEST_F(StatusHistory, ASlotKeepsItsWorstSample) {
   pass(5s, {round_of({.leader = "", .unreachable = "a:1"})});
   pass(10s, {round_of({})});
   EXPECT_THAT(text(),
-              AllOf(HasSubstr("all probes failed for under 1 min"), HasSubstr("no leader for under 1 min")));
+              AllOf(HasSubstr("all probes failed for under 1m"), HasSubstr("no leader for under 1m")));
 }
 
 TEST_F(StatusHistory, TimeWithoutDataIsAGapAndRemovedTargetsAreForgotten) {

@@ -163,9 +163,9 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   const auto html = section(view, "part-wrong");
   const auto text = text_of(html);
   EXPECT_HAS(text, "3 targets are unhealthy (1 critical).");
-  EXPECT_HAS(text, "10.0.0.9:6379: two leaders at once, both take writes since 09:21:34 (12 min ago)");
-  EXPECT_HAS(text, "unknown since 09:30:34 (3 min ago)");
-  EXPECT_HAS(text, "Alert QuorumwatchSplitBrain firing since 09:22:34 (11 min ago)");
+  EXPECT_HAS(text, "10.0.0.9:6379: two leaders at once, both take writes since 09:21:34 (12m ago)");
+  EXPECT_HAS(text, "unknown since 09:30:34 (3m ago)");
+  EXPECT_HAS(text, "Alert QuorumwatchSplitBrain firing since 09:22:34 (11m ago)");
   EXPECT_HAS(text, "quorumwatch itself");
   EXPECT_HAS(text, "The loop stood still. Alert QuorumwatchLoopLag");
   EXPECT_HAS(text, "No further voter may fail");
@@ -239,7 +239,7 @@ TEST(WrongNow, AlertsOfOneNameAreOneLine) {
   const auto text = text_of(section(view, "part-wrong"));
   EXPECT_HAS(
       text,
-      "The clock of m3 was set. Alert QuorumwatchClockStepped firing since 09:32:34 (1 min ago), and 3 more "
+      "The clock of m3 was set. Alert QuorumwatchClockStepped firing since 09:32:34 (1m ago), and 3 more "
       "with this name");
   EXPECT_HAS_NOT(text, "The clock of m0");
 }
@@ -257,14 +257,14 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
   tell(301, Kind::clock, Change::happened, id, "m", "step", "this is old");
   tell(200, Kind::election, Change::happened, id, "a", "planned", "leads now, after a planned election");
   tell(150, Kind::target, Change::ended, id, "b", "member_silent", "it answers again");
-  tell(100, Kind::split_brain, Change::ended, id, "", "fenced", "both led for 1 s");
+  tell(100, Kind::split_brain, Change::ended, id, "", "fenced", "both led for 1s");
   for (int i = 0; i < 3; ++i)
     tell(30 - i, Kind::consumer, Change::happened, kafka, "g", "rebalanced", "shared out again");
   view.events = events;
   auto text = text_of(section(view, "part-wrong"));
   EXPECT_HAS(text, "All targets are healthy.");
-  EXPECT_HAS(text, "Last 5 minuteskafka streams g: shared out again (3 times in 5 min) 09:33:06 (20 s ago)");
-  EXPECT_HAS(text, "ended (fenced split brain): both led for 1 s");
+  EXPECT_HAS(text, "Last 5 minuteskafka streams g: shared out again (3 times in 5m) 09:33:06 (20s ago)");
+  EXPECT_HAS(text, "ended (fenced split brain): both led for 1s");
   EXPECT_HAS(text, "a: leads now, after a planned election");
   EXPECT_TRUE(appear_in_order(text, "shared out", "both led"));
   EXPECT_HAS_NOT(text, "this is old");
@@ -293,7 +293,7 @@ TEST(WhoLeads, SaysWhoInWhichEpochSinceWhenAndHow) {
   const auto text = text_of(section(view, "part-leaders"));
   EXPECT_HAS(text, "etcd control-plane10.0.0.1:237917");
   EXPECT_HAS(text, "one leader");
-  EXPECT_HAS(text, "08:03:34 (1 h ago)unplanned: 10.0.0.1:2379 took over from 10.0.0.3:2379");
+  EXPECT_HAS(text, "08:03:34 (1h ago)unplanned: 10.0.0.1:2379 took over from 10.0.0.3:2379");
   EXPECT_HAS(text, "2 unplanned");
   EXPECT_HAS(text_of(section(view_of({etcd()}), "part-leaders")), "none observed");
   EXPECT_HAS_NOT(section(view_of({Maker("host", "a").make()}), "part-leaders"), "<section");
@@ -308,7 +308,7 @@ TEST(WhoLeads, ProvenOverlapsStandThereAndTroubleStandsFirst) {
   for (const std::string_view member : {"a", "b"}) redis.samples.add(kClaim, 1, {{"member", member}});
   const auto text = text_of(section(view_of({etcd(), redis.make()}), "part-leaders"));
   EXPECT_HAS(text, "two leaders at once, both accepting writes");
-  EXPECT_HAS(text, "two leaders overlapped for at least 4.2 s and at most 6 s");
+  EXPECT_HAS(text, "two leaders overlapped for at least 4.2s and at most 6s");
   EXPECT_HAS(text, "a, b");
   EXPECT_TRUE(appear_in_order(text, "redis", "etcd"));
 }
@@ -345,10 +345,10 @@ TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
              "1 replica is lagging: redis sessions slow: its replay was paused by somebody.");
   view.conditions[0].severity = Severity::warning;
   EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "1 replica is lagging") << "it is told as a trouble";
-  EXPECT_HAS(text, "30 s behind");
-  EXPECT_HAS(text, "about 1 min");
+  EXPECT_HAS(text, "30s behind");
+  EXPECT_HAS(text, "about 1m");
   EXPECT_HAS(html, "<svg class=\"spark\"");
-  EXPECT_HAS(html, "aria-label=\"lag over the last 1 min: now 30 s, peak 1 min\"");
+  EXPECT_HAS(html, "aria-label=\"lag over the last 1 min: now 30s, peak 1m\"");
   EXPECT_HAS_NOT(text, "fine");
 }
 
@@ -365,7 +365,7 @@ TEST(Behind, AConsumerPastItsThresholdIsNotKeepingUp) {
   }
   const auto text = text_of(section(view_of({kafka.make()}), "part-consumers"));
   EXPECT_HAS(text, "billing on t");
-  EXPECT_HAS(text, "lag exceeds the threshold of 10 min");
+  EXPECT_HAS(text, "lag exceeds the threshold of 10m");
   EXPECT_HAS_NOT(text, "nightly");
 }
 
@@ -377,7 +377,7 @@ TEST(Behind, LabelsALowerBoundOfTheLag) {
   redis.samples.add(kLagError, std::numeric_limits<double>::infinity(),
                     {{"topic", "jobs"}, {"method", "at_least"}});
   redis.samples.add(kConsumerStatus, 1, {{"topic", "jobs"}, {"status", "slow"}});
-  EXPECT_HAS(text_of(section(view_of({redis.make()}), "part-consumers")), "at least 1 min 1 s");
+  EXPECT_HAS(text_of(section(view_of({redis.make()}), "part-consumers")), "at least 1m 1s");
 }
 
 TEST(Behind, SaysWhyAConsumerIsBehind) {
@@ -389,8 +389,8 @@ TEST(Behind, SaysWhyAConsumerIsBehind) {
   const auto text = text_of(section(view_of({kafka.make()}), "part-consumers"));
   EXPECT_HAS(text, "orders on paid");
   EXPECT_HAS(text, "slow: messages are produced faster than they are consumed");
-  EXPECT_HAS(text, "about 10 min");
-  EXPECT_HAS(text, "1 min 1 s");
+  EXPECT_HAS(text, "about 10m");
+  EXPECT_HAS(text, "1m 1s");
 }
 
 TEST(RoundTrips, SayInWordsWhatTheColoursShow) {
@@ -404,7 +404,7 @@ TEST(RoundTrips, SayInWordsWhatTheColoursShow) {
   nodes.samples.add(kConfirmed, 1, {of, by, {"direction", "forward"}});
   const auto html = section(view_of({nodes.make()}), "part-round-trips");
   EXPECT_HAS(text_of(html), "n1mesh, via stamp120 us2 %2 %0 %packet loss on the forward path");
-  EXPECT_HAS(html, "<td data-n=\"RTT\" class=\"number heat h0\">120 us</td>");
+  EXPECT_HAS(html, "<td data-n=\"RTT\" class=\"number heat h0\">120us</td>");
 }
 
 TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
@@ -418,10 +418,10 @@ TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
   }
   const auto html = section(view_of({clocks.make()}), "part-clocks");
   const auto text = text_of(html);
-  EXPECT_HAS(text, "bad confirmed skew: behind by 250 ms \xC2\xB1 2 ms");
-  EXPECT_HAS(text, "good in sync: ahead by 1 ms \xC2\xB1 2 ms");
-  EXPECT_HAS(text, "tolerance 100 ms");
-  EXPECT_HAS(text, "\xE2\x9C\x95 bad: -250 msgood: +1 ms");
+  EXPECT_HAS(text, "bad confirmed skew: behind by 250ms \xC2\xB1 2ms");
+  EXPECT_HAS(text, "good in sync: ahead by 1ms \xC2\xB1 2ms");
+  EXPECT_HAS(text, "tolerance 100ms");
+  EXPECT_HAS(text, "\xE2\x9C\x95 bad: -250msgood: +1ms");
   EXPECT_EQ(std::ranges::count(read_markup(html).tags, "circle"), 2);
 }
 
@@ -446,7 +446,7 @@ TEST(AlertList, LinksTheRunbookAndNothingElse) {
   const auto html = section(view, "part-alerts");
   const auto text = text_of(html);
   EXPECT_HAS(text, "1 firing, 1 pending, 2 of them unknown.");
-  EXPECT_HAS(text, "firing since 09:32:34 (1 min ago)unknown since 09:33:04 (30 s ago)");
+  EXPECT_HAS(text, "firing since 09:32:34 (1m ago)unknown since 09:33:04 (30s ago)");
   EXPECT_HAS(text, "It happened.value 2, member m1");
   EXPECT_HAS(html, "href=\"https://example.org/some\"");
   EXPECT_HAS_NOT(html, "href=\"javascript");
@@ -494,9 +494,9 @@ TEST(Timeline, ShowsOneLinePerAlertTransition) {
   add(1, Change::ended, "firing", "resolved: No reply.");
   view.events = events;
   EXPECT_HAS(text_of(section(view, "part-timeline")),
-             "Timeline09:32:34 (1 min ago) resolved: Down: No reply."
-             "09:31:34 (2 min ago) firing: Down: No reply."
-             "09:30:34 (3 min ago) pending: Down: No reply.Full journal");
+             "Timeline09:32:34 (1m ago) resolved: Down: No reply."
+             "09:31:34 (2m ago) firing: Down: No reply."
+             "09:30:34 (3m ago) pending: Down: No reply.Full journal");
 }
 
 TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {

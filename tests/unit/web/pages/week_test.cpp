@@ -54,9 +54,8 @@ TEST_F(StatusWeek, AnOutageOfLastWeekSurvivesARestart) {
   pass(10min, half_hour(History::Reach::none, "a:1", 64));
   pass(72h, "b:1");
   EXPECT_EQ(week.targets.at(id).runs.size(), 3U);
-  EXPECT_THAT(read_markup(shown("7d")).text,
-              AllOf(HasSubstr("Availabilityfailing for at most"), HasSubstr("Primary1 change"),
-                    HasSubstr("Lagpeak 1 min 4 s")));
+  EXPECT_THAT(read_markup(shown("7d")).text, AllOf(HasSubstr("Availabilityfailing for at most"),
+                                                   HasSubstr("Primary1 change"), HasSubstr("Lagpeak 1m 4s")));
   EXPECT_THAT(shown("7d"), testing::ContainsRegex("data-runs=\"5[0-9]:\\|1[0-9]:a:1\\|5[0-9]:b:1\""));
   for (const auto* range : {"30m", "6h", "24h"})
     EXPECT_THAT(read_markup(shown(range)).text, AllOf(HasSubstr("no failure seen"), HasSubstr("b:1")))

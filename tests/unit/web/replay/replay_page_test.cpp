@@ -37,8 +37,8 @@ TEST(ReplayPage, ShowsHowOftenAndHowLongAndWhatWasRaised) {
       "Lag", "/replay/Lag",
       week({fired("Lag member=x", 5h, 10min), fired("Lag member=y", 3h, 20min), fired("Unlike", 3h, 1h)},
            {fired("Lag member=x", 5h, 10min), fired("Lag member=z", 9h, 2min)}));
-  EXPECT_THAT(page, HasSubstr("would have fired 2 times, for 30 min"));
-  EXPECT_THAT(page, HasSubstr("The alert actually fired 2 times, for 12 min"));
+  EXPECT_THAT(page, HasSubstr("would have fired 2 times, for 30m"));
+  EXPECT_THAT(page, HasSubstr("The alert actually fired 2 times, for 12m"));
   EXPECT_THAT(page, HasSubstr("Fired, but would not fire with the current rules"));
   EXPECT_THAT(page, HasSubstr("a&lt;b"));
   EXPECT_THAT(page, Not(HasSubstr("Unlike")));

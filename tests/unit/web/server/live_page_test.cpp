@@ -100,7 +100,7 @@ TEST_F(LivePageTest, TheHistoryIsSampledForSmallAndLargeStores) {
     for (int i = 0; i < replicas; ++i) round.add(kLag, replicas, {{"member", std::to_string(i)}});
     store_.publish(round.build());
     wait(truly(live_.sample()));
-    EXPECT_TRUE(wait(live_.page(false))->contains(replicas == 7 ? "peak 7 s" : "peak 50 min")) << replicas;
+    EXPECT_TRUE(wait(live_.page(false))->contains(replicas == 7 ? "peak 7s" : "peak 50m")) << replicas;
   }
 }
 
