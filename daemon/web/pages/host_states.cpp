@@ -31,6 +31,11 @@ CellsByMember add_members(const Round& round, HostMap& hosts) {
   std::map<std::string_view, ProbeFailure> failures;
   for (const auto& failed : round.facts->unanswered) failures[failed.member] = failure_of(failed.error);
 
+  for (const auto& shared : round.facts->observations) {
+    if (shared.system == "host" && shared.step == Step::write && shared.failed() && !shared.host.empty())
+      worsen(hosts[shared.host].state, Severity::warning, "disk fault");
+  }
+
   CellsByMember out;
   for (const auto& [series, value] : round.samples) {
     if (series->family->name != metric::kMemberUp) continue;
@@ -85,9 +90,11 @@ std::pair<std::string_view, std::string_view> words_for(causes::Kind kind) {
 }
 
 void add_cause(const causes::Cause& cause, Severity severity, std::string_view name, HostMap& hosts) {
+  const auto [of_host, of_members] = words_for(cause.kind);
+  // In a large mesh, only other daemons may probe the host.
+  if (!name.empty() && !of_host.empty()) hosts.try_emplace(name);
   const auto host = hosts.find(name);
   if (host == hosts.end()) return;
-  const auto [of_host, of_members] = words_for(cause.kind);
   worsen(host->second.state, severity, of_host);
   for (auto& [target, cell] : host->second.cells) {
     const auto* affected = cause.find(target);
@@ -102,8 +109,9 @@ void add_cause(const causes::Cause& cause, Severity severity, std::string_view n
 /// An isolated daemon cannot know whether a host that it does not reach is down.
 void conclude(HostState& host, bool isolated) {
   const HealthState unknown{.health = Health::unknown, .word = "unknown"};
-  const bool all_down = std::ranges::all_of(
-      host.cells, [](const auto& entry) { return entry.second.down == entry.second.members; });
+  const bool all_down = !host.cells.empty() && std::ranges::all_of(host.cells, [](const auto& entry) {
+    return entry.second.down == entry.second.members;
+  });
   const bool unreachable = all_down && std::ranges::none_of(host.cells, [](const auto& entry) {
                              return entry.second.host_responded;
                            });
@@ -131,7 +139,7 @@ std::vector<HostState> host_states(const View& view) {
   for (const auto& cause : view.causes) {
     const auto* incident = journal::incident_of(*view.incidents, cause);
     const auto severity = incident == nullptr ? Severity::warning : incident->current_severity();
-    for (const auto& host : {cause.host, cause.peer}) add_cause(cause, severity, host, hosts);
+    for (const auto* host : {&cause.host, &cause.peer}) add_cause(cause, severity, *host, hosts);
     for (const auto& host : cause.hosts) add_cause(cause, severity, host, hosts);
   }
   const bool isolated = std::ranges::any_of(view.causes, [](const causes::Cause& cause) {
