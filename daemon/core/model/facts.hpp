@@ -374,6 +374,8 @@ struct Traits {
   /// Replicated queues without facts in this round, because the probe reports only those that are worst off.
   std::uint32_t omitted_scopes = 0;
   bool lists_risks = false;  ///< Question::risks was set in this round. Set by Target, not by probes.
+  /// Set by a failover manager (Patroni). A hash that identifies the server that it runs as primary.
+  std::uint32_t managed_primary = 0;
 };
 
 /// All that one look at a target found out.

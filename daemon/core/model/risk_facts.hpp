@@ -24,13 +24,13 @@ struct RequiredMember {
   std::string member;
   Readiness readiness = Readiness::derived;
   unsigned weight = 1;
-  bool operator==(const RequiredMember&) const = default;
+  auto operator<=>(const RequiredMember&) const = default;
 };
 
 /// The result of a Requirement that is not met.
 enum class IfUnmet : std::uint8_t {
   harm,     ///< an outage, or a loss of data beyond what a failover announces
-  unknown,  ///< the result cannot be predicted; `consequence` says why, and `remedy` may name a grant
+  unknown,  ///< the result cannot be predicted; `consequence` says why, and a `remedy` marks it as permanent
   notice,   ///< the stop is allowed, and `consequence` is shown: a pause, or less durable writes
 };
 
@@ -55,7 +55,7 @@ struct Requirement {
   unsigned more_scopes = 0;  ///< how many other scopes have the same requirement
   /// When the request for its data was sent, if that was before this round, as for a cached listing.
   std::optional<SteadyTime> as_of = std::nullopt;
-  bool operator==(const Requirement&) const = default;
+  auto operator<=>(const Requirement&) const = default;
 };
 
 /// A setting that can lose or corrupt data. It is listed, and raises no alert.

@@ -11,6 +11,8 @@
 
 namespace qw {
 
+struct Risks;  // requirements.hpp
+
 /// A target by name: "etcd" and "control-plane". Unique in a configuration.
 struct TargetId {
   std::string system;
@@ -49,6 +51,7 @@ struct Round {
   bool derived = false;
   PageLayoutPtr layout = nullptr;  ///< of exactly these samples; null: whoever needs one makes it
   TuningPtr tuning = nullptr;      ///< the thresholds and labels that applied to this round
+  std::shared_ptr<const Risks> risks = nullptr;  ///< from the latest round that listed them
 };
 using RoundPtr = std::shared_ptr<const Round>;
 

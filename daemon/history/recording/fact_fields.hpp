@@ -206,6 +206,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("listing_deferred", x.listing_deferred);
   io("omitted_scopes", x.omitted_scopes);
   io("lists_risks", x.lists_risks);
+  io("managed_primary", x.managed_primary);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
