@@ -125,8 +125,8 @@ std::vector<const MetricFamily*> round_families() {
 std::span<const MetricFamily* const> target_families() {
   static const auto kFamilies = [] {
     std::vector<const MetricFamily*> all{&kProbeSuccess, &kWarnings, &signals::FaultTexts::kFamily};
-    for (const auto part :
-         {signals::Reachability::families(), signals::Gaps::families(), signals::tuning_families()})
+    for (const auto part : {signals::Reachability::families(), signals::Gaps::families(),
+                            signals::Redundancy::families(), signals::tuning_families()})
       all.insert(all.end(), part.begin(), part.end());
     return all;
   }();
@@ -166,7 +166,8 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
   apply_tuning();
   Round round = new_round();
 
-  auto first = co_await probe_->ask(Question(), started_ + (deadline - started_) / 100 * kFirstLookPercent);
+  const auto question = first_question();
+  auto first = co_await probe_->ask(question, started_ + (deadline - started_) / 100 * kFirstLookPercent);
   const auto delay = has_timeout(first) ? own_delay() : OwnDelay::none;
   if (delay == OwnDelay::recent) co_return std::nullopt;
   if (delay == OwnDelay::lasting) mention_own_delay(first);
@@ -184,6 +185,7 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
   }
 
   round.finished = clock_.steady();
+  if (lists_risks_) round.facts->traits.lists_risks = question.risks;
   round.success = first && !round.facts->responded.empty();
   if (!round.success)
     round.reason = outside_in(id_, first ? why_unreachable(*round.facts) : first.error().message());
@@ -197,6 +199,32 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
   co_return round;
 }
 
+void Target::list_risks(std::function<RoundPtr(const TargetId&)> last_round) {
+  lists_risks_ = true;
+  last_round_ = std::move(last_round);
+}
+
+void Target::request_risks(SteadyTime since) {
+  thread_.check();
+  fresh_since_ = std::max(since, fresh_since_.value_or(since));
+  requested_until_ = clock_.steady() + std::chrono::seconds(1);
+}
+
+Question Target::first_question() {
+  Question out;
+  out.fresh_since = fresh_since_;
+  out.risks = lists_risks_ && (fresh_since_ || exchanged_ || redundancy_.is_due(started_));
+  if (started_ >= requested_until_) fresh_since_.reset();
+  return out;
+}
+
+void Target::find_stores(const Facts& facts) {
+  stores_ = stores_of(facts.requirements, [this](const TargetId& id) {
+    const auto round = last_round_ ? last_round_(id) : nullptr;
+    return round ? round->risks : nullptr;
+  });
+}
+
 /// The labels of Pods are known only after the first poll.
 void Target::prepare_first(Round& round, Facts& facts) {
   pod_hosts_.observe(facts.traits.pods);
@@ -204,6 +232,7 @@ void Target::prepare_first(Round& round, Facts& facts) {
   round.tuning = facts.traits.consumers.tuning = samples_.tuning();
   if (detects_own_host_)
     facts.traits.own_host = find_own_host(facts, own_names(round.started), round.tuning.get());
+  find_stores(facts);
   note_size(facts);
 }
 
@@ -343,6 +372,8 @@ void Target::finish(Round& round) {
   gaps_.report(round.facts->warnings, round.finished, samples_);
   fault_texts_.report(*round.facts, round.success, samples_);
   samples_.add(kWarnings, static_cast<double>(round.facts->warnings.size()));
+  round.risks = redundancy_.observe(round, stores_);
+  redundancy_.report(samples_);
   signals::report_thresholds(samples_);
   round.samples = samples_.take();
   round.layout = samples_.layout();

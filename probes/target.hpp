@@ -16,6 +16,7 @@
 #include "probes/signals/coverage/gaps.hpp"
 #include "probes/signals/coverage/reachability.hpp"
 #include "probes/signals/judgement.hpp"
+#include "probes/signals/redundancy/redundancy.hpp"
 
 namespace qw::probes {
 
@@ -60,6 +61,11 @@ class Target {
   void set_tuning(TuningPtr tuning) { tuning_ = std::move(tuning); }
   /// Sets Traits::own_host from the next probe round on. A replay keeps the recorded value instead.
   void detect_own_host() { detects_own_host_ = true; }
+  /// Sets Traits::lists_risks, which a replay takes from the recording instead. `last_round` finds the stores
+  /// that the cluster depends on, and may be empty.
+  void list_risks(std::function<RoundPtr(const TargetId&)> last_round);
+  /// Makes the next round, and those of the next second, list the risks with data from after `since`.
+  void request_risks(SteadyTime since);
   /// Once the target is large, its signals run there. Null: they run in the caller's thread.
   void set_pool(async::WorkerPool* pool) { pool_ = pool; }
   /// Whether a round has had so many facts or series that it takes more than a millisecond.
@@ -68,6 +74,8 @@ class Target {
   void omit(std::span<const MetricFamily* const> families) { samples_.omit(families); }
 
  private:
+  Question first_question();
+  void find_stores(const Facts& facts);
   void note_size(const Facts& facts);
   /// Runs `work`, which may use the signals and the round, on a worker if the target is large.
   Task<void> judge(std::function<void()> work);
@@ -94,6 +102,12 @@ class Target {
   signals::Reachability reachability_;
   signals::Gaps gaps_;
   signals::FaultTexts fault_texts_;
+  signals::Redundancy redundancy_;
+  bool lists_risks_ = false;
+  std::function<RoundPtr(const TargetId&)> last_round_;
+  RisksByTarget stores_;
+  std::optional<SteadyTime> fresh_since_;
+  SteadyTime requested_until_;
   Samples samples_;
   TuningPtr tuning_;
   PodHosts pod_hosts_;

@@ -6,6 +6,7 @@
 #include "daemon/core/base/node_name.hpp"
 #include "probes/common/connections/name_lookups.hpp"
 #include "probes/common/service/remembered_histories.hpp"
+#include "probes/member_nodes.hpp"
 #include "probes/pod_probe.hpp"
 
 namespace qw {
@@ -38,6 +39,7 @@ Result<std::unique_ptr<probes::Probe>> make_probe(const config::TargetConfig& ta
   const auto& make = std::any_cast<const probes::ProbeMaker&>(target.plan);
   auto probe = target.pods ? probes::make_pod_probe(make, context, target.pods) : make(context);
   if (!probe) return probe;
+  probe = probes::with_member_nodes(std::move(*probe), context);
   return probes::with_name_lookups(probes::with_remembered_histories(std::move(*probe), context), context);
 }
 
@@ -57,6 +59,7 @@ Result<std::unique_ptr<probes::Target>> make_target(const config::TargetConfig& 
   made->set_memory(memory);
   made->set_tuning(target.common.tuning);
   made->detect_own_host();
+  made->list_risks(context.last_round);
   made->set_pool(context.pool);
   return made;
 }

@@ -256,6 +256,11 @@ Task<Result<void>> Scheduler::Runner::attempt(SteadyTime deadline,
   co_return Result<void>();
 }
 
+void Scheduler::request_risks(const TargetId& id, SteadyTime since) {
+  if (const auto found = state_->running.find(id); found != state_->running.end())
+    found->second->target->request_risks(since);
+}
+
 Task<void> Scheduler::stop() {
   auto state = state_;
   state->stopped = true;

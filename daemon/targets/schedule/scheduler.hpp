@@ -72,6 +72,8 @@ class Scheduler {
   /// Replaces the whole schedule in one step: either every entry could be made and the new schedule runs, or
   /// the old one stays and the errors are returned.
   std::vector<Error> replace(std::vector<Entry> entries);
+  /// As Target::request_risks(), if the target is running.
+  void request_risks(const TargetId& id, SteadyTime since);
   /// Ends all rounds and returns when they have ended.
   Task<void> stop();
   std::size_t in_flight() const;
