@@ -14,6 +14,7 @@
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/requirements.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/web/pages/cluster.hpp"
 #include "daemon/web/pages/host_states.hpp"
@@ -42,6 +43,24 @@ std::string list_url(const ListQuery& query, std::string_view team) {
   if (!query.text.empty()) url += "?q=" + percent_encode(query.text);
   if (!team.empty()) url += (query.text.empty() ? "?team=" : "&team=") + percent_encode(team);
   return url;
+}
+
+using HostOutcomes = std::vector<std::pair<const TargetId*, const StopOutcome*>>;
+
+/// Covers the clusters of all teams, because they all stop with the host.
+std::map<std::string_view, HostOutcomes> outcomes_by_host(const View& view) {
+  std::map<std::string_view, HostOutcomes> out;
+  for (const auto& round : view.snapshot->rounds) {
+    if (!round->risks) continue;
+    for (const auto& [host, outcome] : round->risks->by_host)
+      out[host].emplace_back(&round->target, &outcome);
+  }
+  return out;
+}
+
+bool has_foreign_clusters(const View& view) {
+  return std::ranges::any_of(
+      view.placement, [](const auto& entry) { return !entry.second.here && is_cluster(entry.first.system); });
 }
 
 /// Writes the tables of one list page.
@@ -99,7 +118,20 @@ class ListWriter {
     if (hosts.empty()) return false;
     sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
     const auto section = begin_section(*html_, "hosts", "Hosts");
-    write_rows(hosts, {"host", "state", "members of"}, kListRows, write_host_cells);
+    auto outcomes = outcomes_by_host(*view_);
+    write_rows(hosts, {"host", "state", "members of", "can be stopped"}, kListRows,
+               [&](Html& row, const HostState& host) {
+                 write_host_cells(row, host);
+                 auto worst = StopAnswer::yes;
+                 for (const auto& [target, outcome] : outcomes[host.name])
+                   worst = std::max(worst, outcome->answer);
+                 if (has_foreign_clusters(*view_)) worst = std::max(worst, StopAnswer::unknown);
+                 const auto cell = row.in("td", {{"data-n", "can be stopped"}});
+                 row.leaf("a", {{"href", "/hosts?q=" + percent_encode(host.name)}},
+                          kStopAnswerNames.at(std::to_underlying(worst)));
+               });
+    const auto named = std::ranges::find(hosts, std::string_view(query_->text), &HostState::name);
+    if (named != hosts.end()) write_maintenance(named->name, outcomes[named->name]);
     return true;
   }
 
@@ -172,6 +204,29 @@ class ListWriter {
       const auto line = row.in("tr");
       cells(row, item);
     });
+  }
+
+  void write_maintenance(std::string_view host, const HostOutcomes& outcomes) {
+    html_->leaf("h3", fmt::format("Stopping {}", host));
+    write_rows(outcomes, {"target", "can be stopped", "reason"}, kListRows, [](Html& row, const auto& entry) {
+      {
+        const auto cell = row.in("th", {{"scope", "row"}});
+        write_target(row, *entry.first);
+      }
+      row.leaf("td", {{"data-n", "can be stopped"}},
+               kStopAnswerNames.at(std::to_underlying(entry.second->answer)));
+      row.leaf("td", {{"data-n", "reason"}}, entry.second->reason);
+    });
+    if (has_foreign_clusters(*view_)) html_->leaf("p", "Clusters that other daemons probe are not shown.");
+
+    // Servers can report any text as a member's name, and it must not reach a shell.
+    if (!is_valid_host(host)) return;
+    html_->leaf("p", "This page can be out of date. Check with fresh probes, and then silence the host:");
+    const auto block = html_->in("pre");
+    html_->verbatim(
+        fmt::format("quorumwatch ok-to-stop {0} --wait=10m &&\n"
+                    "  amtool silence add --duration=1h --comment=maintenance 'host=\"{0}\"'",
+                    host));
   }
 
   static void write_cluster_cells(Html& html, const Round& round, Severity severity) {
