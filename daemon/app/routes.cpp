@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/app/stop_check.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/web/api/api_causes.hpp"
@@ -62,6 +63,8 @@ Reply is_ready(Responders& by, ServerRequest /*request*/) {
 }
 
 Reply reload(Responders& by, ServerRequest /*request*/) {
+  if (!by.reloads_over_http)
+    co_return net::text_reply(403, "--web.disable-reload is set; send SIGHUP or restart the daemon\n");
   const auto reloaded = co_await by.reloads.request_and_wait();
   if (!reloaded) co_return net::text_reply(500, "reload failed: " + reloaded.error().message() + "\n");
   co_return net::text_reply(200, "reloaded\n");
@@ -127,7 +130,9 @@ constexpr Route kRoutes[] = {
      [](Responders& by, ServerRequest request) {
        return by.site.list_page(status::List::clusters, std::move(request));
      }},
-    {"/hosts", kGet, "All hosts with their members.",
+    {"/hosts", kGet,
+     "All hosts with their members, and whether each can be stopped. If `q` is a host's name, also the "
+     "reasons and the commands for its maintenance.",
      [](Responders& by, ServerRequest request) {
        return by.site.list_page(status::List::hosts, std::move(request));
      }},
@@ -179,6 +184,11 @@ constexpr Route kRoutes[] = {
     {"/api/v1/health", kGet,
      "The verdict, the open incidents and the state of each target as JSON. Parameter: `target`.",
      current_health},
+    {"/api/v1/ok-to-stop", kGet,
+     "Whether the clusters would survive if each `host` stopped: 200 for yes, 409 for no and 503 for "
+     "unknown. Waits up to 90 seconds for fresh probes. `accept` names a permanent risk to ignore. Both can "
+     "be repeated. Daemons query each other with `local=1`, which leaves out the targets of other daemons.",
+     ok_to_stop_reply},
     {"/api/v1/incidents", kGet, "The latest 200 incidents in the journal as JSON, newest first.",
      [](Responders& by, ServerRequest) {
        return exporting::incidents_reply(by.chronicle.journal(), by.pool);
@@ -337,6 +347,9 @@ fault and their `dependents`.
 
 **`/api/v1/health`**: `verdict` (`state` and `summary`), `incidents` (`id`, `severity`, `headline`, `targets`, `start`, `duration_seconds`, `notified`, `paged`, `cause`,
 `first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`). A state is `healthy`, `unknown`, `warning` or `critical`.
+
+**`/api/v1/ok-to-stop`**: `answer` (`yes`, `no` or `unknown`), `hosts` (`host`, `known`, `members`), `clusters` (`system`, `target`, `answer`, `reason`, `permanent`, `accepted`,
+`failover`, `may_lose_data`), `unaffected` (`system`, `target`) and `note`.
 
 **`/api/v1/incidents`**: `data.incidents`, each with `id`, `headline`, `summary`, `severity`, `impact`, `since`, `ended` (`null` while it lasts), `episodes`, `notified`, `paged`,
 `first_step`, `affected` (a list of `system` and `target`), and `cause` (empty if none was identified) with its `cause_summary`, `subject` and `evidence`.

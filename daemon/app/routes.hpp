@@ -17,6 +17,8 @@
 
 namespace qw {
 
+inline constexpr std::size_t kMaxStopChecks = 32;
+
 /// The components that serve HTTP requests.
 struct Responders {
   const Clock& clock;
@@ -32,8 +34,10 @@ struct Responders {
   PeerDaemons& peers;
   StateCopies& state_copies;
   std::function<bool()> ready;
+  bool reloads_over_http = true;
   /// One at a time, because each search reaches all daemons.
   std::shared_ptr<async::Slots> peer_searches = std::make_shared<async::Slots>(1);
+  std::shared_ptr<async::Slots> stop_checks = std::make_shared<async::Slots>(kMaxStopChecks);
 };
 
 struct Route {

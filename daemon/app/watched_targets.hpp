@@ -74,6 +74,8 @@ class WatchedTargets final : public schedule::Observer {
   const placement::Standings& placement() const { return placement_.placement().standings(); }
   const causes::Causes& causes() const { return finder_.causes(); }
   store::SnapshotPtr snapshot() const { return parts_.store.snapshot(); }
+  void request_risks(const TargetId& id, SteadyTime since) { scheduler_.request_risks(id, since); }
+  net::Net& net() { return parts_.net; }
   /// /api/v1/observations
   net::ServerReply observations_reply();
   /// What other daemons ask about the placement.

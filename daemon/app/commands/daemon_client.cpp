@@ -60,13 +60,13 @@ Result<notify::HttpEndpoint> find_daemon(const std::string& address) {
 }
 
 Task<void> fetch_path(net::Net& net, const Clock& clock, const notify::HttpEndpoint& daemon, std::string path,
-                      Result<net::HttpReply>& into) {
+                      Nanoseconds timeout, Result<net::HttpReply>& into) {
   net::HttpClient::Options options;
   options.max_body = kMaxDaemonResponseBytes;
   net::HttpClient client(net, clock, daemon.url.to, daemon.tls, options);
   net::HttpRequest request("GET", daemon.url.path + path);
   request.headers = daemon.headers();
-  const auto deadline = clock.steady() + std::chrono::seconds(10);
+  const auto deadline = clock.steady() + timeout;
   into = co_await client.exchange(std::move(request), deadline);
 }
 
@@ -95,7 +95,8 @@ std::string describe_failed_request(const notify::HttpEndpoint& daemon, const Re
 }  // namespace
 
 std::expected<DaemonResponse, int> query_daemon(const Flags& flags, const std::string& path,
-                                                std::ostream& err) {
+                                                std::ostream& err, Nanoseconds timeout,
+                                                const std::set<unsigned>& statuses) {
   const auto daemon = find_daemon(address_of(flags.listen.front()));
   if (!daemon) {
     err << "quorumwatch: " << daemon.error().message() << '\n';
@@ -110,9 +111,9 @@ std::expected<DaemonResponse, int> query_daemon(const Flags& flags, const std::s
   std::string bug;
   async::TaskGroup tasks(io.get_executor(),
                          [&bug](std::string_view /*task*/, const std::string& what) { bug = what; });
-  tasks.spawn("query", fetch_path(net, clock, *daemon, path, reply));
+  tasks.spawn("query", fetch_path(net, clock, *daemon, path, timeout, reply));
   while (tasks.size() > 0) io.run_one();
-  if (bug.empty() && reply && reply->status == 200)
+  if (bug.empty() && reply && statuses.contains(reply->status))
     return DaemonResponse{.url = daemon->url.print(), .body = std::move(reply->body)};
 
   const auto text = bug.empty() ? describe_failed_request(*daemon, reply) : bug;

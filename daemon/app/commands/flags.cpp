@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/kubernetes_names.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -27,7 +28,7 @@ struct CommandWord {
   bool is_for_maintainers = false;
 };
 
-constexpr std::array<CommandWord, 19> kCommands{{
+constexpr std::array<CommandWord, 20> kCommands{{
     {"run", Command::run, "", "run the daemon and monitor the configured targets",
      "--config.file=quorumwatch.yml --storage.path=state"},
     {"check", Command::check, " [FILE]", "validate the configuration and report all errors",
@@ -35,6 +36,9 @@ constexpr std::array<CommandWord, 19> kCommands{{
     {"status", Command::status, " [TARGET]",
      "print the health and open incidents from the daemon at $QUORUMWATCH_URL (default: this host)",
      "--fail-on=critical"},
+    {"ok-to-stop", Command::ok_to_stop, " HOST...",
+     "ask the daemon whether every cluster would survive if these hosts stopped; this is not a lock",
+     "db-1 --wait=10m"},
     {"once", Command::once, " [TARGET]",
      "probe each target once and print its leader and lag; a .yml file or - may replace TARGET",
      "--config.file=quorumwatch.yml --fail-on=critical"},
@@ -162,6 +166,21 @@ Result<void> set_web_config(Flags& flags, const std::string& value) {
   flags.web_config_file = value;
   return {};
 }
+Result<void> disable_reload(Flags& flags, const std::string& /*value*/) {
+  flags.reloads_over_http = false;
+  return {};
+}
+Result<void> set_peer_service(Flags& flags, const std::string& value) {
+  const auto names = split(value, '.');
+  if (names.size() != 2 || !std::ranges::all_of(names, kubernetes::is_namespace))
+    return bad(fmt::format("expected NAME.NAMESPACE, got '{}'", sanitize(value)));
+  flags.peer_service = value;
+  return {};
+}
+Result<void> set_all_slices(Flags& flags, const std::string& /*value*/) {
+  flags.reads_all_slices = true;
+  return {};
+}
 
 Result<void> set_root(Flags& flags, const std::string& value) {
   if (!value.starts_with('/')) return bad(fmt::format("expected an absolute path, got '{}'", value));
@@ -181,6 +200,13 @@ Result<void> set_since(Flags& flags, const std::string& value) {
 }
 Result<void> set_for(Flags& flags, const std::string& value) {
   return set_duration(flags.record_for, value);
+}
+Result<void> set_wait(Flags& flags, const std::string& value) {
+  return set_duration(flags.wait, value);
+}
+Result<void> add_accepted(Flags& flags, const std::string& value) {
+  flags.accepted.push_back(value);
+  return {};
 }
 Result<void> add_rules(Flags& flags, const std::string& value) {
   flags.rules.push_back(value);
@@ -248,7 +274,7 @@ const std::vector<Flag>& all_flags() {
        "HTTP listen address; repeatable (default: 127.0.0.1:10979)",
        true,
        add_listen,
-       {Command::run, Command::status, Command::explain}},
+       {Command::run, Command::status, Command::ok_to_stop, Command::explain}},
       {"storage.path",
        "DIR",
        "directory for alert state, journal and recording (default: $STATE_DIRECTORY)",
@@ -329,6 +355,24 @@ const std::vector<Flag>& all_flags() {
        false,
        set_web_config,
        {Command::run, Command::check}},
+      {"web.disable-reload",
+       "",
+       "reject POST /-/reload; SIGHUP still reloads",
+       false,
+       disable_reload,
+       {Command::run}},
+      {"peers.kubernetes-service",
+       "NAME",
+       "read the peers from two EndpointSlices of SERVICE.NAMESPACE instead of DNS",
+       false,
+       set_peer_service,
+       {Command::run}},
+      {"peers.all-slices",
+       "",
+       "read all EndpointSlices of that Service; not for a DaemonSet",
+       false,
+       set_all_slices,
+       {Command::run}},
       {"log.level",
        "LEVEL",
        "debug, info, warn or error (default: info)",
@@ -348,14 +392,14 @@ const std::vector<Flag>& all_flags() {
        "text or json (default: text)",
        false,
        set_output,
-       {Command::status, Command::once, Command::report, Command::replay},
+       {Command::status, Command::ok_to_stop, Command::once, Command::report, Command::replay},
        {"text", "json"}},
       {"json",
        "",
        "short for --output=json",
        false,
        set_json,
-       {Command::status, Command::once, Command::report, Command::replay}},
+       {Command::status, Command::ok_to_stop, Command::once, Command::report, Command::replay}},
       {"fail-on",
        "SEVERITY",
        "warning or critical; exit with code 3 if a problem is at least this severe",
@@ -363,6 +407,18 @@ const std::vector<Flag>& all_flags() {
        set_fail_on,
        {Command::status, Command::once},
        {"warning", "critical"}},
+      {"wait",
+       "DURATION",
+       "repeat the check until the answer is yes, for at most this long",
+       false,
+       set_wait,
+       {Command::ok_to_stop}},
+      {"accept",
+       "TARGET",
+       "ignore the permanent risks of TARGET or TARGET/SCOPE; repeatable",
+       true,
+       add_accepted,
+       {Command::ok_to_stop}},
       {"severity",
        "SEVERITY",
        "severity of the test alert: warning or critical (default: warning)",
@@ -467,6 +523,10 @@ class Parser {
     }
     if (*command_ == Command::check_rules || *command_ == Command::test_rules) {
       flags_.files.emplace_back(word);
+      return {};
+    }
+    if (*command_ == Command::ok_to_stop) {
+      flags_.hosts.emplace_back(word);
       return {};
     }
     if (*command_ == Command::record) {
@@ -603,7 +663,7 @@ std::string help_text(std::optional<Command> of) {
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
       "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration,\n"
-      "3 problems found (--fail-on, check-rules --lint)\n";
+      "3 problems found (--fail-on, check-rules --lint); ok-to-stop: 0 yes, 1 unknown, 3 no\n";
   return out;
 }
 

@@ -17,6 +17,7 @@ enum class Command {
   run,
   check,
   status,
+  ok_to_stop,
   once,
   check_rules,
   test_rules,
@@ -44,6 +45,9 @@ struct Flags {
   std::string config_file;            ///< empty: none was given
   std::vector<net::HostPort> listen;  ///< never empty
   std::string web_config_file;
+  bool reloads_over_http = true;
+  std::string peer_service;  ///< NAME.NAMESPACE; empty: peers come from DNS
+  bool reads_all_slices = false;
   log::Options log;
   std::string target;  ///< `once TARGET`: "name" or "system/name"; empty: all. `explain ALERT`: its name;
                        ///< `report TARGET` as once; `replay FILE`
@@ -67,6 +71,8 @@ struct Flags {
   std::string fail_on;                        ///< of once and status: "warning", "critical" or empty
   std::string severity = "warning";           ///< of test-alert
   std::map<std::string, std::string> labels;  ///< of test-alert
+  std::vector<std::string> hosts, accepted;   ///< of ok-to-stop
+  std::optional<Nanoseconds> wait;            ///< of ok-to-stop
 };
 
 /// `args` without the program's name. Errors: ErrorKind::config, with the nearest known word.

@@ -38,14 +38,18 @@ Runtime error. For
 .BR once ,
 the probe of a target failed. For
 .BR "status \-\-fail\-on" ,
-the daemon has no verdict yet.
+the daemon has no verdict yet. For
+.BR ok\-to\-stop ,
+the answer is unknown.
 .TP
 .B 2
 Invalid usage or configuration.
 .TP
 .B 3
 .B \-\-fail\-on
-found a problem, or
+found a problem,
+.B ok\-to\-stop
+answered no, or
 .B check\-rules \-\-lint=fatal
 found a warning.
 .SH SIGNALS
@@ -71,7 +75,7 @@ Defaults to the credentials directory of the systemd service.
 .TP
 .BR QUORUMWATCH_URL ", " QUORUMWATCH_CERT ", " QUORUMWATCH_KEY
 URL of the daemon that
-.BR status " and " explain
+.BR status ", " ok\-to\-stop " and " explain
 query, and the client certificate and key to present. The username and password are read from
 .IR ~/.netrc .
 .TP

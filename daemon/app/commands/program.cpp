@@ -17,6 +17,7 @@
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/installed_paths.hpp"
 #include "daemon/app/commands/manual.hpp"
+#include "daemon/app/commands/ok_to_stop.hpp"
 #include "daemon/app/commands/once.hpp"
 #include "daemon/app/commands/record.hpp"
 #include "daemon/app/commands/reference.hpp"
@@ -105,6 +106,8 @@ int run_program(std::span<const std::string_view> args) {
       return check_command(*flags);
     case Command::status:
       return status_command(*flags, std::cout, std::cerr, wants_color());
+    case Command::ok_to_stop:
+      return ok_to_stop_command(*flags, std::cout, std::cerr);
     case Command::once:
       return once(*flags);
     case Command::check_rules:

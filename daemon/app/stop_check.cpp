@@ -1,0 +1,242 @@
+#include "daemon/app/stop_check.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/app/host_aliases.hpp"
+#include "daemon/app/stop_report.hpp"
+#include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/targets/target_plan.hpp"
+#include "daemon/web/api/query_json.hpp"
+#include "daemon/web/server/form.hpp"
+#include "probes/common/runbook_variables.hpp"
+
+namespace qw {
+namespace {
+
+constexpr Nanoseconds kStopCheckPoll = std::chrono::milliseconds(250);
+constexpr Nanoseconds kStopCheckLookup = std::chrono::seconds(3);
+
+StopOutcome unknown_outcome(std::string reason) {
+  return {.answer = StopAnswer::unknown, .reason = std::move(reason)};
+}
+
+/// One request. The configuration and the placement may change during each await.
+class StopCheck {
+ public:
+  StopCheck(Responders& by, const exporting::Form& form, TuningPtr tuning)
+      : by_(&by),
+        hosts_(form.all("host")),
+        accepted_(form.all("accept")),
+        began_(by.clock.steady()),
+        aliases_(std::move(tuning), probes::own_names(began_)) {}
+
+  /// The report on the targets that this daemon probes.
+  Task<StopReport> check_here() {
+    while (true) {
+      take_snapshot();
+      HostSet names(hosts_.begin(), hosts_.end());
+      for (const auto& [id, risks] : risks_) {
+        if (!risks) continue;
+        for (const auto& [member, host] : risks->hosts) names.insert(host);
+      }
+      co_await aliases_.resolve(std::move(names), by_->targets.net().resolver(),
+                                by_->clock.steady() + kStopCheckLookup);
+      StopReport report;
+      co_await async::run_borrowed(&by_->pool, [&] { report = evaluate(); });
+      if (is_fresh_ || by_->clock.steady() >= began_ + kMaxStopCheckWait) co_return report;
+
+      for (const auto& id : needed_) by_->targets.request_risks(id, began_);
+      const bool awake = co_await async::sleep_until(by_->clock.steady() + kStopCheckPoll);
+      if (!awake) co_return report;
+    }
+  }
+
+  /// The report of another daemon, which is empty after an error.
+  Task<StopReport> check_peer(std::string peer, std::string query) {
+    const auto directory = co_await by_->peers.directory();
+    const auto found = std::ranges::find(directory->peers, peer, &probes::Peer::name);
+    if (found == directory->peers.end()) co_return StopReport();
+    probes::PeerClient client(by_->targets.net(), by_->clock, directory->api, directory->address_of(*found),
+                              kMaxStopReportBytes);
+    const auto path = "/api/v1/ok-to-stop?local=1&" + query;
+    const auto reply = co_await client.get(path, began_ + kMaxStopCheckWait + kStopCheckLookup);
+    co_return reply ? StopReport::parse(reply->body).value_or(StopReport()) : StopReport();
+  }
+
+ private:
+  void take_snapshot() {
+    snapshot_ = by_->targets.snapshot();
+    discovery_ = by_->targets.discovery();
+    risks_.clear();
+    for (const auto& id : by_->targets.asked_here(by_->configuration.config())) {
+      if (is_cluster(id.system)) risks_.emplace(id, nullptr);
+    }
+    for (const auto& round : snapshot_->rounds) {
+      if (risks_.contains(round->target)) risks_[round->target] = round->risks;
+    }
+  }
+
+  /// Returns the requested hosts under all the names that targets use.
+  HostSet identify_hosts(StopReport& report) const {
+    auto known = aliases_.configured();
+    std::map<std::string, std::vector<std::string>> members;
+    for (const auto& round : snapshot_->rounds) {
+      for (const auto& member : members_in(*round->facts))
+        known.emplace(machine_of(round->tuning.get(), member));
+      if (!round->risks) continue;
+      for (const auto& [member, host] : round->risks->hosts) {
+        known.insert(host);
+        members[host].push_back(fmt::format("{} {} {}", round->target.system, round->target.name, member));
+      }
+    }
+
+    HostSet out;
+    for (const auto& name : hosts_) {
+      auto& entry = report.hosts[name];
+      for (const auto& host : aliases_.find(name, known)) {
+        entry.known = true;
+        entry.members.insert(members[host].begin(), members[host].end());
+        out.insert(host);
+      }
+    }
+    return out;
+  }
+
+  std::vector<std::string> accepted_scopes(const TargetId& id) const {
+    std::vector<std::string> out;
+    for (const auto& name : {id.name, id.system + "/" + id.name}) {
+      for (const auto& entry : accepted_) {
+        if (entry == name) out.emplace_back();
+        if (entry.starts_with(name + "/")) out.push_back(entry.substr(name.size() + 1));
+      }
+    }
+    return out;
+  }
+
+  /// Notes that the answer depends on the target, and returns whether its evidence is from after the request.
+  bool require_fresh(const TargetId& id) {
+    needed_.insert(id);
+    const auto& risks = risks_.at(id);
+    const bool is_fresh = risks && risks->as_of >= began_;
+    is_fresh_ = is_fresh_ && is_fresh;
+    return is_fresh;
+  }
+
+  std::optional<StopOutcome> outcome_of(const TargetId& id, const Risks* risks, const HostSet& stopped) {
+    if (risks == nullptr) {
+      require_fresh(id);
+      return unknown_outcome("the target has not been probed yet");
+    }
+    if (const auto name = aliases_.ambiguous_name(); !name.empty())
+      return unknown_outcome(
+          fmt::format("the DNS lookup of {} timed out; list that machine in `hosts`", name));
+    const auto stores = stores_of(risks->requirements, [this](const TargetId& store) {
+      return risks_.contains(store) ? risks_.at(store) : nullptr;
+    });
+    auto outcome = predict_stop(*risks, stopped, stores, accepted_scopes(id));
+    if (!outcome) return std::nullopt;
+
+    bool is_fresh = require_fresh(id);
+    for (const auto& store : stores) is_fresh &= require_fresh(store.first);
+    if (!is_fresh)
+      return unknown_outcome("no probe round or listing has finished since the request" +
+                             (outcome->answer == StopAnswer::yes ? "" : "; earlier: " + outcome->reason));
+    if (outcome->permanent)
+      outcome->reason +=
+          fmt::format(". Waiting will not help; to take the risk, add --accept={}",
+                      probes::shell_quote(outcome->scope.empty() ? id.name : id.name + "/" + outcome->scope));
+    return outcome;
+  }
+
+  StopReport evaluate() {
+    StopReport report;
+    const auto stopped = identify_hosts(report);
+    is_fresh_ = true;
+    for (const auto& [id, risks] : risks_) {
+      if (auto outcome = outcome_of(id, risks.get(), stopped)) {
+        report.clusters.emplace(id, std::move(*outcome));
+      } else {
+        report.unaffected.insert(id);
+      }
+    }
+    for (const auto& standing : discovery_) {
+      const auto& id = standing.id;
+      const bool has_failed = standing.reasons.size() > standing.reasons.count(members::reason::kNoPods);
+      if (!has_failed || !is_cluster(id.system) || report.clusters[id].answer != StopAnswer::yes) continue;
+      report.unaffected.erase(id);
+      report.clusters[id] = unknown_outcome("service discovery fails, so members may have moved or stopped");
+    }
+    return report;
+  }
+
+  Responders* by_;
+  std::vector<std::string> hosts_, accepted_;
+  SteadyTime began_;
+  HostAliases aliases_;
+  store::SnapshotPtr snapshot_;
+  std::vector<members::Standing> discovery_;
+  RisksByTarget risks_;
+  std::set<TargetId> needed_;
+  bool is_fresh_ = false;
+};
+
+/// Takes from `peers` the clusters that `report` does not cover. A cluster that no report covers is unknown.
+void add_other_daemons(const Responders& by, std::span<const StopReport> peers, StopReport& report) {
+  for (const auto& target : by.configuration.config().targets) {
+    const auto id = id_of(target);
+    const auto covers = [&id](const StopReport& other) {
+      return other.clusters.contains(id) || other.unaffected.contains(id);
+    };
+    if (!is_cluster(id.system) || covers(report)) continue;
+    const auto peer = std::ranges::find_if(peers, covers);
+    if (peer == peers.end()) {
+      report.clusters[id] =
+          unknown_outcome("the daemon that probes this target did not respond; see /api/v1/placement");
+    } else if (peer->clusters.contains(id)) {
+      report.clusters[id] = peer->clusters.at(id);
+    } else {
+      report.unaffected.insert(id);
+    }
+  }
+  for (const auto& peer : peers) {
+    for (const auto& [name, host] : peer.hosts) {
+      report.hosts[name].known |= host.known;
+      report.hosts[name].members.insert(host.members.begin(), host.members.end());
+    }
+  }
+}
+
+}  // namespace
+
+Task<net::ServerReply> ok_to_stop_reply(Responders& by, net::ServerRequest request) {
+  const exporting::Form form(request.query, "");
+  if (const auto valid = validate_stop_hosts(form.all("host")); !valid)
+    co_return net::json_reply(400, exporting::error_json("bad_data", valid.error().message()));
+  // A queue could deadlock two daemons that query each other.
+  if (by.stop_checks->in_use() >= kMaxStopChecks)
+    co_return net::json_reply(429, exporting::error_json("unavailable", "too many checks are in progress"));
+  const auto turn = co_await by.stop_checks->acquire();
+
+  const auto& targets = by.configuration.config().targets;
+  StopCheck check(by, form, targets.empty() ? nullptr : targets.front().common.tuning);
+  const bool is_local = form.get("local") == "1";
+  std::vector<Task<StopReport>> checks;
+  checks.push_back(check.check_here());
+  std::set<std::string> peers{""};
+  for (const auto& [id, standing] : by.targets.placement()) {
+    if (!is_local && !standing.here && is_cluster(id.system) && peers.insert(standing.asker).second)
+      checks.push_back(check.check_peer(standing.asker, request.query));
+  }
+  auto reports = co_await async::all(std::move(checks));
+
+  auto& report = reports.front();
+  if (!is_local) add_other_daemons(by, std::span(reports).subspan(1), report);
+  constexpr std::array<unsigned, 3> kStatuses{200, 503, 409};
+  co_return net::json_reply(kStatuses.at(std::to_underlying(report.answer())), report.json());
+}
+
+}  // namespace qw
