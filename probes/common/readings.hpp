@@ -32,4 +32,12 @@ class Readings {
   std::vector<std::pair<std::string, std::string>> labels_;
 };
 
+/// A limit of 0 is unknown or unlimited, and adds nothing.
+inline void add_headroom(Facts& into, const std::string& member, const char* resource, std::uint64_t used,
+                         std::uint64_t limit, std::string detail = {}) {
+  if (limit == 0) return;
+  into.headroom.push_back(
+      {member, resource, static_cast<double>(used), static_cast<double>(limit), std::move(detail)});
+}
+
 }  // namespace qw::probes

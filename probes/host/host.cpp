@@ -66,6 +66,7 @@ class Host final : public Probe {
     co_await look_at_sockets(facts, deadline);
     retransmits_.append_readings(facts.readings);
     co_await storage_->add_readings(facts, deadline);
+    for (auto& disk : facts.headroom) disk.member = host_member();
     co_return facts;
   }
 

@@ -84,7 +84,8 @@ std::optional<HostStorage::Space> HostStorage::read_space(const std::string& pat
   if (::statvfs(path.c_str(), &state) != 0) return std::nullopt;
   return Space{.size = state.f_blocks * state.f_frsize,
                .available = state.f_bavail * state.f_frsize,
-               .inodes = state.f_files > 0 ? std::optional<std::uint64_t>(state.f_favail) : std::nullopt};
+               .inodes = state.f_files > 0 ? std::optional<std::uint64_t>(state.f_favail) : std::nullopt,
+               .used = (state.f_blocks - state.f_bfree) * state.f_frsize};
 }
 
 /// Returns whether the call hangs.
@@ -151,6 +152,10 @@ Task<void> HostStorage::add_readings(Facts& into, SteadyTime deadline) {
     out.add(kFileSystemSize, system.space->size);
     out.add(kFileSystemAvailable, system.space->available);
     out.add(kFileSystemInodes, system.space->inodes);
+    if (system.mount.read_only) continue;
+    // As in df, blocks that are reserved for root do not count.
+    add_headroom(into, "", "disk", system.space->used, system.space->used + system.space->available,
+                 shown_name(path, kLongestPath));
   }
 }
 

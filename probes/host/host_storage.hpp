@@ -19,6 +19,7 @@ class HostStorage {
   struct Space {
     std::uint64_t size = 0, available = 0;  ///< in bytes, for users other than root
     std::optional<std::uint64_t> inodes;    ///< available; absent if the file system has no fixed number
+    std::uint64_t used = 0;
   };
   /// Called on a worker, where it may block for ever.
   using SpaceReader = std::function<std::optional<Space>(const std::string& path)>;
@@ -32,7 +33,7 @@ class HostStorage {
         proc_(std::move(proc)),
         reader_(std::move(reader)) {}
 
-  /// Call it in every round. It reads again every 15 s.
+  /// Call it in every round. It reads again every 15 s. The headroom that it adds has no member yet.
   Task<void> add_readings(Facts& into, SteadyTime deadline);
   static std::span<const MetricFamily* const> families();
 

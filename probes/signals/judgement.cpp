@@ -43,6 +43,7 @@ void Judgement::observe(const Facts& facts) {
   restarts_.observe(facts);
   resets_.observe(facts);
   divergence_.observe(facts);
+  limits_.observe(facts);
 }
 
 void Judgement::keep_only(const MemberNames& members) {
@@ -79,6 +80,7 @@ void Judgement::report(SteadyTime now, Samples& out) {
   names_.report(now);
   service_.report(out);
   restarts_.report(now, out);
+  limits_.report(now);
 }
 
 void Judgement::add_readings(std::vector<Reading>& into) const {
@@ -87,6 +89,7 @@ void Judgement::add_readings(std::vector<Reading>& into) const {
   into.insert(into.end(), backends_.readings().begin(), backends_.readings().end());
   for (const auto* readings : {&service_.readings(), &resets_.readings(), &divergence_.readings()})
     into.insert(into.end(), readings->begin(), readings->end());
+  limits_.add_readings(into);
 }
 
 void Judgement::add_gaps(std::vector<Warning>& into) const {

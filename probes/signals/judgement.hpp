@@ -16,6 +16,7 @@
 #include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
 #include "probes/signals/service/divergence.hpp"
+#include "probes/signals/service/limits.hpp"
 #include "probes/signals/service/resets.hpp"
 #include "probes/signals/service/restarts.hpp"
 #include "probes/signals/service/service.hpp"
@@ -73,6 +74,7 @@ class Judgement {
   Restarts restarts_;
   Resets resets_;
   Divergence divergence_;
+  Limits limits_;
   bool first_poll_ = true;
 };
 

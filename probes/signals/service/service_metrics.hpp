@@ -89,9 +89,15 @@ inline constexpr MetricFamily kMemberDiverged{
      .alert = "QuorumwatchMemberDiverged",
      .what = "diverged_data",
      .text = "member holds different data than its peers at the same log position"}};
+inline constexpr MetricFamily kHeadroomRatio{
+    "quorumwatch_headroom_ratio", MetricType::gauge,
+    "Unused share of a resource with a hard limit, from 0 to 1. resource is connections, disk, memory, "
+    "multixact_ids, quota or transaction_ids. name is the mount point or directory of a disk.",
+    "member name resource"};
 
 inline constexpr const MetricFamily* kServiceFamilies[] = {
-    &kServiceUp,          &kServiceChecked, &kServiceDuration, &kServiceFailure, &kServiceOutage,
-    &kServiceOutageLimit, &kMemberRestarts, &kClusterReset,    &kMemberDiverged, &kMemberDiskFault};
+    &kServiceUp,      &kServiceChecked,     &kServiceDuration, &kServiceFailure,
+    &kServiceOutage,  &kServiceOutageLimit, &kMemberRestarts,  &kClusterReset,
+    &kMemberDiverged, &kMemberDiskFault,    &kHeadroomRatio};
 
 }  // namespace qw::signals

@@ -114,6 +114,11 @@ Result<Node> parse_node(std::string_view body) {
   };
   node.writes = thread_pool("write");
   node.searches = thread_pool("search");
+  const auto disk = fields.if_inner("fs").if_inner("total");
+  if (const auto available = disk.if_count("available_in_bytes")) {
+    node.disk_size = disk.if_count("total_in_bytes").value_or(0);
+    node.disk_used = node.disk_size - std::min(*available, node.disk_size);
+  }
   return reply.finish(std::move(node));
 }
 

@@ -40,8 +40,8 @@ struct State {
 Result<State> parse_state(std::string_view body);
 
 inline constexpr std::string_view kNodePath =
-    "/_nodes/_local/stats/jvm,thread_pool?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp,"
-    "nodes.*.jvm.uptime_in_millis,nodes.*.thread_pool.write,nodes.*.thread_pool.search";
+    "/_nodes/_local/stats/jvm,thread_pool,fs?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp,"
+    "nodes.*.jvm.uptime_in_millis,nodes.*.thread_pool.write,nodes.*.thread_pool.search,nodes.*.fs.total";
 
 struct ThreadPool {
   std::uint64_t queued = 0;
@@ -57,6 +57,7 @@ struct Node {
   std::optional<WallTime> time;
   std::optional<Nanoseconds> uptime = std::nullopt;
   ThreadPool writes = {}, searches = {};
+  std::uint64_t disk_used = 0, disk_size = 0;
 };
 Result<Node> parse_node(std::string_view body);
 

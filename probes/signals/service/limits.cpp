@@ -1,0 +1,40 @@
+#include "probes/signals/service/limits.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "probes/signals/service/service_metrics.hpp"
+
+namespace qw::signals {
+
+void Limits::observe(const Facts& facts) {
+  for (const auto& use : facts.headroom) {
+    if (!(use.limit > 0 && use.used >= 0)) continue;
+    const double ratio = std::max(0.0, 1 - (use.used / use.limit));
+    // Only file systems get a series each. The database with the oldest transaction changes too often.
+    auto& known = remaining_[{use.member, use.resource, use.resource == "disk" ? use.detail : ""}];
+    if (known.read || ratio <= known.ratio) known = {ratio, use.detail, std::nullopt};
+  }
+  if (remaining_.empty()) return;
+  std::set<std::string_view> responding;
+  for (const auto& response : facts.responded) responding.insert(response.member);
+  std::erase_if(remaining_,
+                [&](const auto& entry) { return !responding.contains(std::get<0>(entry.first)); });
+}
+
+void Limits::report(SteadyTime now) {
+  constexpr Nanoseconds kKept = std::chrono::minutes(5);
+  for (auto& [key, value] : remaining_) value.read = value.read.value_or(now);
+  std::erase_if(remaining_, [&](const auto& entry) { return now - *entry.second.read > kKept; });
+}
+
+void Limits::add_readings(std::vector<Reading>& into) const {
+  for (const auto& [key, value] : remaining_) {
+    const auto& [member, resource, name] = key;
+    into.push_back(
+        {&kHeadroomRatio, {{"member", member}, {"resource", resource}}, value.ratio, value.detail});
+    if (!name.empty()) into.back().labels.emplace_back("name", name);
+  }
+}
+
+}  // namespace qw::signals
