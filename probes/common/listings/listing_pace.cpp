@@ -43,6 +43,12 @@ void ListingPace::note_round(SteadyTime now, std::uint64_t state) {
   if (std::exchange(made_due_, false)) obsolete_before_ = now;
 }
 
+void ListingPace::request_since(std::optional<SteadyTime> since) {
+  if (!since || !round_) return;
+  if (*round_ >= hurried_until_ && started_ < since) make_due();
+  hurried_until_ = *round_ + kHurriedFor;
+}
+
 /// Probe rounds do not start at exact times.
 Nanoseconds ListingPace::shortest_wait() const {
   return interval() / 20 * 19;

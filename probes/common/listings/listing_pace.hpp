@@ -28,6 +28,8 @@ class ListingPace {
   /// Call once in each probe round. `state` is a hash of what makes a listing obsolete, such as the set of
   /// running nodes. After a change, the next listing is due at once, and those of two minutes come sooner.
   void note_round(SteadyTime now, std::uint64_t state = 0);
+  /// After note_round(). If `since` is set, hurries in the same way to get a listing that is newer.
+  void request_since(std::optional<SteadyTime> since);
   bool is_due(SteadyTime now) const { return !started_ || now - *started_ >= shortest_wait(); }
   /// A listing that `failed` may have waited for a hung server, so its duration counts only in part.
   void note_listing(SteadyTime started, Nanoseconds cost, bool failed = false);

@@ -92,6 +92,10 @@ void SameServer::join(Facts& facts) const {
     if (claim.follows) claim.follows = representative(*claim.follows);
   }
   for (auto& position : facts.positions) position.reported_by = representative(position.reported_by);
+  for (auto& requirement : facts.requirements) {
+    requirement.trigger = representative(requirement.trigger);
+    for (auto& required : requirement.members) required.member = representative(required.member);
+  }
 
   rename(facts.claims, names);
   rename(facts.memberships, names);
@@ -106,6 +110,7 @@ void SameServer::join(Facts& facts) const {
   rename(facts.processes, names);
   rename(facts.histories, names);
   rename(facts.applied_states, names);
+  rename(facts.headroom, names);
   rename(facts.readings, names);
   rename(facts.responded, names);
   for (auto& response : facts.responded) response.by_alias = answered_for.contains(response.member);
