@@ -54,6 +54,10 @@ class ChronyMember final : public ClockMember {
     auto counted = co_await exchange(ChronyCommand::source_count, 0, deadline);
     if (!counted) co_return facts;
     const auto count = wire::parse_chrony_source_count(*counted).value_or(0);
+    if (count == 1)
+      facts.risky_settings.push_back({"time_sources", "chronyd at " + name() +
+                                                          " has a single time source, so it cannot detect a "
+                                                          "wrong time: configure at least three sources"});
     for (std::uint32_t i = 0; i < count; ++i) {
       auto told = co_await exchange(ChronyCommand::source_data, i, deadline);
       if (!told) break;

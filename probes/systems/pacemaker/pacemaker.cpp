@@ -117,6 +117,17 @@ class Pacemaker final : public MemberProbe<PacemakerSource, wire::PacemakerStatu
     return pacemaker_facts(nodes);
   }
 
+  void add_risks(std::span<const NodeAnswer> answers, Facts& into) override {
+    const auto is_risky = [](const auto& node) {
+      return node.state.ignores_quorum && node.state.nodes.size() > 1;
+    };
+    if (std::ranges::none_of(answers, is_risky)) return;
+    into.risky_settings.push_back(
+        {"no-quorum-policy",
+         "no-quorum-policy is ignore, so only fencing keeps both sides of a partition from running the same "
+         "resources: set up two_node or a quorum device in Corosync before you change the policy to stop"});
+  }
+
   /// A node that is down keeps its name across a restart of this daemon, and so keeps its alerts.
   Task<void> add_history(Facts& facts) override {
     co_await names_.load();
