@@ -34,6 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto peers = parse_etcd_peers(body)) require(peers->size() <= 1024);
   if (const auto token = parse_etcd_token(body)) require(token->find_first_of("\r\n ") == std::string::npos);
   require(qw::is_valid_utf8(read_etcd_refusal(400, body).message()));
+  require(parse_etcd_quota(body) == 0 || body.contains("quota"));
   for (const auto& [duration, count] : parse_etcd_slow_syncs(body)) require(duration > qw::Nanoseconds(0));
   (void)parse_etcd_probing(body);
   (void)qw::parse_http_date(body);

@@ -14,5 +14,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (followers.voters && !text.contains("zk_quorum_size")) std::abort();
   const auto timeout = qw::wire::parse_zookeeper_conf(text).election_timeout;
   if (timeout && *timeout <= qw::Nanoseconds(0)) std::abort();
+  if (qw::wire::parse_zookeeper_ensemble(text).servers.size() > 255) std::abort();
   return 0;
 }

@@ -10,6 +10,7 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/runbook_variables.hpp"
@@ -186,6 +187,48 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     if (!facts.claims.empty() && !several_datacenters()) co_await voters_.report(facts);
   }
 
+  void add_risks(std::span<const Answer<ConsulReplies>> answers, Facts& into) override {
+    if (const auto* const keeper = find_keeper(into))
+      into.requirements.push_back(
+          quorum_of(std::ranges::find(answers, keeper->member, &Answer<ConsulReplies>::member)->state, into));
+  }
+
+  Requirement quorum_of(const ConsulReplies& leader, const Facts& facts) const {
+    if (several_datacenters())
+      return unpredictable("the members belong to several datacenters",
+                           "configure one target per datacenter");
+    if (leader.servers.empty()) {
+      const bool is_denied =
+          leader.servers_error && gap_reason(*leader.servers_error) == GapReason::permission;
+      return unpredictable("the Raft configuration cannot be read",
+                           is_denied ? "grant the token operator:read" : "");
+    }
+
+    std::vector<RequiredMember> voters;
+    for (const auto& server : leader.servers) {
+      if (!server.votes) continue;
+      const std::string member(same_.representative(member_at(server.address)));
+      // A server that was wiped has its old address, but not its vote.
+      const auto claim = std::ranges::find(facts.claims, member, &LeadershipClaim::member);
+      const bool is_replaced = claim != facts.claims.end() && claim->incarnation != server.id;
+      voters.push_back({member, is_replaced ? Readiness::behind : Readiness::derived});
+    }
+    auto quorum = majority_of(std::move(voters));
+    // Autopilot removes a dead server, and restores its vote some time after its return.
+    for (const auto& [member, peer] : peers_) {
+      if (quorum.members.size() < size() &&
+          std::ranges::count(quorum.members, same_.representative(member), &RequiredMember::member) == 0)
+        quorum.members.push_back({member, Readiness::behind});
+    }
+    return quorum;
+  }
+
+  std::string member_at(const std::string& address) const {
+    const auto known =
+        std::ranges::find_if(peers_, [&](const auto& peer) { return peer.second->address == address; });
+    return known == peers_.end() ? address : known->first;
+  }
+
   void finish(Facts& facts, bool /*is_confirmation*/) override {
     same_.join(facts);
     if (!several_datacenters()) return;
@@ -314,9 +357,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     claim.votes = claim.may_lead = peers_.at(answer.member)->votes;
     // A follower forgets its leader after the heartbeat timeout.
     if (self.state == ConsulState::follower && !self.leader.empty()) {
-      const auto known = std::ranges::find_if(
-          peers_, [&self](const auto& peer) { return peer.second->address == self.leader; });
-      claim.follows = known == peers_.end() ? self.leader : known->first;
+      claim.follows = member_at(self.leader);
       claim.hears_leader = true;
     }
     facts.claims.push_back(std::move(claim));

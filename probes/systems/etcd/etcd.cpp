@@ -127,6 +127,7 @@ class Etcd final : public Probe {
     if (second_look) co_return facts;
     service_.add_facts(answers, cluster_, facts);
     elections_.add_facts(answers, cluster_, facts);
+    if (question.risks) cluster_.add_requirements(answers, facts);
     if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
     co_await check_reads(answers, facts, write_check_.is_enabled() ? half_way(deadline) : deadline);
     co_await check_writes(facts, deadline);
@@ -259,6 +260,7 @@ class Etcd final : public Probe {
     auto reply = co_await clients_[answer.index]->exchange(std::move(request), deadline);
     const auto body = reply && reply->status == 200 ? std::exchange(reply->body, {}) : std::string();
     answer.slow_syncs = wire::parse_etcd_slow_syncs(body);
+    answer.quota = wire::parse_etcd_quota(body);
     if (!wants_peers || body.empty()) co_return;
     if (auto peers = wire::parse_etcd_peers(body)) answer.peers.value = std::move(*peers);
     answer.peers.reply = std::move(*reply);

@@ -12,6 +12,7 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/connections/http_timing.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/systems/etcd/etcd_refusals.hpp"
 
@@ -123,6 +124,36 @@ Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
   }
   same_.join(facts);
   return facts;
+}
+
+void EtcdCluster::add_requirements(std::span<const EtcdAnswer> answers, Facts& facts) const {
+  const auto* const keeper = find_keeper(facts);
+  if (!keeper) return;
+  const auto& answer =
+      *std::ranges::find(answers, keeper->member, [this](const auto& one) { return name(one.index); });
+  if (!answer.members.value) {
+    const bool is_refused = answer.status.replied && !answer.status.value;
+    facts.requirements.push_back(
+        unpredictable("the member list cannot be read, so the voters are unknown",
+                      is_refused ? "set 'username' if authentication is enabled, or else 'peer_port'" : ""));
+    return;
+  }
+
+  std::vector<RequiredMember> voters;
+  for (const auto& listed : answer.members.value->members) {
+    if (listed.learner) continue;
+    auto& voter = voters.emplace_back(RequiredMember{name_of(listed.id)});
+    const auto address = listed.client_urls.empty() ? std::nullopt : address_of(listed.client_urls.front());
+    if (address && !known_->names.contains(listed.id))
+      voter = {sanitize(address->print()), Readiness::unknown};
+    const auto is_lost = [&listed](const wire::EtcdProgress& peer) {
+      return peer.id == listed.id && peer.sending == wire::EtcdSending::probe;
+    };
+    if (answer.vars.value && std::ranges::any_of(answer.vars.value->progress, is_lost) &&
+        std::ranges::count(facts.unanswered, voter.member, &Unanswered::member) > 0)
+      voter.readiness = Readiness::down;
+  }
+  facts.requirements.push_back(majority_of(std::move(voters)));
 }
 
 /// Only status and the member list name the cluster; what one member says of it goes for all that it lists.

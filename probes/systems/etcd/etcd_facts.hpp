@@ -44,6 +44,7 @@ struct EtcdAnswer {
   /// That are active somewhere in the cluster, where no status tells them.
   std::optional<std::vector<std::string_view>> alarms = std::nullopt;
   std::optional<wire::EtcdSlowSyncs> slow_syncs = std::nullopt;  ///< set if /metrics was requested
+  std::uint64_t quota = 0;                                       ///< from /metrics; 0 if it was not read
 };
 
 /// The cluster as far as its members have told us: state that is kept between looks.
@@ -60,6 +61,8 @@ class EtcdCluster {
 
   /// Answers in the order of the configuration. A second look has only the claims that it was for.
   Facts read(std::vector<EtcdAnswer> answers, bool second_look);
+  /// After read().
+  void add_requirements(std::span<const EtcdAnswer> answers, Facts& facts) const;
 
   std::size_t size() const { return members_.size(); }
   const std::string& name(std::size_t index) const { return members_[index]->name; }

@@ -9,6 +9,7 @@
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/net/base64.hpp"
+#include "probes/common/readings.hpp"
 #include "probes/common/service/http_checks.hpp"
 
 namespace qw::probes {
@@ -66,6 +67,11 @@ void EtcdService::add_facts(std::span<const EtcdAnswer> answers, const EtcdClust
       if (vars->first_collection) run = std::to_string(*vars->first_collection);
       into.processes.push_back({.member = member, .asked = answer.asked, .run = run});
     }
+
+    auto& quota = processes_[answer.index]->quota;
+    if (answer.quota > 0) quota = answer.quota;
+    if (status && status->size > 0)
+      add_headroom(into, member, "quota", status->size, status->quota > 0 ? status->quota : quota);
 
     add_etcd_pending_work(member, answer, into);
     const auto cluster_id = status ? fmt::format("{:x}", status->cluster_id) : "";

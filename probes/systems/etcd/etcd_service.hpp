@@ -20,6 +20,7 @@ class EtcdService {
 
  private:
   struct Process {
+    std::uint64_t quota = 0;  ///< from the last /metrics
     std::string run = "older than the daemon";
   };
   std::vector<std::shared_ptr<Process>> processes_;  ///< in the order of the members

@@ -1,5 +1,5 @@
 // Measures the leader and epoch of a ZooKeeper ensemble, each follower's lag, and the failure tolerance.
-// Sends `srvr`, which is always allowed, to every member, and `mntr` and `conf` to the leader.
+// Sends `srvr`, which is always allowed, and `conf` to every member, and `mntr` to the leader.
 // Cannot see the clocks, or which member is the leader with leaderServes=no.
 #include <fmt/format.h>
 
@@ -9,10 +9,12 @@
 #include "probes/common/connections/text_client.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
+#include "probes/systems/zookeeper/zookeeper_quorum.hpp"
 #include "probes/systems/zookeeper/zookeeper_service.hpp"
 #include "probes/systems/zookeeper/zookeeper_write_check.hpp"
 
@@ -91,14 +93,32 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       if (response) answer->state.followers = wire::parse_zookeeper_mntr(response->text);
       if (response && !answer->state.followers.voters) next_mntr_ = now + kRetryMntrAfter;
     }
-    // The settings change only with a restart, which brings a new epoch.
-    if (!is_confirmation && !election_timeout_ && answer && answer->state.epoch() &&
-        (answer->state.epoch() != history_->epoch || clock().steady() >= next_conf_)) {
-      const auto response = co_await member.query("conf", half_way(deadline));
-      if (response) history_->times = wire::parse_zookeeper_conf(response->text);
-      next_conf_ = clock().steady() + (response ? kConfKept : std::chrono::minutes(1));
-    }
+    if (!is_confirmation && answer && answer->state.srvr.mode)
+      co_await query_conf(member, answer->state.epoch(), deadline);
     co_return answer;
+  }
+
+  /// Only the leader has an `epoch`.
+  Task<void> query_conf(TextClient& member, std::optional<std::uint64_t> epoch, SteadyTime deadline) {
+    const auto now = clock().steady();
+    // The settings change only with a restart, which brings a new epoch.
+    const bool wants_times = !election_timeout_ && epoch && (epoch != history_->epoch || now >= next_conf_);
+    const bool wants_voters =
+        question().risks && !quorum_.is_read(member.name(), question().fresh_since.value_or(now - kConfKept));
+    if (!wants_times && !wants_voters) co_return;
+    const auto response = co_await member.query("conf", half_way(deadline));
+    if (response) quorum_.observe(member.name(), response->text, now);
+    if (!wants_times) co_return;
+    if (response) history_->times = wire::parse_zookeeper_conf(response->text);
+    next_conf_ = now + (response ? kConfKept : std::chrono::minutes(1));
+  }
+
+  void add_risks(std::span<const ZookeeperAnswer> answers, Facts& into) override {
+    for (const auto& answer : answers) {
+      if (answer.state.srvr.mode == ZookeeperMode::leader) quorum_.add_requirements(answer.member, into);
+      if (answer.state.alone() && size() == 1)
+        into.requirements.push_back(majority_of({{answer.member}}, "", "ZooKeeper"));
+    }
   }
 
   static Task<Result<ZookeeperAnswer>> query_state(TextClient& member, SteadyTime deadline) {
@@ -293,6 +313,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
   std::optional<Nanoseconds> election_timeout_;  ///< as configured
   std::string write_path_;
   WriteCheck write_check_;
+  ZookeeperQuorum quorum_;
   std::size_t most_voters_ = 0;  ///< the upper bound that follows from the observed majorities
   SteadyTime next_mntr_{}, next_conf_{};
 };
@@ -340,8 +361,8 @@ const ProbeKind kZookeeper{
     .system = "zookeeper",
     .summary = "ZooKeeper 3.5 to 3.9, and ClickHouse Keeper",
     .asks =
-        "The `srvr` command on every member, which ZooKeeper always allows, and `mntr` and `conf` on the "
-        "leader "
+        "The `srvr` command on every member, which ZooKeeper always allows, and `conf` on every member and "
+        "`mntr` on the leader "
         "if they are in 4lw.commands.whitelist. No permissions are required. The write check opens a session "
         "with one "
         "server and sends a setData whose version does not match.",

@@ -41,6 +41,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body);
 struct ConsulServer {
   std::string id;
   bool votes = false;
+  std::string address = {};
 };
 Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body);
 

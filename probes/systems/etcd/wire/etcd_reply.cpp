@@ -203,6 +203,8 @@ Result<EtcdStatus> parse_etcd_status(std::string_view body) {
   status.applied_term = reader.decimal("raftTerm");
   status.applied = reader.decimal("raftAppliedIndex");
   status.revision = from.decimal("revision");
+  status.size = parse_uint64(reader.if_name("dbSize").value_or("")).value_or(0);
+  status.quota = parse_uint64(reader.if_name("dbSizeQuota").value_or("")).value_or(0);
   status.learner = reader.flag("isLearner");
   const auto* errors = reader.array("errors");
   if (!reader.good()) return reader.error();
@@ -299,6 +301,15 @@ EtcdSlowSyncs parse_etcd_slow_syncs(std::string_view body) {
       out[std::chrono::round<Nanoseconds>(duration)] = number(buckets.at("+Inf")) - number(count);
   }
   return out;
+}
+
+std::uint64_t parse_etcd_quota(std::string_view body) {
+  constexpr std::string_view kLine = "\netcd_server_quota_backend_bytes ";
+  const auto at = body.find(kLine);
+  double quota = 0;
+  if (at != std::string_view::npos)
+    std::from_chars(body.data() + at + kLine.size(), body.data() + body.size(), quota);
+  return quota > 0 && quota < 1e18 ? static_cast<std::uint64_t>(quota) : 0;
 }
 
 std::string make_etcd_login(std::string_view name, std::string_view password) {

@@ -67,6 +67,8 @@ struct EtcdStatus {
   std::vector<EtcdAlarm> alarms;
   std::uint64_t applied = 0;   ///< raftAppliedIndex
   std::uint64_t revision = 0;  ///< of the key-value store
+  std::uint64_t size = 0;      ///< of the database file, in bytes
+  std::uint64_t quota = 0;     ///< 0 before 3.6, and if the quota is disabled
 };
 Result<EtcdStatus> parse_etcd_status(std::string_view body);
 
@@ -101,6 +103,8 @@ Result<std::vector<EtcdPeer>> parse_etcd_peers(std::string_view body);
 using EtcdSlowSyncs = std::map<Nanoseconds, double>;
 /// From GET /metrics. Empty if the histogram is missing.
 EtcdSlowSyncs parse_etcd_slow_syncs(std::string_view body);
+/// The quota in bytes, from GET /metrics. 0 if it is missing or disabled.
+std::uint64_t parse_etcd_quota(std::string_view body);
 
 /// The body of POST /v3/auth/authenticate, and the token in its reply.
 std::string make_etcd_login(std::string_view name, std::string_view password);

@@ -90,4 +90,28 @@ ZookeeperTimes parse_zookeeper_conf(std::string_view text) {
           .heartbeat_interval = Nanoseconds(std::chrono::milliseconds(tick)) / 2};
 }
 
+ZookeeperEnsemble parse_zookeeper_ensemble(std::string_view text) {
+  constexpr std::size_t kMaxServers = 255;
+  constexpr unsigned kMaxWeight = 1'000'000;
+  ZookeeperEnsemble out;
+  for (const auto line : split(text, '\n')) {
+    const auto key = line.substr(0, line.find('='));
+    const auto value = trim(line.substr(line.find('=') + 1));
+    if (key == "serverId") out.own_id = parse_uint64(value);
+    const auto id = parse_uint64(key.substr(key.find('.') + 1));
+    if (!id) continue;
+    if (key.starts_with("server.") && value.contains(":participant")) {
+      // HOST:2888:3888, further addresses after "|", and then the role.
+      const auto first = value.substr(0, std::min(value.find('|'), value.find(":participant")));
+      out.servers[*id].address = sanitize(first.substr(0, first.rfind(':')));
+    } else if (key.starts_with("weight.")) {
+      out.servers[*id].weight = std::min(count_of(value).value_or(1), kMaxWeight);
+    } else if (key.starts_with("group.")) {
+      for (const auto server : split(value, ':')) out.servers[parse_uint64(server).value_or(0)].group = *id;
+    }
+    if (out.servers.size() > kMaxServers) return {};
+  }
+  return out;
+}
+
 }  // namespace qw::wire

@@ -1,6 +1,8 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "daemon/core/base/error.hpp"
@@ -39,5 +41,17 @@ struct ZookeeperTimes {
 };
 /// From the response to `conf`. The values are unset if the command is not allowed.
 ZookeeperTimes parse_zookeeper_conf(std::string_view text);
+
+struct ZookeeperEnsemble {
+  struct Server {
+    std::string address;  ///< of its quorum port; empty for an observer
+    std::uint64_t group = 0;
+    unsigned weight = 1;
+  };
+  std::optional<std::uint64_t> own_id;
+  std::map<std::uint64_t, Server> servers;  ///< by ID
+};
+/// From the response to `conf`. Empty if the command is not allowed, and for more than 255 servers.
+ZookeeperEnsemble parse_zookeeper_ensemble(std::string_view text);
 
 }  // namespace qw::wire

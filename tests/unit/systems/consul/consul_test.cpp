@@ -5,6 +5,7 @@
 #include "daemon/core/base/text.hpp"
 #include "probes/systems/consul/consul_gossip.hpp"
 #include "tests/support/cpp/signal_rounds.hpp"
+#include "tests/unit/systems/after_stop.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -371,6 +372,20 @@ TEST(Consul, WanGossipShowsDisputedServersAndLostDatacenters) {
   two.run_round();
   EXPECT_EQ(two.value("quorumwatch_members_down", "member", two.name(0)), 2);
   EXPECT_EQ(two.value("quorumwatch_gossip_disputed_members"), 0);
+}
+
+TEST(Consul, OnlyCurrentVotersSurviveAStop) {
+  const auto leader = http(self({.number = 1, .state = "Leader"}));
+  Datacenter three({replies(leader), replies(http(self({.number = 2}))), replies(http(self({.number = 3})))});
+  EXPECT_THAT(after_stop_in(three, {0}), is_answer("yes"));
+  EXPECT_THAT(after_stop_in(three, {0, 1}), is_answer("no", "quorum"));
+  three.member(0) = replies(leader, http(servers(2, 1)));
+  EXPECT_THAT(after_stop_in(three, {1}), is_answer("no", "not in sync"));
+  EXPECT_THAT(after_stop_in(three, {2}), is_answer("yes"));
+  three.member(0) = replies(leader, http(servers(5)));
+  EXPECT_THAT(after_stop_in(three, {1}), is_answer("unknown", "10.1.0.4:8300"));
+  three.member(0) = replies(leader, http("Permission denied", "403 Forbidden"));
+  EXPECT_THAT(after_stop_in(three, {1}), is_answer("unknown", "operator:read"));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "tests/unit/systems/after_stop.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -227,6 +228,34 @@ TEST(Zookeeper, TheTimeoutsAreReadOrConfiguredButNeverGuessed) {
   EXPECT_EQ(slow.value("quorumwatch_election_timeout_seconds"), 30);
   EXPECT_EQ(slow.value("quorumwatch_heartbeat_interval_seconds"), 1.5);
   EXPECT_GT(slow.value("quorumwatch_leader_absent_limit_seconds"), 60);
+}
+
+/// Three servers, of which the first two are participants. `more` continues their configuration.
+std::vector<Words> configured(std::string_view more) {
+  std::vector<Words> out{srvr("leader"), srvr("follower"), srvr("follower")};
+  for (std::size_t i = 0; i < out.size(); ++i)
+    out[i]["conf"] = fmt::format(
+        "serverId={}\nmembership: \nserver.1=a:2888:3888:participant;0.0.0.0:2181\n"
+        "server.2=b:2888:3888:participant\n{}\nversion=0",
+        i + 1, more);
+  return out;
+}
+
+TEST(Zookeeper, TheConfigurationDecidesWhichServersMayStop) {
+  Ensemble plain(configured("server.3=c:2888:3888:participant"));
+  EXPECT_THAT(after_stop_in(plain, {0}), is_answer("yes"));
+  Ensemble removed(configured(""));
+  EXPECT_THAT(after_stop_in(removed, {1}), is_answer("no", "quorum"));
+  EXPECT_THAT(after_stop_in(removed, {2}), is_answer("yes"));
+  Ensemble unlisted(configured("server.3=c:2888:3888:observer\nserver.4=[::1]:2888:3888|d:1:2:participant"));
+  EXPECT_THAT(after_stop_in(unlisted, {1}), is_answer("unknown", "[::1]:2888)"));
+  Ensemble weighted(configured("server.3=c:2888:3888:participant\ngroup.1=1:2:3\nweight.2=2"));
+  EXPECT_THAT(after_stop_in(weighted, {0}), is_answer("yes"));
+  EXPECT_THAT(after_stop_in(weighted, {1}), is_answer("no"));
+  Ensemble grouped(configured("server.3=c:2888:3888:participant\ngroup.1=1:2\ngroup.2=3"));
+  EXPECT_THAT(after_stop_in(grouped, {2}), is_answer("no"));
+  Ensemble refused({srvr("leader"), srvr("follower"), srvr("follower")});
+  EXPECT_THAT(after_stop_in(refused, {1}), is_answer("unknown", "4lw.commands.whitelist"));
 }
 
 }  // namespace

@@ -379,5 +379,11 @@ TEST(EtcdRefusal, TellsRightsFromOtherTrouble) {
   }
 }
 
+TEST(EtcdQuota, IsZeroIfDisabledOrMissing) {
+  EXPECT_EQ(parse_etcd_quota("\netcd_server_quota_backend_bytes 2.147483648e+09\n"), 2147483648U);
+  EXPECT_EQ(parse_etcd_quota("\netcd_server_quota_backend_bytes -1\n"), 0U);
+  EXPECT_EQ(parse_etcd_quota("# TYPE etcd_server_quota_backend_bytes gauge\n"), 0U);
+}
+
 }  // namespace
 }  // namespace qw::wire
