@@ -16,6 +16,8 @@
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/listings/listing_pace.hpp"
+#include "probes/common/members/quorums.hpp"
+#include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/common/service/connection_check.hpp"
@@ -29,6 +31,7 @@
 #include "probes/systems/kafka/kafka_reads.hpp"
 #include "probes/systems/kafka/kafka_reassignments.hpp"
 #include "probes/systems/kafka/kafka_write_check.hpp"
+#include "probes/systems/kafka/wire/kafka_log_dirs.hpp"
 
 namespace qw::probes {
 namespace {
@@ -51,6 +54,9 @@ constexpr std::string_view kGroupsAndOffsets = "groups and offsets";
 constexpr std::size_t kManyKafkaGroups = 2000;
 /// About 5,000 partitions, which are decoded within a millisecond.
 constexpr std::size_t kLargeMetadataBytes = 256U << 10U;
+constexpr Nanoseconds kKafkaDisksInterval = std::chrono::minutes(2);
+/// Kafka hides topics without notice, but refuses this absent one unless the user may describe every topic.
+constexpr std::string_view kAbsentTopic = "0-quorumwatch-no-such-topic";
 constexpr ListingSubject kKafkaSubject{
     .part = GapPart::consumer_groups, .things = "consumer groups", .remedy = "select fewer with 'groups'"};
 
@@ -71,6 +77,7 @@ class Kafka final : public Probe {
         checks_writes_(options.write_check),
         finds_bootstrap_(options.finds_bootstrap),
         bootstrap_(options.bootstrap_at),
+        zookeeper_(options.zookeeper),
         groups_filter_(options.groups),
         kept_(context.memory.keep<Kept>("", context, options)),
         brokers_(access_, options.bootstrap_at),
@@ -96,6 +103,8 @@ class Kafka final : public Probe {
       co_await reads.query(question.reads, facts, deadline);
       co_return facts;
     }
+    if (question.only.empty()) cluster_.plan_risks(question.risks, question.fresh_since);
+    checks_visibility_ = question.risks && (!sees_all_topics_ || question.fresh_since);
     const SteadyTime controllers_until =
         question.only.empty() ? part(deadline, kControllersPercent) : deadline;
     std::vector<Task<Facts>> tasks;
@@ -110,6 +119,7 @@ class Kafka final : public Probe {
         broker_names_.save(facts);
         co_await read_events(facts, deadline);
       }
+      if (question.risks) co_await add_risks(facts);
       facts.traits.listing_deferred = defers_groups_;
       pace_.report(kKafkaSubject, facts);
       add_own_readings(facts);
@@ -154,6 +164,25 @@ class Kafka final : public Probe {
     }
     if (members.empty() && !facts.groups.empty()) members.insert(facts.groups.front().coordinator);
     for (const auto& member : members) facts.responded.push_back({member});
+  }
+
+  Task<void> add_risks(Facts& facts) {
+    auto& out = facts.requirements;
+    if (!cluster_.is_fresh() || !sees_all_topics_) {
+      out.push_back(unpredictable("the metadata cannot be read"));
+      co_return;
+    }
+    co_await async::run_borrowed(has_large_metadata_ ? pool_ : nullptr, [&] { cluster_.add_risks(facts); });
+    if (!*sees_all_topics_)
+      out.push_back(unpredictable("topics may be hidden from the user", "allow Describe on the topic '*'"));
+    if (!zookeeper_.empty()) {
+      out.push_back({.consequence = "Kafka could not elect leaders without ZooKeeper",
+                     .store_system = "zookeeper",
+                     .store_target = zookeeper_});
+    } else if (controllers_.empty()) {
+      out.push_back(
+          unpredictable("the metadata quorum is not monitored", "set 'controllers' or 'zookeeper'"));
+    }
   }
 
   const KafkaBroker* broker_named(const std::string& name) {
@@ -360,7 +389,7 @@ class Kafka final : public Probe {
     const bool open = co_await brokers_.open(broker, kGroupsAndOffsets, deadline);
     if (!open) co_return false;
     auto& connection = broker.connection;
-    enum class Asks : std::uint8_t { round_trip, metadata, groups, controller };
+    enum class Asks : std::uint8_t { round_trip, metadata, groups, controller, visibility, disks };
     std::vector<KafkaRequest> requests;
     std::vector<Asks> asks;
     const auto add = [&](Asks what, const auto& request) {
@@ -370,6 +399,11 @@ class Kafka final : public Probe {
     add(Asks::round_trip, kafka::ApiVersionsRequest());
     if (with_metadata) add(Asks::metadata, kafka::MetadataRequest());
     if (!defers_groups_) add(Asks::groups, kafka::ListGroupsRequest());
+    if (checks_visibility_) add(Asks::visibility, kafka::MetadataRequest{std::vector{kAbsentTopic}});
+    if (clock_.steady() >= broker.next_disks && connection.version(kafka::Api::describe_log_dirs)) {
+      broker.next_disks = clock_.steady() + kKafkaDisksInterval;
+      add(Asks::disks, kafka::DescribeLogDirsRequest());
+    }
     const bool names_controller = controllers_.empty() && KafkaNamedController::is_named_by(connection);
     for (int i = 0; names_controller && i < KafkaNamedController::kTimes; ++i)
       add(Asks::controller, KafkaNamedController::request());
@@ -381,6 +415,10 @@ class Kafka final : public Probe {
           return take_metadata(reply);
         case Asks::groups:
           return take_groups(broker, reply, groups);
+        case Asks::visibility:
+          return take_visibility(reply);
+        case Asks::disks:
+          return take_disks(broker, reply, facts);
         case Asks::controller:
           return named_controller_.take(broker, reply, i + 1 == asks.size(), facts);
       }
@@ -396,6 +434,23 @@ class Kafka final : public Probe {
                                  .asked = reply.asked,
                                  .value = reply.asked.received - reply.asked.sent,
                                  .error = std::nullopt});
+    return {};
+  }
+
+  Result<void> take_visibility(const KafkaReply& reply) {
+    const auto read = kafka::MetadataReply::read(reply.body, reply.version);
+    if (!read) return std::unexpected(read.error());
+    sees_all_topics_ = std::ranges::count(read->topics, kafka::ErrorCode::topic_authorization_failed,
+                                          &kafka::MetadataReply::Topic::error) == 0;
+    return {};
+  }
+
+  /// Disk space is optional, so an unreadable reply does not fail the broker.
+  static Result<void> take_disks(const KafkaBroker& broker, const KafkaReply& reply, Facts& facts) {
+    const auto read = kafka::DescribeLogDirsReply::read(reply.body, reply.version);
+    if (!read) return {};
+    for (const auto& [path, used, size] : read->directories)
+      add_headroom(facts, broker.name(), "disk", used, size, sanitize(path));
     return {};
   }
 
@@ -494,6 +549,7 @@ class Kafka final : public Probe {
   bool checks_writes_;
   bool finds_bootstrap_;
   std::vector<net::HostPort> bootstrap_;
+  std::string zookeeper_;
   NameFilter groups_filter_;
   std::shared_ptr<Kept> kept_;
   KafkaCluster& cluster_ = kept_->cluster;
@@ -510,6 +566,8 @@ class Kafka final : public Probe {
   std::optional<std::pair<std::string, std::int16_t>> large_metadata_;  ///< body and version, not yet decoded
   std::optional<Error> metadata_error_;                                 ///< of a large reply in this round
   bool has_large_metadata_ = false;
+  bool checks_visibility_ = false;  ///< in this round
+  std::optional<bool> sees_all_topics_;
   bool no_topic_ = false;  ///< the last metadata named none
 };
 
@@ -601,7 +659,8 @@ const ProbeKind kKafka{
     .summary = "Kafka 2.4 to 4.x: consumer groups, brokers and the KRaft quorum.",
     .asks =
         "Brokers: Metadata, ListGroups, DescribeGroups and its equivalents for newer group protocols, "
-        "OffsetFetch, ListOffsets, ListPartitionReassignments and DescribeConfigs (ACL: Describe on the "
+        "OffsetFetch, ListOffsets, DescribeLogDirs, ListPartitionReassignments and DescribeConfigs (ACL: "
+        "Describe on the "
         "cluster, topics and groups; DescribeConfigs on topics adds retention and min.insync.replicas). "
         "Fetch, if it is unclear whether the remaining offsets contain a message (optional ACL: Read on "
         "topics). Controllers: DescribeQuorum and an empty Fetch (ACL: Describe and ClusterAction on the "

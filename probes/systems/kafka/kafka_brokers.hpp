@@ -43,6 +43,7 @@ struct KafkaBroker {
   std::optional<std::int32_t> named_controller;  ///< in the conversation that is going on
   std::uint64_t greeted = 0;                     ///< the round in which it last told its groups
   std::optional<Unanswered> trouble;             ///< of this round
+  SteadyTime next_disks;                         ///< when to request its disk space again
 };
 
 /// The brokers of a cluster. A broker that does not answer costs the time of one question, and only its own

@@ -19,6 +19,7 @@ namespace {
 constexpr std::uint64_t kOldEpochRounds = 10;
 
 constexpr std::size_t kConfigsAtOnce = 500;
+constexpr std::size_t kConfigsOnRequest = 2500;
 constexpr std::uint64_t kConfigRounds = 60;
 constexpr std::uint64_t kConfigRetryRounds = 5;
 constexpr std::size_t kMostName = 255;
@@ -35,6 +36,8 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
   updated_ = round_;
   if (!reply.cluster_id.empty()) id_ = sanitize(reply.cluster_id);
   controller_ = reply.controller;
+  placements_.clear();
+  is_outdated_ = false;
   brokers_.clear();
   for (const auto& broker : reply.brokers) {
     const std::uint16_t port = port_of(broker.port);
@@ -44,6 +47,7 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
   }
   std::ranges::sort(brokers_, {}, &KafkaAddress::id);
   for (const auto& said : reply.topics) {
+    is_outdated_ |= said.error != kafka::ErrorCode::none;
     auto found = topics_.find(said.name);
     if (found == topics_.end()) {
       if (said.error != kafka::ErrorCode::none) continue;
@@ -60,6 +64,7 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
       topic.configs_round = 0;
     }
     update(topic, reply.partitions(said));
+    if (wants_risks_) place(topic, reply, said);
   }
   forget_deleted();
 }
@@ -73,6 +78,7 @@ void KafkaCluster::update(KafkaTopic& topic, std::span<const kafka::MetadataRepl
     if (index >= topic.partitions.size()) topic.partitions.resize(index + 1);
     auto& partition = topic.partitions[index];
     const bool older = one.leader_epoch < partition.leader_epoch;
+    is_outdated_ |= older;
     if (older && round_ - partition.confirmed < kOldEpochRounds) continue;
     partition.leader = one.leader;
     partition.hidden = one.error == kafka::ErrorCode::listener_not_found;
@@ -129,14 +135,14 @@ std::vector<std::string_view> KafkaCluster::due_configs() {
   std::array<std::vector<KafkaTopic*>, 3> due;
   for (auto& [name, topic] : topics_) {
     const auto pause = topic.awaits_configs ? kConfigRetryRounds : kConfigRounds;
-    if (topic.configs_round != 0 && round_ - topic.configs_round < pause) continue;
+    if (topic.configs_round >= configs_from_ && round_ - topic.configs_round < pause) continue;
     const bool lacks = std::ranges::any_of(topic.partitions, &KafkaPartition::lacks_replicas);
     due[topic.wanted == round_ ? 0 : lacks ? 1 : 2].push_back(&topic);
   }
   std::vector<std::string_view> names;
   for (const auto& some : due) {
     for (auto* const topic : some) {
-      if (names.size() >= kConfigsAtOnce) return names;
+      if (names.size() >= (fresh_since_ ? kConfigsOnRequest : kConfigsAtOnce)) return names;
       topic->configs_round = round_;
       topic->awaits_configs = true;
       names.push_back(topic->name);
@@ -155,6 +161,7 @@ void KafkaCluster::update(const kafka::DescribeConfigsReply::Topic& said) {
   topic.deletes = said.deletes.value_or(true);
   topic.producers_stamp = said.producers_stamp;
   topic.min_in_sync = said.min_in_sync;
+  topic.unclean_elections = said.unclean_elections;
   topic.retention.reset();
   topic.retention_bytes.reset();
   if (!topic.deletes) return;

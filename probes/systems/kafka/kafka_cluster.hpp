@@ -59,6 +59,7 @@ struct KafkaTopic {
   std::optional<std::int64_t> min_in_sync;
   bool compacted = false;
   bool deletes = true;
+  bool unclean_elections = false;
   std::vector<KafkaPartition> partitions;  ///< by number
 
   /// Whether a partition has no leader, or too few in-sync replicas for acks=all.
@@ -88,6 +89,8 @@ class KafkaCluster {
     ++round_;
     wanted_.clear();
   }
+  /// Before a round. `risks`: add_risks() will follow. A new `fresh_since` makes all configurations due.
+  void plan_risks(bool risks, std::optional<SteadyTime> fresh_since);
   std::uint64_t round() const { return round_; }
   /// Counts the rounds in which the groups and their offsets are listed.
   void begin_listing() { ++listing_; }
@@ -138,8 +141,16 @@ class KafkaCluster {
   void add_logs(Facts& into) const;
   /// Numbers of partitions; `name_of` an id is the broker's name. Only after update() in this round.
   void add_readings(Facts& into, const std::function<std::string(std::int32_t)>& name_of) const;
+  /// Adds the requirements of all partitions, and risky settings. Only after update() in this round.
+  void add_risks(Facts& into) const;
 
  private:
+  /// A partition's brokers in order, each with whether it is in sync.
+  using Placement = std::vector<std::pair<std::int32_t, bool>>;
+  void place(const KafkaTopic& topic, const wire::kafka::MetadataReply& reply,
+             const wire::kafka::MetadataReply::Topic& listed);
+  void add_requirements(const Placement& placement, std::span<const KafkaTopic* const> topics,
+                        Facts& into) const;
   void update(KafkaTopic& topic, std::span<const wire::kafka::MetadataReply::Partition> said);
   void forget_deleted();
 
@@ -152,6 +163,13 @@ class KafkaCluster {
   std::vector<KafkaAddress> brokers_;
   std::unordered_map<std::string, KafkaTopic, TextHash, std::equal_to<>> topics_;
   std::vector<KafkaTopic*> wanted_;
+
+  bool wants_risks_ = false;
+  std::map<Placement, std::vector<const KafkaTopic*>>
+      placements_;            ///< in the last metadata, if risks are wanted
+  bool is_outdated_ = false;  ///< that metadata has an error or an old leader epoch
+  std::optional<SteadyTime> fresh_since_;
+  std::uint64_t configs_from_ = 1;  ///< configurations from before this round are due
 };
 
 extern const MetricFamily kKafkaBrokers, kKafkaBrokerUp, kKafkaBrokerLeaders, kKafkaPartitions,

@@ -8,6 +8,7 @@
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/warnings.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/systems/kafka/wire/kafka_cluster.hpp"
 
 namespace qw::probes {
@@ -49,6 +50,7 @@ Task<Facts> KafkaControllers::ask(Question question, SteadyTime deadline) {
   }
   Facts facts;
   for (const auto& said : all_said) add_facts(said, facts);
+  if (question.risks) facts.requirements.push_back(majority(all_said));
   co_return facts;
 }
 
@@ -218,6 +220,34 @@ std::optional<unsigned> KafkaControllers::heard_from(const kafka::DescribeQuorum
   return static_cast<unsigned>(std::ranges::count_if(quorum.voters, [&](const auto& voter) {
     return voter.last_fetch_ms >= 0 && voter.last_fetch_ms > own->last_fetch_ms - timeout;
   }));
+}
+
+Requirement KafkaControllers::majority(std::span<const Said> replies) const {
+  const auto leader = std::ranges::find_if(replies, [](const Said& reply) {
+    return reply.quorum && reply.quorum->error == kafka::ErrorCode::none;
+  });
+  if (leader == replies.end()) return unpredictable("no active controller responds");
+  const auto& quorum = *leader->quorum;
+  std::int64_t now = -1;
+  for (const auto& voter : quorum.voters) now = std::max(now, voter.last_fetch_ms);
+  const auto recent = now - std::chrono::ceil<std::chrono::milliseconds>(fetch_timeout_).count();
+  const auto is_current = [&](const auto& voter) {
+    return now < 0 ? voter.log_end >= quorum.high_watermark : voter.last_caught_up_ms > recent;
+  };
+
+  std::vector<RequiredMember> voters;
+  for (const auto& voter : quorum.voters) {
+    const auto current = find(voter.id) ? Readiness::ready : Readiness::unknown;
+    voters.push_back({name_of(voter.id), is_current(voter) ? current : Readiness::behind});
+  }
+  // Before 3.7, a follower does not report its ID. If all voters are current, their order does not matter.
+  if (voters.size() == controllers_.size() && std::ranges::all_of(quorum.voters, is_current)) {
+    for (const auto& controller : controllers_) {
+      const auto unnamed = std::ranges::find(voters, Readiness::unknown, &RequiredMember::readiness);
+      if (!controller->id->value && unnamed != voters.end()) *unnamed = {controller->name, Readiness::ready};
+    }
+  }
+  return majority_of(std::move(voters), "", "KRaft");
 }
 
 /// Voters that nobody has configured are asked by nobody: what they believe is not known.

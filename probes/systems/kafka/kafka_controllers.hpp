@@ -47,6 +47,7 @@ class KafkaControllers {
   void add_facts(const Said& said, Facts& into) const;
   void add_quorum(const Said& said, Facts& into) const;
   std::optional<unsigned> heard_from(const wire::kafka::DescribeQuorumReply& quorum) const;
+  Requirement majority(std::span<const Said> replies) const;
   void warn_of_strangers(const Said& said, Facts& into) const;
 
   const Clock& clock_;

@@ -52,6 +52,9 @@ void declare(Fields& fields, KafkaOptions& options) {
   fields.addresses("controllers", &options.controllers, address_rule(kControllerPort, false),
                    "Controller listener of each KRaft controller, as host[:port]. The default port is 9093. "
                    "If empty, the quorum is not monitored.");
+  fields.optional("zookeeper", &options.zookeeper,
+                  "For a cluster in ZooKeeper mode, the name of the `zookeeper` target that it depends on. "
+                  "Used by `ok-to-stop`.");
   fields.optional("quorum_fetch_timeout", &options.quorum_fetch_timeout,
                   "The controllers' controller.quorum.fetch.timeout.ms.");
   options.groups = read_name_filter(fields, "groups", "Consumer groups to monitor.");

@@ -23,6 +23,7 @@ struct KafkaOptions {
   };
   std::vector<std::string> bootstrap;
   std::vector<std::string> controllers;
+  std::string zookeeper;  ///< the name of a target
   NameFilter groups;
   NameFilter topics;
   std::vector<EventOptions> events;

@@ -14,7 +14,8 @@ constexpr std::string_view kRetentionBytes = "retention.bytes";
 constexpr std::string_view kCleanup = "cleanup.policy";
 constexpr std::string_view kStamps = "message.timestamp.type";
 constexpr std::string_view kMinInSync = "min.insync.replicas";
-constexpr std::array kKeys{kRetention, kRetentionBytes, kCleanup, kStamps, kMinInSync};
+constexpr std::string_view kUnclean = "unclean.leader.election.enable";
+constexpr std::array kKeys{kRetention, kRetentionBytes, kCleanup, kStamps, kMinInSync, kUnclean};
 
 void take(std::string_view name, std::string_view value, DescribeConfigsReply::Topic& topic) {
   if (name == kRetention) {
@@ -25,6 +26,8 @@ void take(std::string_view name, std::string_view value, DescribeConfigsReply::T
     topic.producers_stamp = value == "CreateTime";
   } else if (name == kMinInSync) {
     topic.min_in_sync = parse_int64(value);
+  } else if (name == kUnclean) {
+    topic.unclean_elections = value == "true";
   } else if (name == kCleanup) {
     const auto policies = split(value, ',');
     const auto has = [&policies](std::string_view policy) {

@@ -28,6 +28,7 @@ struct DescribeConfigsReply {
     std::optional<bool> compacts;                 ///< cleanup.policy has `compact`
     std::optional<bool> producers_stamp;          ///< message.timestamp.type is CreateTime
     std::optional<std::int64_t> min_in_sync;      ///< min.insync.replicas
+    bool unclean_elections = false;
   };
   std::vector<Topic> topics;
 

@@ -30,6 +30,7 @@ constexpr ApiSupport kApis[] = {
     {Api::consumer_group_describe, "ConsumerGroupDescribe", {0, 1}, 0, 0},
     {Api::streams_group_describe, "StreamsGroupDescribe", {0, 0}, 0, 0},
     {Api::describe_share_group_offsets, "DescribeShareGroupOffsets", {0, 1}, 0, 0},
+    {Api::describe_log_dirs, "DescribeLogDirs", {4, 4}, 2, 0},
 };
 
 /// A reply's header has tagged fields where its request was flexible; but ApiVersions' never, since whoever

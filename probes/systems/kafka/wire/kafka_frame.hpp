@@ -27,6 +27,7 @@ enum class Api : std::int16_t {
   sasl_handshake = 17,
   api_versions = 18,
   describe_configs = 32,
+  describe_log_dirs = 35,
   sasl_authenticate = 36,
   list_partition_reassignments = 46,
   describe_quorum = 55,

@@ -17,38 +17,31 @@ Broker read_broker(Reader& in) {
   return broker;
 }
 
-/// The number of brokers in a list of them. A partition has a few replicas; more than fit are a broken reply.
-std::uint16_t read_count(Reader& in) {
+/// Appends a list of brokers, and returns its length.
+std::uint16_t read_ids(Reader& in, std::vector<std::int32_t>& ids) {
   const std::size_t count = in.array(4);
   if (count > UINT16_MAX) in.refuse("partition has more than 65535 replicas");
-  for (std::size_t i = 0; i < count && in.ok(); ++i) in.int32();
+  for (std::size_t i = 0; i < count && in.ok(); ++i) ids.push_back(in.int32());
   return static_cast<std::uint16_t>(count);
 }
 
-void read_replicas(Reader& in, Partition& partition) {
-  const std::size_t count = in.array(4);
-  if (count > UINT16_MAX) in.refuse("partition has more than 65535 replicas");
-  for (std::size_t i = 0; i < count && in.ok(); ++i) {
-    const std::int32_t replica = in.int32();
-    if (i == 0) partition.preferred = replica;
-  }
-  partition.replicas = static_cast<std::uint16_t>(count);
-}
-
-Partition read_partition(Reader& in, std::int16_t version) {
+Partition read_partition(Reader& in, std::int16_t version, std::vector<std::int32_t>& ids) {
   Partition partition;
   partition.error = static_cast<ErrorCode>(in.int16());
   partition.index = in.int32();
   partition.leader = in.int32();
   if (version >= 7) partition.leader_epoch = in.int32();
-  read_replicas(in, partition);
-  partition.in_sync = read_count(in);
-  if (version >= 5) partition.offline = read_count(in);
+  partition.first_id = static_cast<std::uint32_t>(ids.size());
+  partition.replicas = read_ids(in, ids);
+  if (ids.size() > partition.first_id) partition.preferred = ids[partition.first_id];
+  partition.in_sync = read_ids(in, ids);
+  if (version >= 5) partition.offline = read_ids(in, ids);
   in.skip_tags();
   return partition;
 }
 
-Topic read_topic(Reader& in, std::int16_t version, std::vector<Partition>& partitions) {
+Topic read_topic(Reader& in, std::int16_t version, std::vector<Partition>& partitions,
+                 std::vector<std::int32_t>& ids) {
   Topic topic;
   topic.error = static_cast<ErrorCode>(in.int16());
   topic.name = in.nullable_text().value_or(std::string_view());
@@ -56,7 +49,7 @@ Topic read_topic(Reader& in, std::int16_t version, std::vector<Partition>& parti
   topic.internal = in.boolean();
   topic.partitions.first = static_cast<std::uint32_t>(partitions.size());
   for (std::size_t count = in.array(18); count > 0 && in.ok(); --count) {
-    partitions.push_back(read_partition(in, version));
+    partitions.push_back(read_partition(in, version, ids));
   }
   topic.partitions.count = static_cast<std::uint32_t>(partitions.size()) - topic.partitions.first;
   if (version >= 8) in.int32();  // authorized operations
@@ -94,7 +87,7 @@ Result<MetadataReply> MetadataReply::read(std::string_view body, std::int16_t ve
   reply.cluster_id = in.nullable_text().value_or(std::string_view());
   reply.controller = in.int32();
   for (std::size_t count = in.array(5); count > 0 && in.ok(); --count) {
-    reply.topics.push_back(read_topic(in, version, reply.all_partitions));
+    reply.topics.push_back(read_topic(in, version, reply.all_partitions, reply.all_ids));
   }
   if (version >= 8 && version <= 10) in.int32();  // authorized operations
   in.skip_tags();

@@ -32,7 +32,8 @@ struct MetadataReply {
     std::int32_t preferred = -1;     ///< the first replica; -1: none is listed
     std::uint16_t replicas = 0;
     std::uint16_t in_sync = 0;
-    std::uint16_t offline = 0;  ///< replicas on brokers or disks that are down
+    std::uint16_t offline = 0;   ///< replicas on brokers or disks that are down
+    std::uint32_t first_id = 0;  ///< in `all_ids`
   };
   struct Topic {
     ErrorCode error = ErrorCode::none;
@@ -48,6 +49,7 @@ struct MetadataReply {
   std::int32_t controller = -1;
   std::vector<Topic> topics;
   std::vector<Partition> all_partitions;  ///< of all topics, in the order of the reply (not sorted)
+  std::vector<std::int32_t> all_ids;  ///< for each partition, its replicas, its ISR and its offline replicas
 
   std::span<const Partition> partitions(const Topic& topic) const {
     return part(all_partitions, topic.partitions);

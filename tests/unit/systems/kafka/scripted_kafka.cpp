@@ -219,6 +219,8 @@ bool ScriptedKafka::write_answer(Connection& connection, Api api, std::int16_t v
     case Api::list_partition_reassignments:
       write_reassignments(out);
       return true;
+    case Api::describe_log_dirs:
+      return false;
     case Api::describe_quorum:
       write_quorum(version, out);
       return true;

@@ -40,6 +40,7 @@ struct ScriptedTopic {
   std::string cleanup_policy = "delete";
   std::string timestamp_type = "CreateTime";
   std::string min_in_sync = "1";
+  std::string unclean_elections = "false";
 };
 
 struct ScriptedMember {

@@ -437,11 +437,13 @@ void ScriptedKafka::write_configs(std::int16_t version, kafka::Reader& in, kafka
     out.nullable_text(std::nullopt);
     out.int8(2);
     out.text(name);
-    const std::map<std::string, std::string> values{{"retention.ms", topic.retention_ms},
-                                                    {"retention.bytes", topic.retention_bytes},
-                                                    {"message.timestamp.type", topic.timestamp_type},
-                                                    {"min.insync.replicas", topic.min_in_sync},
-                                                    {"cleanup.policy", topic.cleanup_policy}};
+    const std::map<std::string, std::string> values{
+        {"retention.ms", topic.retention_ms},
+        {"retention.bytes", topic.retention_bytes},
+        {"message.timestamp.type", topic.timestamp_type},
+        {"min.insync.replicas", topic.min_in_sync},
+        {"unclean.leader.election.enable", topic.unclean_elections},
+        {"cleanup.policy", topic.cleanup_policy}};
     out.array(values.size());
     for (const auto& [key, value] : values) {
       out.text(key);

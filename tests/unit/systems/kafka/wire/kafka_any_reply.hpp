@@ -6,6 +6,7 @@
 #include "probes/systems/kafka/wire/kafka_coordinator.hpp"
 #include "probes/systems/kafka/wire/kafka_fetch.hpp"
 #include "probes/systems/kafka/wire/kafka_groups.hpp"
+#include "probes/systems/kafka/wire/kafka_log_dirs.hpp"
 #include "probes/systems/kafka/wire/kafka_metadata.hpp"
 #include "probes/systems/kafka/wire/kafka_offsets.hpp"
 #include "probes/systems/kafka/wire/kafka_quorum.hpp"
@@ -74,6 +75,8 @@ inline Result<std::size_t> count_values(Api api, std::int16_t version, std::stri
       return counted(ApiVersionsReply::read(body, version), [](auto& r) { return r.known; });
     case Api::describe_configs:
       return counted(DescribeConfigsReply::read(body, version), [](auto& r) { return r.topics; });
+    case Api::describe_log_dirs:
+      return counted(DescribeLogDirsReply::read(body, version), [](auto& r) { return r.directories; });
     case Api::sasl_authenticate:
       return counted(SaslAuthenticateReply::read(body, version));
     case Api::list_partition_reassignments: {

@@ -84,7 +84,7 @@ TEST(KafkaFrame, KnowsEachRequestOnce) {
     ASSERT_FALSE(nothing) << support.name;
     EXPECT_TRUE(nothing.error().message().starts_with(print(support.api, support.versions.highest) + ": "));
   }
-  EXPECT_EQ(seen.size(), 17U);
+  EXPECT_EQ(seen.size(), 18U);
 }
 
 TEST(KafkaError, SaysNameAndNumber) {

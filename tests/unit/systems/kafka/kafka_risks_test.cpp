@@ -1,0 +1,56 @@
+#include "tests/unit/systems/after_stop.hpp"
+#include "tests/unit/systems/kafka/kafka_controllers_fixture.hpp"
+
+namespace qw::probes {
+namespace {
+
+class KafkaRisks : public KafkaControllersTest {
+ protected:
+  qw::testing::ScriptedTopic& replicated(const std::string& name) {
+    for (const int id : {1, 2, 3}) broker(id);
+    auto& made = topic(name, {1});
+    made.partitions[0].replicas = made.partitions[0].in_sync = {1, 2, 3};
+    made.min_in_sync = "2";
+    return made;
+  }
+  Facts fresh_risks() {
+    Question question;
+    question.risks = true;
+    question.fresh_since = clock_.steady();
+    return ask(std::chrono::seconds(5), question);
+  }
+  std::string stop_broker(int id) { return after_stop(fresh_risks(), {broker(id).address()}); }
+};
+
+TEST_F(KafkaRisks, EachIsrMustKeepItsCurrentMinimum) {
+  auto& orders = replicated("orders");
+  auto& offsets = replicated("__consumer_offsets");
+  watch_controllers();
+  EXPECT_THAT(stop_broker(1), is_answer("yes", "acks=1"));
+  offsets.partitions[0].in_sync = {2, 1};
+  EXPECT_THAT(stop_broker(2), is_answer("no", "__consumer_offsets: "));
+  EXPECT_THAT(stop_broker(3), is_answer("yes"));
+  orders.min_in_sync = "3";
+  EXPECT_THAT(stop_broker(3), is_answer("no", "orders: "));
+}
+
+TEST_F(KafkaRisks, AnUnreadableMinimumOrQuorumIsUnknown) {
+  replicated("orders");
+  watch();
+  EXPECT_THAT(stop_broker(1), is_answer("unknown", "'controllers'"));
+  for (const int id : {1, 2, 3}) broker(id).error[qw::testing::Api::describe_configs] = 29;
+  watch_controllers();
+  EXPECT_THAT(stop_broker(1), is_answer("unknown", "DescribeConfigs"));
+}
+
+TEST_F(KafkaRisks, NamesItsZookeeperAndTopicsWithUncleanElections) {
+  replicated("orders");
+  replicated("clicks").unclean_elections = "true";
+  watch("zookeeper: main");
+  const auto facts = fresh_risks();
+  EXPECT_EQ(facts.requirements.back().store_target, "main");
+  EXPECT_THAT(facts.risky_settings.at(0).text, ::testing::HasSubstr("true for clicks, so"));
+}
+
+}  // namespace
+}  // namespace qw::probes
