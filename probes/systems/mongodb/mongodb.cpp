@@ -24,6 +24,7 @@
 #include "probes/systems/mongodb/mongodb_horizons.hpp"
 #include "probes/systems/mongodb/mongodb_member.hpp"
 #include "probes/systems/mongodb/mongodb_options.hpp"
+#include "probes/systems/mongodb/mongodb_requirements.hpp"
 #include "probes/systems/mongodb/mongodb_service.hpp"
 #include "probes/systems/mongodb/mongodb_shards.hpp"
 #include "probes/systems/mongodb/mongodb_warnings.hpp"
@@ -82,6 +83,7 @@ class Mongodb final : public Probe {
     if (first_poll && !kept_->sharded && !options_.access.found && replies.unanswered.empty())
       add_unlisted_mongo_members(replies.reports, facts.warnings);
     facts.unanswered = std::move(replies.unanswered);
+    if (question.risks) add_mongo_requirements(replies.reports, kept_->facts, kept_->sharded, facts);
     same_.join(facts);
     if (first_poll) {
       add_mongo_service_facts(replies.reports, facts);
@@ -141,6 +143,7 @@ class Mongodb final : public Probe {
   Task<void> poll_remaining(const Question& question, Replies& replies, SteadyTime deadline) {
     std::vector<Task<Polled>> tasks;
     for (auto& [name, server] : servers_) {
+      if (question.fresh_since) server.member->refresh();
       if (question.includes(name) && replies.polled.insert(name).second)
         tasks.push_back(poll(server, deadline));
     }

@@ -325,6 +325,7 @@ Facts MongoFacts::read(std::span<const MongoReport> reports) {
   for (const auto& report : reports) {
     facts.responded.push_back({report.member});
     add_hello_timing(report, facts);
+    add_headroom(facts, report.member, "connections", report.connections, report.max_connections);
     const auto& peers = scopes[report.scope];
     if (report.is_member()) {
       add_set_member(report, peers, facts);
@@ -345,6 +346,12 @@ void MongoFacts::keep_only(const std::set<std::string>& members) {
 bool MongoFacts::is_called(const std::string& member, const std::string& host) const {
   const auto found = last_.find(member);
   return found != last_.end() && found->second.hello.me == host;
+}
+
+std::string MongoFacts::member_for(const std::string& host) const {
+  const auto found =
+      std::ranges::find_if(last_, [&](const auto& entry) { return entry.second.hello.me == host; });
+  return found != last_.end() ? found->first : host;
 }
 
 }  // namespace qw::probes

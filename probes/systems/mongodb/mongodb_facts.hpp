@@ -18,6 +18,8 @@ class MongoFacts {
   void keep_only(const std::set<std::string>& members);
   /// Whether the member has reported this name as its own.
   bool is_called(const std::string& member, const std::string& host) const;
+  /// The member that has reported this name as its own, or else the name.
+  std::string member_for(const std::string& host) const;
 
  private:
   std::map<std::string, MongoReport> last_;

@@ -25,7 +25,8 @@ Error error_of_command(const wire::mongodb::CommandError& error) {
 /// The whole of serverStatus is 150 KB. Versions that ignore `none` omit the large sections that are named.
 Builder oplog_request() {
   Builder out;
-  for (const char* const key : {"serverStatus", "none", "repl", "oplog", "sharding", "defaultRWConcern"})
+  for (const char* const key :
+       {"serverStatus", "none", "repl", "oplog", "sharding", "defaultRWConcern", "connections"})
     out.number(key, 1);
   for (const char* const key : {"wiredTiger", "metrics", "locks", "tcmalloc"}) out.number(key, 0);
   return out;
@@ -155,7 +156,7 @@ Task<void> MongoMember::poll_config(const MongoReport& report, SteadyTime deadli
 }
 
 /// A rollback follows a change of term, so a new term and the end of a rollback are reasons to read early.
-Task<void> MongoMember::poll_oplog(const MongoReport& report, SteadyTime deadline) {
+Task<void> MongoMember::poll_oplog(MongoReport& report, SteadyTime deadline) {
   const auto& status = *report.status;
   if (status.state != wire::mongodb::State::primary && status.state != wire::mongodb::State::secondary) {
     next_oplog_ = {};
@@ -169,6 +170,8 @@ Task<void> MongoMember::poll_oplog(const MongoReport& report, SteadyTime deadlin
   if (!oplog) co_return;
   if (oplog->rollback_id) rollbacks_->observe(process_, *oplog->rollback_id);
   write_settings_ = oplog->writes;
+  report.connections = oplog->connections;
+  report.max_connections = oplog->max_connections;
   oplog_term_ = term;
   next_oplog_ = clock_.steady() + kOplogInterval;
 }

@@ -21,6 +21,8 @@ class MongoMember {
   const std::string& name() const { return name_; }
   /// Fails only if `hello` does. Any later failure becomes a warning in the report.
   Task<Result<MongoReport>> poll(SteadyTime deadline);
+  /// Makes the next poll read the shards and the default write concern again.
+  void refresh() { next_oplog_ = next_shards_ = {}; }
   const MongoConnection& connection() const { return connection_; }
   void close() { connection_.close(); }
 
@@ -41,7 +43,7 @@ class MongoMember {
   Task<void> poll_router(MongoReport& report, SteadyTime deadline);
   Task<void> poll_set_member(MongoReport& report, SteadyTime deadline);
   Task<void> poll_config(const MongoReport& report, SteadyTime deadline);
-  Task<void> poll_oplog(const MongoReport& report, SteadyTime deadline);
+  Task<void> poll_oplog(MongoReport& report, SteadyTime deadline);
   void explain(const Command& command, MongoReport& report) const;
 
   const Clock& clock_;

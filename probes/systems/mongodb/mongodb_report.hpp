@@ -25,6 +25,7 @@ struct MongoReport {
   std::optional<std::uint64_t> rollbacks = std::nullopt;  ///< since the probe started
   std::optional<wire::mongodb::ShardMap> shards = std::nullopt;
   wire::mongodb::WriteSettings writes = {};
+  std::uint64_t connections = 0, max_connections = 0;  ///< 0 unless serverStatus was just read
 
   std::optional<Error> login_error = std::nullopt;  ///< only if it hides something
   std::vector<Warning> warnings = {};

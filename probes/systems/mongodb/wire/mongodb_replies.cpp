@@ -41,6 +41,11 @@ std::optional<OpTime> read_optime(const bson::Document& optime) {
   return OpTime{*timestamp, optime.count("t")};
 }
 
+Acknowledgement read_acknowledgement(const bson::Document& concern) {
+  return {std::min<std::uint64_t>(concern.count("w").value_or(0), kMaxSetMembers),
+          clean_name(concern.text("w"))};
+}
+
 State state_of(std::optional<std::uint64_t> number) {
   return number && *number <= 10 && *number != 4 ? static_cast<State>(*number) : State::unknown;
 }
@@ -133,8 +138,14 @@ Result<Config> read_config(const bson::Document& reply) {
   // The probe multiplies it. Some operators set weeks in order to prevent elections.
   if (out.election_timeout)
     out.election_timeout = std::min<Nanoseconds>(*out.election_timeout, std::chrono::minutes(5));
+  out.default_w = read_acknowledgement(settings.child("getLastErrorDefaults"));
   for (const auto& member : members) {
-    out.members.push_back({clean_name(member.text("host")), member.count("votes") != 0U});
+    out.members.push_back(
+        {.host = clean_name(member.text("host")),
+         .votes = member.count("votes") != 0U,
+         .arbiter = member.flag("arbiterOnly"),
+         .electable = member.number("priority") > 0,
+         .delayed = member.count("secondaryDelaySecs") > 0U || member.count("slaveDelay") > 0U});
     for (const auto name : member.child("horizons").texts() | std::views::take(kMaxHorizons))
       out.members.back().horizons.push_back(clean_name(name));
   }
@@ -148,6 +159,10 @@ Result<Oplog> read_oplog(const bson::Document& reply) {
     const auto concern = defaults.child("defaultWriteConcern");
     out.writes.defaults_to_primary = concern.empty() || concern.count("w") == 1U;
   }
+  out.writes.default_w = read_acknowledgement(reply.child("defaultRWConcern").child("defaultWriteConcern"));
+  out.connections = reply.child("connections").count("current").value_or(0);
+  if (const auto available = reply.child("connections").count("available"))
+    out.max_connections = out.connections + *available;
 
   const auto oplog = reply.child("oplog");
   // Older versions report an optime instead of a timestamp.

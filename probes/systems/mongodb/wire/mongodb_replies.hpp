@@ -91,18 +91,26 @@ struct Status {
 };
 Result<Status> read_status(const bson::Document& reply);
 
+/// The `w` of a default write concern.
+struct Acknowledgement {
+  std::uint64_t members = 0;  ///< if it is a number
+  std::string mode = {};      ///< "majority", or the name of a set of tags
+};
+
 /// replSetGetConfig.
 struct Config {
   struct Member {
     std::string host;
     bool votes = true;
     std::vector<std::string> horizons = {};  ///< its external names
+    bool arbiter = false, electable = true, delayed = false;
   };
   std::string id = {};  ///< replicaSetId
   std::optional<std::uint64_t> version = std::nullopt;
   std::optional<std::uint64_t> term = std::nullopt;
   std::optional<Nanoseconds> election_timeout = std::nullopt;
   std::vector<Member> members = {};
+  Acknowledgement default_w = {};  ///< getLastErrorDefaults, before 5.0
 };
 Result<Config> read_config(const bson::Document& reply);
 
@@ -110,13 +118,15 @@ Result<Config> read_config(const bson::Document& reply);
 struct WriteSettings {
   bool is_shard = false;             ///< or a config server
   bool defaults_to_primary = false;  ///< the default write concern is known to wait for no secondary
+  std::optional<Acknowledgement> default_w = std::nullopt;  ///< unset until serverStatus is read
 };
 
-/// The sections `repl`, `oplog`, `sharding` and `defaultRWConcern` of serverStatus.
+/// The sections `repl`, `oplog`, `sharding`, `connections` and `defaultRWConcern` of serverStatus.
 struct Oplog {
   std::optional<std::uint64_t> rollback_id = std::nullopt;
   std::optional<Nanoseconds> window = std::nullopt;
   WriteSettings writes = {};
+  std::uint64_t connections = 0, max_connections = 0;
 };
 Result<Oplog> read_oplog(const bson::Document& reply);
 

@@ -17,10 +17,12 @@
 #include "probes/probe.hpp"
 #include "probes/systems/mongodb/mongodb_facts.hpp"
 #include "probes/systems/mongodb/mongodb_horizons.hpp"
+#include "probes/systems/mongodb/mongodb_requirements.hpp"
 #include "probes/systems/mongodb/mongodb_rollbacks.hpp"
 #include "probes/systems/mongodb/mongodb_service.hpp"
 #include "probes/systems/mongodb/mongodb_shards.hpp"
 #include "tests/unit/signals/story.hpp"
+#include "tests/unit/systems/after_stop.hpp"
 
 namespace qw::probes {
 
@@ -333,6 +335,58 @@ TEST_F(MongodbSet, AShardIsNotWrittenToDirectly) {
   EXPECT_EQ(mongo_write_route(reports_, facts_).kind, WriteRoute::Kind::leader);
   reports_[1].writes.is_shard = true;
   EXPECT_TRUE(mongo_write_route(reports_, facts_).why_not.deliberate);
+}
+
+class MongodbStop : public MongodbSet {
+ protected:
+  void SetUp() override {
+    MongodbSet::SetUp();
+    reports_[0].writes.default_w = {.mode = "majority"};
+  }
+  auto& listed(std::size_t member) { return reports_[0].config->members[member]; }
+  std::string stop(const HostSet& members, bool sharded = false) {
+    round();
+    add_mongo_requirements(reports_, reader_, sharded, facts_);
+    return after_stop(facts_, members);
+  }
+};
+
+TEST_F(MongodbStop, ArbitersAndDelayedMembersAcknowledgeNoWrites) {
+  EXPECT_THAT(stop({"B"}), is_answer("yes"));
+  listed(2).arbiter = true;
+  EXPECT_THAT(stop({"B"}), is_answer("no", "w: majority"));
+  EXPECT_THAT(stop({"C"}), is_answer("yes"));
+  listed(2) = {.host = "c", .delayed = true};
+  EXPECT_THAT(stop({"B"}), is_answer("no", "w: majority"));
+}
+
+TEST_F(MongodbStop, ThePrimaryNeedsAnElectableSuccessor) {
+  listed(1).electable = false;
+  EXPECT_THAT(stop({"A"}), is_answer("yes", "C would take over"));
+  listed(2).electable = false;
+  EXPECT_THAT(stop({"A"}), is_answer("no", "priority"));
+}
+
+TEST_F(MongodbStop, TheDefaultWriteConcernCounts) {
+  auto& w = reports_[0].writes.default_w;
+  w = {.members = 1};
+  EXPECT_THAT(stop({"A"}), is_answer("yes", "would be lost"));
+  w = {.members = 3};
+  EXPECT_THAT(stop({"B"}), is_answer("no", "default write concern"));
+  w = {.mode = "two_sites"};
+  EXPECT_THAT(stop({"B"}), is_answer("unknown", "tags"));
+  w.reset();
+  EXPECT_THAT(stop({"B"}), is_answer("unknown", "serverStatus"));
+}
+
+TEST_F(MongodbStop, AShardedClusterNeedsARouterAndItsMap) {
+  for (auto& report : reports_) report.scope = "rs0";
+  reports_.push_back({.member = "R", .hello = {.kind = Hello::Kind::router}});
+  EXPECT_THAT(stop({"B"}, true), is_answer("unknown", "shards"));
+  reports_.back().shards.emplace();
+  EXPECT_THAT(stop({"B"}, true), is_answer("yes"));
+  EXPECT_THAT(stop({"B", "C"}, true), is_answer("no", "rs0: "));
+  EXPECT_THAT(stop({"R"}, true), is_answer("no", "mongos"));
 }
 
 }  // namespace
