@@ -23,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto cut = pieces->put(text.substr(0, size / 2)) ? pieces->read_all(text.substr(size / 2)) : whole;
   if (whole && (!cut || cut->consumers != whole->consumers)) std::abort();
   static_cast<void>(qw::wire::parse_nats_name(text));
-  static_cast<void>(qw::wire::parse_nats_is_full(text));
+  static_cast<void>(qw::wire::parse_nats_connections(text));
   static_cast<void>(qw::wire::parse_nats_raftz(text));
   static_cast<void>(qw::wire::parse_temporal_version(text));
   static_cast<void>(qw::wire::parse_temporal_queue(text));

@@ -12,8 +12,10 @@
 #include "probes/common/members/balancers.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
@@ -54,13 +56,15 @@ constexpr ConnectionCheck::Pace kNatsVarzPace{std::chrono::seconds(100), 20};
 /// The monitoring port shares the file descriptors of the client port, but not its limit or its firewall
 /// rules.
 Task<Result<void>> check_nats_connections(std::shared_ptr<HttpMember> server, std::string path,
-                                          SteadyTime deadline) {
-  const auto is_full = co_await server->get(std::move(path), &wire::parse_nats_is_full, deadline);
+                                          std::shared_ptr<wire::NatsUsage> connections, SteadyTime deadline) {
+  const auto reply = co_await server->get(std::move(path), &wire::parse_nats_connections, deadline);
   server->close();
-  if (!is_full && is_full.error().step() == ErrorStep::connect)
-    co_return fail(ErrorKind::internal, is_full.error().message());
-  if (!is_full) co_return std::unexpected(is_full.error());
-  if (is_full->value) co_return fail(ErrorKind::rejected, "max_connections is reached", codes::kServerFull);
+  *connections = reply ? reply->value : wire::NatsUsage();
+  if (!reply && reply.error().step() == ErrorStep::connect)
+    co_return fail(ErrorKind::internal, reply.error().message());
+  if (!reply) co_return std::unexpected(reply.error());
+  if (connections->limit > 0 && connections->used >= connections->limit)
+    co_return fail(ErrorKind::rejected, "max_connections is reached", codes::kServerFull);
   co_return Result<void>();
 }
 
@@ -71,13 +75,23 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
         pool_(context.pool),
         options_(options),
         same_(options.access, context.memory),
+        connections_(context.memory.keep_each<wire::NatsUsage>(options.access.member_names())),
         servers_(context.memory.keep_each<std::optional<Server>>(options.access.member_names())) {}
 
   /// Where the next answers go; null for follow-up requests, which do not list consumers.
   void set_round(NatsRound* round) { round_ = round; }
 
   ConnectionCheck::Attempt prepare_connection(const std::string& member) {
-    return std::bind_front(&check_nats_connections, client_of(member).clone(), options_.path + "/varz");
+    return std::bind_front(&check_nats_connections, client_of(member).clone(), options_.path + "/varz",
+                           connections_.at(member));
+  }
+
+  std::map<std::string, std::string> members_by_name() const {
+    std::map<std::string, std::string> out;
+    for (const auto& [member, server] : servers_) {
+      if (*server) out[(*server)->name] = same_.representative(member);
+    }
+    return out;
   }
 
  private:
@@ -149,7 +163,10 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     }
     ServerAnswer answer{member.name(), state->times, {server->name, std::move(state->value)}};
     answer.state.with_consumers = with_consumers;
-    co_await async::run_borrowed(worker_for({&answer, 1}), [&] { answer.state.narrow(options_.filter); });
+    co_await async::run_borrowed(worker_for({&answer, 1}), [&] {
+      if (question().risks) answer.state.add_requirements(/*with_streams=*/true, answer.state.requirements);
+      answer.state.narrow(options_.filter);
+    });
     if (!answer.state.jetstream.meta) co_return answer;
     auto done = co_await fetch_terms(member, answer, deadline);
     if (done) done = balancers_.observe(member, server->name);
@@ -219,6 +236,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
                 answer.member));
       facts.processes.push_back(
           {.member = answer.member, .asked = answer.times, .run = answer.state.jetstream.server_id});
+      const auto& connections = *connections_.at(answer.member);
+      add_headroom(facts, answer.member, "connections", connections.used, connections.limit);
       add_nats_alarms(answer, !too_large_.contains(answer.member), facts);
       if (answer.state.jetstream.meta) add_groups(answer, facts);
     }
@@ -233,6 +252,32 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     round_->answers = std::move(all);
     for (auto& client : clients()) round_->clients[client.name()] = &client;
     return facts;
+  }
+
+  /// Only the leader of a group knows its peers, so every running server has to respond.
+  void add_risks(std::span<const ServerAnswer> answers, Facts& into) override {
+    auto& out = into.requirements;
+    std::set<std::string> leaderless, responding;
+    for (const auto& [member, server] : servers_) {
+      if (*server) leaderless.insert((*server)->domain);
+    }
+    for (const auto& answer : answers) responding.insert(answer.state.name);
+    for (const auto& [member, times, state] : answers) {
+      out.insert(out.end(), state.requirements.begin(), state.requirements.end());
+      if (!state.leads(state.jetstream.meta)) continue;
+      leaderless.erase(server_of(member).domain);
+      const auto meta = state.jetstream.meta.value_or(wire::NatsGroup());
+      out.push_back(state.quorum_of(meta, state.jetstream.meta_size, "", "JetStream"));
+      for (const auto& peer : meta.peers) {
+        if (is_nats_peer_active(peer) && !responding.contains(peer.name))
+          out.push_back(unpredictable("the streams on " + peer.name + " are not visible",
+                                      into.unanswered.empty() ? "add that server to 'members'" : ""));
+      }
+    }
+    if (!leaderless.empty()) out.push_back(unpredictable("the meta group has no reachable leader"));
+    if (!too_large_.empty())
+      out.push_back(
+          unpredictable("the list of streams is too large", "spread the streams over more servers"));
   }
 
   /// Only when every server has listed its streams.
@@ -375,6 +420,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
   async::WorkerPool* pool_;
   NatsOptions options_;
   SameServer same_;
+  ProbeMemory::ByMember<wire::NatsUsage> connections_;  ///< at the last connection check
   Balancers balancers_;
   NatsRound* round_ = nullptr;
   /// Members whose list of streams was too large, and when to request it again.
@@ -410,6 +456,7 @@ class Nats final : public Probe {
     const bool whole = question.only.empty();
     if (whole && std::exchange(in_round_, true)) listing_->forget();
     NatsRound round;
+    round.question = question;
     servers_.set_round(whole ? &round : nullptr);
     auto facts = co_await servers_.ask(std::move(question), deadline);
     if (whole && facts) {
@@ -419,6 +466,8 @@ class Nats final : public Probe {
       check_stream_->observe(round.answers, std::ranges::none_of(round.answers, is_unlisted));
     }
     if (whole && facts) co_await listing_->add_backlogs(std::move(round), *facts, deadline);
+    if (facts && !facts->requirements.empty())
+      use_member_names(facts->requirements, servers_.members_by_name());
     if (whole && facts && write_check_.is_enabled()) co_await remember_stream(*facts);
     if (whole && facts) co_await check_writes(*facts, deadline);
     const ConnectionCheck::Prepare prepare = std::bind_front(&NatsServers::prepare_connection, &servers_);

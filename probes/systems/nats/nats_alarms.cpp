@@ -9,7 +9,7 @@ namespace qw::probes {
 namespace {
 
 /// A server rejects a message that does not fit, so its usage stops just below the limit.
-std::optional<bool> is_storage_full(const wire::NatsStorage& storage) {
+std::optional<bool> is_storage_full(const wire::NatsUsage& storage) {
   constexpr std::uint64_t kDefaultMaxPayload = 1U << 20U;
   if (storage.limit == 0) return std::nullopt;
   return storage.used >= storage.limit - std::min(storage.limit / 100, kDefaultMaxPayload);
@@ -29,6 +29,8 @@ void add_nats_alarms(const Answer<NatsState>& answer, bool with_config, Facts& i
   const auto out = Readings(into).of("member", answer.member);
   out.of("alarm", "memory").add(kAlarmActive, is_storage_full(state.jetstream.memory));
   out.of("alarm", "storage").add(kAlarmActive, is_storage_full(state.jetstream.files));
+  add_headroom(into, answer.member, "memory", state.jetstream.memory.used, state.jetstream.memory.limit);
+  add_headroom(into, answer.member, "quota", state.jetstream.files.used, state.jetstream.files.limit);
   if (!with_config) return;
   std::vector<std::string> full;
   for (const auto& stream : state.jetstream.streams) {

@@ -5,6 +5,7 @@
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/url.hpp"
+#include "probes/common/members/quorums.hpp"
 
 namespace qw::probes {
 namespace {
@@ -77,6 +78,7 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
   for (const auto& member : round.members.unlisted) health += stable_hash(member);
   for (const auto& server : round.members.offline) health += stable_hash(server);
   pace_.note_round(clock_.steady(), health);
+  pace_.request_since(round.question.fresh_since);
   if (background_.is_running()) {
     // A server that has stopped responding must not hold up the lists of the others.
     const auto age = background_.running_for();
@@ -93,6 +95,7 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
     const bool failed = std::ranges::any_of(
         *parts_, [](const Part& part) { return part.error && part.error->kind() != ErrorKind::too_large; });
     pace_.note_listing(took->sent, took->received - took->sent, failed);
+    listed_at_ = took->sent;
   }
   co_await async::run_borrowed(
       pool_,
@@ -107,6 +110,10 @@ Task<void> NatsListing::add_backlogs(NatsRound round, Facts& into, SteadyTime de
       async::IfCancelled::finish);
   backlogs_.save(into);
   pace_.report(kNatsSubject, into);
+  if (!round.question.risks) co_return;
+  if (!listed_at_) requirements_ = {unpredictable("the consumers have not been listed yet")};
+  into.requirements.insert(into.requirements.end(), requirements_.begin(), requirements_.end());
+  for (auto& requirement : into.requirements) requirement.as_of = listed_at_.value_or(SteadyTime());
 }
 
 void NatsListing::start(NatsRound& round) {
@@ -131,8 +138,13 @@ void NatsListing::read(NatsMembers members, Facts& into) {
   Facts listed;
   members.unlisted = unlisted_;
   std::vector<Answer<NatsState>> answers;
+  requirements_.clear();
   for (auto& [answer, error] : *parts_) {
+    answer.state.add_requirements(/*with_streams=*/false, requirements_);
     if (error) {
+      requirements_.push_back(
+          unpredictable("the consumers cannot be listed",
+                        error->kind() == ErrorKind::too_large ? std::string(kNatsSubject.remedy) : ""));
       members.unlisted.insert(answer.member);
       listed.warnings.push_back(describe_unlisted(*error, answer.member));
     }

@@ -20,6 +20,7 @@ struct NatsRound {
   std::vector<Answer<NatsState>> answers;
   NatsMembers members;
   std::map<std::string, HttpMember*> clients;  ///< by member
+  Question question = {};
 };
 
 /// Gets the consumers of a round: from its answers if they are few, or else from a listing in the background,
@@ -58,6 +59,8 @@ class NatsListing {
   std::shared_ptr<std::vector<Part>> parts_;  ///< of the listing that is running
   std::set<std::string> unlisted_;            ///< members that the running listing leaves out
   std::size_t unavailable_ = 0;               ///< backlogs of the last listing that were not up
+  std::vector<Requirement> requirements_;     ///< of the consumers in the last listing
+  std::optional<SteadyTime> listed_at_;       ///< when that listing began
 };
 
 }  // namespace qw::probes

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "probes/common/members/quorums.hpp"
+
 namespace qw::probes {
 
 void NatsState::narrow(const NameFilter& filter) {
@@ -23,6 +25,39 @@ void NatsState::narrow(const NameFilter& filter) {
   }
   to_list = jetstream.streams.empty() ? 0 : jetstream.consumers;
   if (!only_account.empty()) to_list = consumers[only_account];
+}
+
+Requirement NatsState::quorum_of(const wire::NatsGroup& group, unsigned size, std::string scope,
+                                 std::string_view subject) const {
+  std::vector<RequiredMember> voters{{name, Readiness::ready}};
+  for (const auto& peer : group.peers) {
+    const auto running = peer.current ? Readiness::ready : Readiness::behind;
+    if (peer.name != name) voters.push_back({peer.name, peer.offline ? Readiness::down : running});
+  }
+  while (voters.size() < size)
+    voters.push_back({"missing peer " + std::to_string(voters.size()), Readiness::down});
+  return majority_of(std::move(voters), std::move(scope), subject);
+}
+
+void NatsState::add_requirements(bool with_streams, std::vector<Requirement>& into) const {
+  if (!jetstream.meta) return;
+  for (const auto& stream : jetstream.streams) {
+    if (stream.is_write_check || !stream.group) continue;
+    const auto add = [&](const wire::NatsGroup& group, unsigned size, const std::string& subject) {
+      if (!group.leader.empty() && group.leader != name) return;
+      auto quorum = group.leader.empty() ? unpredictable(subject + " has no leader")
+                                         : quorum_of(group, size, "", subject);
+      quorum.scope = topic(stream.account, stream.name);
+      if (!quorum.redundant && stream.in_memory)
+        quorum.consequence = subject + " would lose its data, which is only in memory";
+      add_merged(into, std::move(quorum));
+    };
+    if (with_streams) add(*stream.group, stream.replicas, "the stream");
+    for (const auto& [key, group] : stream.consumer_groups) {
+      // Only a consumer with fewer replicas is named, so that the others can be merged.
+      add(group, 0, group.peers.size() + 1 < stream.replicas ? "the consumer " + group.id : "a consumer");
+    }
+  }
 }
 
 }  // namespace qw::probes

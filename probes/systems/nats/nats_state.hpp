@@ -3,6 +3,7 @@
 #include <set>
 #include <string>
 #include "daemon/core/base/name_filter.hpp"
+#include "daemon/core/model/risk_facts.hpp"
 #include "probes/systems/nats/wire/nats_reply.hpp"
 
 namespace qw::probes {
@@ -18,6 +19,7 @@ struct NatsState {
   std::string only_account = {};
   std::uint64_t to_list = 0;                                    ///< consumers in that account, or else in all
   std::optional<wire::NatsStream> check_stream = std::nullopt;  ///< narrow() moves it here
+  std::vector<Requirement> requirements = {};  ///< of the streams and consumers that it leads
 
   /// "ORDERS", in another account than the global one "shop/ORDERS".
   std::string topic(const std::string& account, const std::string& stream) const {
@@ -29,6 +31,11 @@ struct NatsState {
   bool leads(const wire::NatsConsumer& consumer) const {
     return !jetstream.meta || !consumer.leader || *consumer.leader == name;
   }
+  /// The majority of a group that this server leads, by server name. `size` includes peers that it omits.
+  Requirement quorum_of(const wire::NatsGroup& group, unsigned size, std::string scope,
+                        std::string_view subject) const;
+  /// Adds the requirements of the consumers that this server leads, and optionally of the streams.
+  void add_requirements(bool with_streams, std::vector<Requirement>& into) const;
   /// Removes the streams that `filter` excludes, and this server from its own lists of peers.
   void narrow(const NameFilter& filter);
 };

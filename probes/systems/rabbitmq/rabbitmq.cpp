@@ -7,6 +7,7 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
@@ -67,7 +68,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     if (!self) co_return std::unexpected(self.error());
     auto nodes = co_await member.get(
         "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime,"
-        "sockets_used,sockets_total,fd_used,fd_total",
+        "sockets_used,sockets_total,fd_used,fd_total,disk_free,disk_free_limit",
         &wire::parse_rabbitmq_nodes, deadline);
     if (!nodes && nodes.error().kind() == ErrorKind::timeout)
       co_return NodeAnswer{
@@ -152,6 +153,10 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
       const auto out = Readings(facts).of("member", member != names_.end() ? member->second : name);
       out.of("alarm", "memory").add(kAlarmActive, node->memory_alarm);
       out.of("alarm", "disk").add(kAlarmActive, node->disk_alarm);
+      if (member == names_.end()) continue;
+      add_headroom(facts, member->second, "connections", node->descriptors, node->max_descriptors);
+      // The disk's size is not reported, so this is the share of the free space that is above the limit.
+      add_headroom(facts, member->second, "disk", node->disk_free_limit, node->disk_free);
     }
   }
 
@@ -171,10 +176,19 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
           gap(GapPart::queues, GapReason::timeout, "the queues are not listed until /api/nodes responds"));
       co_return;
     }
-    RabbitmqNodes nodes{
-        .members = names_, .running = running_, .queues = best.state.queues, .times = best.times};
+    RabbitmqNodes nodes{.members = names_,
+                        .running = running_,
+                        .queues = best.state.queues,
+                        .times = best.times,
+                        .question = question()};
     if (std::exchange(in_round_, true)) queues_->forget();
     co_await queues_->query(client_of(best), std::move(nodes), into, deadline);
+    if (!question().risks) co_return;
+    queues_->add_requirements(best.state.nodes, best.state.queues, into);
+    use_member_names(into.requirements, names_);
+    if (size() < best.state.nodes.size())
+      into.requirements.push_back(
+          unpredictable("not all nodes are members of the target", "list every node in 'members'"));
   }
 
   /// Returns false if the running nodes are unknown. A node that is left out counts as a lost voter.

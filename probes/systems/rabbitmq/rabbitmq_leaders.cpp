@@ -8,6 +8,7 @@
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/url.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 
@@ -66,6 +67,18 @@ void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nod
                                 .heard_from = online,
                                 .scope = topic});
   }
+}
+
+/// Unlike the listing, this depends on the replicas' positions, and on whether they may vote yet.
+Requirement quorum_of_replicas(const wire::RabbitmqQueue& queue,
+                               std::span<const wire::RabbitmqReplica> replicas) {
+  std::vector<RequiredMember> voters;
+  for (const auto& node : queue.placement->members) {
+    const auto replica = std::ranges::find(replicas, node, &wire::RabbitmqReplica::node);
+    voters.push_back(
+        {node, replica != replicas.end() && replica->votes ? Readiness::derived : Readiness::behind});
+  }
+  return majority_of(std::move(voters), rabbitmq_topic(queue.vhost, queue.name), "the queue");
 }
 
 }  // namespace
@@ -145,6 +158,7 @@ Task<void> RabbitmqLeaders::fetch_replicas(HttpMember& node, const RabbitmqNodes
       claim.scope = rabbitmq_topic(queue.vhost, queue.name);
       into.positions.push_back(raft_position(claim, claim.scope, replica.committed));
     }
+    if (nodes.question.risks) into.requirements.push_back(quorum_of_replicas(queue, response->value));
   }
 }
 

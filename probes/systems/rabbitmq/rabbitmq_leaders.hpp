@@ -17,6 +17,7 @@ struct RabbitmqNodes {
   std::set<std::string> running;
   std::uint64_t queues = 0;  ///< in the whole cluster
   RequestTimes times;
+  Question question = {};
 };
 
 /// The leaders and members of quorum queues. Between two listings, they follow from the last one and from

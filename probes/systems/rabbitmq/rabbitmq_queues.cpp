@@ -6,7 +6,9 @@
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/warnings.hpp"
+#include "probes/common/members/quorums.hpp"
 #include "probes/common/readings.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_requirements.hpp"
 
 namespace qw::probes {
 
@@ -59,6 +61,11 @@ Task<void> RabbitmqQueues::query(HttpMember& node, RabbitmqNodes nodes, Facts& i
   auto state = leaders_.health_hash() + down_;
   for (const auto& running : nodes.running) state += stable_hash(running);
   pace_.note_round(clock_.steady(), state);
+  pace_.request_since(nodes.question.fresh_since);
+  if (required_at_ < nodes.question.fresh_since) {
+    survey_pace_.make_due();
+    layout_pace_.make_due();
+  }
 
   const bool large = std::max(nodes.queues, listed_) > kFewQueues;
   std::optional<RequestTimes> took;
@@ -98,6 +105,20 @@ Task<void> RabbitmqQueues::query(HttpMember& node, RabbitmqNodes nodes, Facts& i
   if (!failed) co_await leaders_.fetch_replicas(node, nodes, into, deadline);
 }
 
+void RabbitmqQueues::add_requirements(std::span<const wire::RabbitmqNode> nodes, std::uint64_t queues,
+                                      Facts& into) const {
+  auto& out = into.requirements;
+  if (std::max(queues, listed_) > kRabbitmqMostPages * kRabbitmqPageSize) {
+    out = {unpredictable("the cluster has more than 20,000 queues",
+                         "use rabbitmq-queues check_if_node_is_quorum_critical")};
+    return;
+  }
+  out.insert(out.end(), requirements_.begin(), requirements_.end());
+  if (!required_at_) out.push_back(unpredictable("the queues have not been listed yet"));
+  add_rabbitmq_node_requirements(nodes, out);
+  for (auto& requirement : out) requirement.as_of = required_at_.value_or(SteadyTime());
+}
+
 RabbitmqPlan RabbitmqQueues::begin_attempt(const std::string& member, const RabbitmqNodes& nodes,
                                            bool large) {
   const auto queues = std::max(nodes.queues, listed_);
@@ -110,7 +131,8 @@ RabbitmqPlan RabbitmqQueues::begin_attempt(const std::string& member, const Rabb
               .running = nodes.running,
               .layout = layout_pace_.is_due(clock_.steady()),
               .filtered = narrow && !survey,
-              .survey = survey};
+              .survey = survey,
+              .started = clock_.steady()};
   RabbitmqPlan plan;
   if (attempt_.filtered) {
     plan.names = names_;
@@ -193,6 +215,10 @@ void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) 
     exchanges_ = listing.exchanges;
   }
   if (listing.bindings) uses_.set_bindings(*listing.bindings);
+  if (whole && !attempt_.filtered) {
+    requirements_ = rabbitmq_queue_requirements(listing);
+    required_at_ = attempt_.started;
+  }
   const bool all_found = whole && add_missing(queues, into);
 
   std::vector<bool> monitored;

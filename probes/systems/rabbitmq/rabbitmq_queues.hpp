@@ -27,6 +27,8 @@ class RabbitmqQueues {
 
   /// If a listing fails, the pages that did arrive are used, with a warning.
   Task<void> query(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline);
+  /// After query(). `queues` is their number in the whole cluster.
+  void add_requirements(std::span<const wire::RabbitmqNode> nodes, std::uint64_t queues, Facts& into) const;
   /// In place of query(), for a round in which no node responds.
   void skip_round();
   /// After a canceled round, whose list may never have reached the signals.
@@ -42,6 +44,7 @@ class RabbitmqQueues {
     std::set<std::string> running;  ///< nodes, at the start
     bool layout = false;
     bool filtered = false, survey = false;
+    SteadyTime started;
   };
 
   RabbitmqPlan begin_attempt(const std::string& member, const RabbitmqNodes& nodes, bool large);
@@ -83,6 +86,8 @@ class RabbitmqQueues {
   std::vector<std::pair<std::string, std::string>> names_;  ///< as in RabbitmqPlan
   std::vector<wire::RabbitmqQueue> neighbours_;             ///< from the last survey
   std::vector<std::string> missing_;
+  std::vector<Requirement> requirements_;  ///< from the last complete listing without a filter
+  std::optional<SteadyTime> required_at_;  ///< when that listing began
 };
 
 }  // namespace qw::probes

@@ -19,10 +19,24 @@ std::optional<NatsGroup> read_nats_group(JsonReader& from, std::string_view key,
   if (!from.has(key)) return std::nullopt;
   auto group = from.inner(key);
   NatsGroup out{std::move(id), group.name("leader"), {}};
-  for (auto& peer : group.list("replicas"))
+  for (auto& peer : group.list("replicas")) {
+    // Under load, the slowest replica is rarely `current`.
+    constexpr std::uint64_t kInFlight = 32;
+    const auto inactive_for = bounded_time<Nanoseconds>(or_zero(peer, "active"));
+    const auto lag = or_zero(peer, "lag");
+    const bool keeps_up =
+        lag > 0 && lag <= kInFlight && inactive_for > Nanoseconds{} && inactive_for < std::chrono::seconds(1);
     out.peers.push_back(
-        {peer.name("name"), peer.flag("offline"), bounded_time<Nanoseconds>(or_zero(peer, "active"))});
+        {peer.name("name"), peer.flag("offline"), inactive_for, peer.flag("current") || keeps_up});
+  }
   return out;
+}
+
+/// Equal for groups with the same leader, and the same peers in the same state.
+std::string placement_key(NatsGroup group) {
+  std::ranges::sort(group.peers, {}, &NatsPeer::name);
+  for (const auto& peer : group.peers) group.leader.append(peer.current ? "\n+" : "\n-").append(peer.name);
+  return std::move(group.leader);
 }
 
 NatsConsumer read_nats_consumer(JsonReader& from) {
@@ -84,6 +98,9 @@ NatsStream read_nats_stream(JsonReader& from, std::optional<WallTime> now) {
   out.max_messages = or_zero(config, "max_msgs");
   out.max_bytes = or_zero(config, "max_bytes");
   out.discards_new = config.if_name("discard") == "new";
+  out.in_memory = config.if_name("storage") == "memory";
+  out.replicas =
+      static_cast<unsigned>(std::min<std::uint64_t>(or_zero(config, "num_replicas"), kMaxJsonEntries));
   out.consumer_count = or_zero(from.if_inner("state"), "consumer_count");
 
   for (auto& source : from.list("sources"))
@@ -115,6 +132,7 @@ class NatsJszStream final : public JsonStream<NatsJetStream> {
     std::uint64_t count = 0;
     std::vector<NatsConsumer> consumers;
     std::vector<std::string> led_elsewhere;
+    std::map<std::string, NatsGroup> groups;
   };
   Result<void> take(std::size_t number, std::string_view item);
 
@@ -136,6 +154,8 @@ Result<void> NatsJszStream::take(std::size_t number, std::string_view item) {
     const auto leader = from.if_inner("cluster").if_name("leader").value_or("");
     if (choice_.server.empty() || leader.empty() || leader == choice_.server) {
       list.consumers.push_back(read_nats_consumer(from));
+      if (const auto group = read_nats_group(from, "cluster", list.consumers.back().name))
+        list.groups.try_emplace(placement_key(*group), *group);
     } else {
       list.led_elsewhere.push_back(from.name("name"));
     }
@@ -171,6 +191,7 @@ Result<NatsJetStream> NatsJszStream::finish() {
       if (list == lists_.end()) continue;
       stream.consumer_count = std::max(stream.consumer_count, list->second.count);
       stream.consumers = std::move(list->second.consumers);
+      stream.consumer_groups = std::move(list->second.groups);
       stream.led_elsewhere = std::move(list->second.led_elsewhere);
     }
   }
@@ -193,10 +214,9 @@ Result<std::string> parse_nats_name(std::string_view body) {
   return root.finish(root.name("server_name"));
 }
 
-Result<bool> parse_nats_is_full(std::string_view body) {
+Result<NatsUsage> parse_nats_connections(std::string_view body) {
   const auto root = JsonReader::of(body);
-  const auto limit = root.if_count("max_connections");
-  return root.finish(limit > 0U && root.if_count("connections") >= limit);
+  return root.finish(NatsUsage{or_zero(root, "connections"), or_zero(root, "max_connections")});
 }
 
 Result<NatsRafts> parse_nats_raftz(std::string_view body) {

@@ -16,6 +16,7 @@ struct NatsPeer {
   std::string name;
   bool offline = false;
   Nanoseconds inactive_for{};  ///< 0: there has been no contact
+  bool current = false;        ///< it lacks at most the entries that are in flight
 };
 /// A Raft group as one server reports it. `peers` is reliable only on the leader.
 struct NatsGroup {
@@ -69,10 +70,14 @@ struct NatsStream {
   bool limits_subjects = false, work_queue = false;
   bool discards_new = false;    ///< at a limit it rejects new messages instead of deleting old ones
   bool is_write_check = false;  ///< it has the name or the settings of the write check's stream
+  bool in_memory = false;
+  unsigned replicas = 0;  ///< as configured
+  /// The distinct groups of `consumers`. Each `id` is the name of the first consumer with such a group.
+  std::map<std::string, NatsGroup> consumer_groups = {};
 };
 
-/// A server's JetStream memory or file storage, in bytes.
-struct NatsStorage {
+/// A server's JetStream memory or file storage in bytes, or its connections.
+struct NatsUsage {
   std::uint64_t used = 0;
   std::uint64_t limit = 0;  ///< 0: not reported, or this kind of storage is disabled
 };
@@ -82,7 +87,7 @@ struct NatsJetStream {
   std::optional<NatsGroup> meta;  ///< nullopt: the server is not clustered
   unsigned meta_size = 0;
   std::vector<NatsStream> streams;
-  NatsStorage memory = {}, files = {};
+  NatsUsage memory = {}, files = {};
   std::uint64_t consumers = 0;  ///< on this server, in all accounts
   std::optional<WallTime> now = std::nullopt;
 };
@@ -99,8 +104,8 @@ struct NatsConsumerChoice {
 std::unique_ptr<JsonStream<NatsJetStream>> stream_nats_jsz(NatsConsumerChoice choice);
 /// Of /varz.
 Result<std::string> parse_nats_name(std::string_view body);
-/// Whether /varz shows that max_connections is reached.
-Result<bool> parse_nats_is_full(std::string_view body);
+/// The client connections in /varz, and max_connections.
+Result<NatsUsage> parse_nats_connections(std::string_view body);
 
 struct NatsRaft {
   bool leads = false, campaigns = false;

@@ -66,6 +66,9 @@ RabbitmqQueue read_rabbitmq_queue(JsonReader& item, std::span<const RabbitmqQueu
   placement.leader = item.if_name("leader").value_or("");
   if (!item.if_name("members")) placement.members = item.names("members");
   if (!item.if_name("online")) placement.online = item.names("online");
+  if (!item.if_name("slave_nodes")) placement.mirrors = item.names("slave_nodes");
+  if (!item.if_name("synchronised_slave_nodes"))
+    placement.synchronised = item.names("synchronised_slave_nodes");
   std::ranges::sort(placement.members);
   std::ranges::sort(placement.online);
   const auto recent = before.last(std::min(before.size(), kMaxCompared));
@@ -106,6 +109,11 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
                    runs("khepri"), alarm("mem_alarm"), alarm("disk_free_alarm"),
                    node.if_count("uptime").transform(&bounded_time<std::chrono::milliseconds>),
                    is_used_up("sockets_used", "sockets_total") || is_used_up("fd_used", "fd_total")});
+    const bool counts_sockets = node.if_count("sockets_total") > 0U;
+    out.back().descriptors = node.if_count(counts_sockets ? "sockets_used" : "fd_used").value_or(0);
+    out.back().max_descriptors = node.if_count(counts_sockets ? "sockets_total" : "fd_total").value_or(0);
+    out.back().disk_free = node.if_count("disk_free").value_or(0);
+    out.back().disk_free_limit = node.if_count("disk_free_limit").value_or(0);
   }
   return root.finish(std::move(out));
 }
@@ -166,7 +174,8 @@ Result<std::vector<RabbitmqReplica>> parse_rabbitmq_replicas(std::string_view bo
   std::vector<RabbitmqReplica> out;
   for (auto& replica : root.list("")) {
     if (const auto committed = replica.if_count("Commit Index"))
-      out.push_back({replica.name("Node Name"), *committed});
+      out.push_back({replica.name("Node Name"), *committed,
+                     replica.if_name("Membership").value_or("voter") == "voter"});
   }
   return root.finish(std::move(out));
 }

@@ -28,6 +28,8 @@ struct RabbitmqNode {
   std::optional<bool> memory_alarm = std::nullopt, disk_alarm = std::nullopt;
   std::optional<Nanoseconds> uptime = std::nullopt;
   bool lacks_descriptors = false;  ///< the limit on sockets (before 4.0) or on open files is reached
+  std::uint64_t descriptors = 0, max_descriptors = 0;  ///< sockets before 4.0, and open files since then
+  std::uint64_t disk_free = 0, disk_free_limit = 0;
 };
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 
@@ -47,6 +49,7 @@ struct RabbitmqPlacement {
   // Of a quorum queue.
   std::string leader;
   std::vector<std::string> members, online;
+  std::vector<std::string> mirrors = {}, synchronised = {};  ///< of a classic queue, before 4.0
   bool operator==(const RabbitmqPlacement&) const = default;
 };
 
@@ -77,7 +80,7 @@ struct RabbitmqQueues {
 /// The columns to request. Requesting all of them costs ten times as much.
 inline constexpr std::string_view kRabbitmqColumns =
     "name,vhost,type,state,node,exclusive,auto_delete,messages_dlx,arguments,effective_policy_definition,"
-    "delivery_limit,"
+    "delivery_limit,slave_nodes,synchronised_slave_nodes,"
     "messages,messages_ready,messages_unacknowledged,messages_details.rate,consumers,leader,members,online,"
     "message_stats.publish,message_stats.ack,message_stats.redeliver,message_stats.deliver_get,"
     "message_stats.deliver_no_ack,message_stats.get_no_ack";
@@ -98,6 +101,7 @@ std::unique_ptr<JsonStream<std::set<std::string>>> stream_rabbitmq_vhosts();
 struct RabbitmqReplica {
   std::string node;
   std::uint64_t committed = 0;
+  bool votes = true;
 };
 Result<std::vector<RabbitmqReplica>> parse_rabbitmq_replicas(std::string_view body);
 

@@ -1,4 +1,5 @@
 #include <gmock/gmock.h>
+#include "tests/unit/systems/after_stop.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -227,6 +228,30 @@ TEST(Nats, AStreamAtItsLimitIsFullOnlyIfItDiscardsNewMessages) {
   EXPECT_EQ(alarm(R"("discard":"new","max_msgs":10,"max_bytes":-1)"), 1);
   EXPECT_EQ(alarm(R"("discard":"new","max_msgs":-1,"max_bytes":1000)"), 1);
   EXPECT_EQ(alarm(R"("discard":"new","max_msgs":11,"max_bytes":2000)"), 0);
+}
+
+TEST(Nats, EveryGroupMustSurviveAStopEvenIfItsStreamIsExcluded) {
+  const auto group = [](std::string_view of_c) {
+    return fmt::format(
+        R"("leader":"a","replicas":[{{"name":"b","current":true,"active":1}},{{"name":"c","active":1,{}}}])",
+        of_c);
+  };
+  const auto leader = [&](std::string_view of_c, std::string_view consumer = "") {
+    return nats_server(
+        "a", group(R"("current":true)"),
+        fmt::format(R"({{"name":"S","config":{{"num_replicas":3}},"cluster":{{{}}},"consumer_detail":[{}]}})",
+                    group(of_c), consumer));
+  };
+  TextCluster three(kNats, {leader(R"("lag":2)"), nats_server("b", kLedByA), nats_server("c", kLedByA)},
+                    "streams: {exclude: [S]}");
+  EXPECT_THAT(after_stop_in(three, {0}), is_answer("yes"));
+  three.member(0) = leader(R"("lag":5000)");
+  EXPECT_THAT(after_stop_in(three, {1}), is_answer("no", "S: the stream would lose its quorum"));
+  EXPECT_THAT(after_stop_in(three, {2}), is_answer("yes"));
+  three.member(0) = leader(R"("current":true)", R"({"name":"lone","cluster":{"leader":"a"}})");
+  EXPECT_THAT(after_stop_in(three, {0}), is_answer("no", "the consumer lone"));
+  three.member(2).clear();
+  EXPECT_THAT(after_stop_in(three, {2}), is_answer("unknown", "the streams on c are not visible"));
 }
 
 }  // namespace

@@ -2,7 +2,9 @@
 #include "daemon/core/model/consumers.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_listing.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_rejects.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_requirements.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
+#include "tests/unit/systems/after_stop.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -436,6 +438,46 @@ TEST(Rabbitmq, UnacknowledgedCeleryTasksAreScheduledWhileNoneIsReady) {
   EXPECT_TRUE(are_scheduled("celery", 0));
   EXPECT_FALSE(are_scheduled("celery", 1));
   EXPECT_FALSE(are_scheduled("orders", 0));
+}
+
+std::string after_stop_of_a(const std::string& queues, int uptime_of_c = 900'000) {
+  const auto nodes = fmt::format(
+      R"({{"name":"a","running":true,"uptime":900000}},{{"name":"b","running":true,"uptime":900000}},)"
+      R"({{"name":"c","running":true,"uptime":{}}})",
+      uptime_of_c);
+  TextCluster three(
+      kRabbitmq, {broker(queues, "a", nodes), broker(queues, "b", nodes), broker(queues, "c", nodes)}, kUser);
+  return after_stop_in(three, {0});
+}
+
+TEST(Rabbitmq, EveryKindOfQueueMustSurviveAStop) {
+  const auto healthy = quorum_queue(R"("leader":"a","members":["a","b","c"],"online":["a","b","c"])");
+  const auto on_a = [](const std::string& more) {
+    return R"({"name":"q","vhost":"/","node":"a",)" + more + "}";
+  };
+  EXPECT_THAT(after_stop_of_a(healthy), is_answer("yes"));
+  EXPECT_THAT(after_stop_of_a(healthy, 5000), is_answer("no", "not in sync"));
+  EXPECT_THAT(after_stop_of_a(on_a(R"("type":"stream","members":["a","b","c"],"online":["a","b"])")),
+              is_answer("no", "quorum"));
+  EXPECT_THAT(after_stop_of_a(on_a(R"("type":"classic")")), is_answer("no", "classic queue"));
+  EXPECT_THAT(after_stop_of_a(on_a(R"("type":"classic","exclusive":true)")), is_answer("yes"));
+  EXPECT_THAT(after_stop_of_a(on_a(R"("slave_nodes":["b"],"synchronised_slave_nodes":[])")), is_answer("no"));
+  EXPECT_THAT(after_stop_of_a(on_a(R"("slave_nodes":["b"],"synchronised_slave_nodes":["b"])")),
+              is_answer("yes"));
+  EXPECT_THAT(after_stop_of_a(""), is_answer("unknown", "set_permissions"));
+}
+
+TEST(Rabbitmq, ManyQueuesBecomeFewRequirements) {
+  RabbitmqListing listing;
+  listing.vhosts = std::make_shared<RabbitmqVhosts>();
+  auto queue = wire::parse_rabbitmq_queue(quorum_queue(R"("members":["a","b"],"online":["a","b"])")).value();
+  for (int i = 0; i < 20'000; ++i) {
+    queue.name = std::to_string(i);
+    listing.queues.push_back(queue);
+  }
+  const auto requirements = rabbitmq_queue_requirements(listing);
+  ASSERT_EQ(requirements.size(), 1U);
+  EXPECT_EQ(requirements[0].more_scopes, 19'999U);
 }
 
 }  // namespace
