@@ -165,6 +165,7 @@ class Accounts(Pasting):
             file.write("  sentinel_master: mymaster\n")
         self.assertEqual(less("sentinel|masters", "SENTINELS").reasons, "")
         self.assertIn("NOPERM", less("sentinel|master", "SENTINELS").reasons)
+        self.assertEqual(self.paste("redis-settings").split(), ["OK", "OK"])
         self.all_answered()
 
     def test_postgres(self):
