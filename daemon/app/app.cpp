@@ -15,6 +15,7 @@
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
+#include "daemon/app/backlog_checks.hpp"
 #include "daemon/app/configuration.hpp"
 #include "daemon/app/heartbeat.hpp"
 #include "daemon/app/reflecting.hpp"
@@ -218,7 +219,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
       http(
           io.get_executor(), [this](net::ServerRequest request) { return answer(std::move(request)); },
           net::HttpServer::Limits(), bug_sink()),
-      notifier(net, clock, bug_sink()),
+      notifier(net, clock, bug_sink(), backlog_checks(store, rules)),
       configuration(
           {.executor = io.get_executor(),
            .clock = clock,
@@ -289,6 +290,9 @@ bool App::Impl::start() {
     return false;
   }
   rules.verdict().policy().is_dropped = [this](const Labels& labels) { return notifier.is_dropped(labels); };
+  rules.verdict().policy().is_relieved = [this](const TargetId& target) {
+    return targets.placing().is_relieved(target);
+  };
   rules.start();
   chronicle.on_news([this] { site.hurry_page(); });
   chronicle.start(version());
@@ -428,6 +432,7 @@ void App::Impl::bug(std::string_view task, const std::string& what) {
 
 void App::Impl::publish(AlertsPtr alerts) {
   notifier.publish(std::move(alerts));
+  targets.placing().set_delivery_failing(notifier.is_failing());
   // The rules tell the journal only of changes of state, but the figures in a firing alert grow in between.
   const auto& counts = rules.runner().counts();
   if (counts.firing > 0 && counts.firing + counts.pending <= kMostAlertsFollowed)
