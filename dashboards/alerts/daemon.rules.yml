@@ -6,7 +6,7 @@ groups:
         expr: max without (code) (quorumwatch_problem{code="monitor_isolated"}) == 2
         labels: {severity: critical}
         annotations:
-          summary: quorumwatch cannot reach any other host.
+          summary: quorumwatch cannot reach most other hosts.
           description: >-
             {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
             $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}

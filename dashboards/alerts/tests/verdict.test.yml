@@ -198,7 +198,7 @@ tests:
               description: "The text of monitor_isolated."
               first_step: "The step for monitor_isolated."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated"
-              summary: "quorumwatch cannot reach any other host."
+              summary: "quorumwatch cannot reach most other hosts."
       - alertname: QuorumwatchHostUnreachable
         eval_time: 90s
         exp_alerts:
