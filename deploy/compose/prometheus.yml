@@ -12,4 +12,4 @@ alerting:
 
 scrape_configs:
   - job_name: quorumwatch
-    static_configs: [{targets: ["quorumwatch:10979"]}]
+    static_configs: [{targets: ["quorumwatch:10979"], labels: {daemon: quorumwatch}}]

@@ -9,6 +9,10 @@ causes: {explain: true}
 alertmanagers:
   - url: http://alertmanager:9093
 
+# Give each daemon its own name, here and in prometheus.yml, so that none can resolve the alerts of another.
+alerting:
+  external_labels: {daemon: quorumwatch}
+
 rules:
   # If you change this URL, also change it in the entrypoint of Prometheus in compose.yaml.
   external_url: http://localhost:10979
