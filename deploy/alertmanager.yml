@@ -17,6 +17,9 @@ route:
     - matchers: ['alertname="QuorumwatchWatchdog"']
       receiver: dead-mans-switch
       repeat_interval: 1m
+      routes:
+        # Daemons that probe only their nodes must not feed the switch of the daemons that probe the clusters.
+        - {matchers: ['workload="nodes"'], receiver: nodes-dead-mans-switch}
 
     # Each route below is a group of its own, and `&receivers` then selects its receiver. A pager does not ring again for an
     # acknowledged group, so different kinds of damage stay apart: a split brain that follows an outage must page again.
@@ -75,6 +78,8 @@ receivers:
     webhook_configs: [{url: "https://hooks.example/payments-tickets"}]
   - name: dead-mans-switch
     webhook_configs: [{url: "https://hooks.example/dead-mans-switch", send_resolved: false}]
+  - name: nodes-dead-mans-switch
+    webhook_configs: [{url: "https://hooks.example/nodes-dead-mans-switch", send_resolved: false}]
 
   # Examples that no route uses yet. Name one as a route's `receiver`, or move its settings to a receiver above.
   - name: pagerduty

@@ -1,29 +1,28 @@
 # The Strimzi clusters of one namespace, monitored by a release in that namespace (docs/discovery.md).
-mesh: {enabled: false}
-config:
-  # Each Pod labels its own copy of an alert, so that it cannot resolve the copy of another.
-  alerting:
-    external_labels: {daemon: "env:QUORUMWATCH_NODE"}
-  targets:
-    - system: kafka
-      name: strimzi
-      bootstrap:
-        kubernetes: {namespace: shop, selector: strimzi.io/broker-role=true, group_by: strimzi.io/cluster, port: 9093}
-      sasl:
-        mechanism: SCRAM-SHA-512
-        username: quorumwatch
-        password_file: /etc/quorumwatch/secrets/kafka/$(group).password
-      tls:
-        ca_file: /etc/quorumwatch/secrets/kafka/$(group).crt
-        server_name: $(group)-kafka-bootstrap
-extraVolumeMounts:
-  - {name: kafka, mountPath: /etc/quorumwatch/secrets/kafka, readOnly: true}
-extraVolumes:
-  - name: kafka
-    projected:
-      defaultMode: 0440
-      sources:
-        # Your Secret, with a key CLUSTER.password for each cluster.
-        - secret: {name: quorumwatch-kafka}
-        # One entry for each cluster. `optional` lets the Pods start after the cluster is deleted.
-        - secret: {name: events-cluster-ca-cert, optional: true, items: [{key: ca.crt, path: events.crt}]}
+clusters:
+  # If another release already runs on the nodes, use its DaemonSet, and add this namespace to its networkPolicy.replicasFrom.
+  # nodesService: quorumwatch.quorumwatch
+  config:
+    targets:
+      - system: kafka
+        name: strimzi
+        bootstrap:
+          kubernetes: {namespace: shop, selector: strimzi.io/broker-role=true, group_by: strimzi.io/cluster, port: 9093}
+        sasl:
+          mechanism: SCRAM-SHA-512
+          username: quorumwatch
+          password_file: /etc/quorumwatch/secrets/kafka/$(group).password
+        tls:
+          ca_file: /etc/quorumwatch/secrets/kafka/$(group).crt
+          server_name: $(group)-kafka-bootstrap
+  extraVolumeMounts:
+    - {name: kafka, mountPath: /etc/quorumwatch/secrets/kafka, readOnly: true}
+  extraVolumes:
+    - name: kafka
+      projected:
+        defaultMode: 0440
+        sources:
+          # Your Secret, with a key CLUSTER.password for each cluster.
+          - secret: {name: quorumwatch-kafka}
+          # One entry for each cluster. `optional` lets the Pods start after the cluster is deleted.
+          - secret: {name: events-cluster-ca-cert, optional: true, items: [{key: ca.crt, path: events.crt}]}

@@ -128,13 +128,13 @@ class Chart(unittest.TestCase):
         self.assertIn("image.repository must name where your nodes find the image", done.stderr)
 
     def test_kubeadms_etcd(self):
-        """The example: on the control plane alone, with its own key, and without a mesh."""
+        """The example: on the control plane alone, with its own key."""
         done = r.helm("default", "--values", os.path.join(r.ROOT, "deploy/helm/kubeadm-etcd.yaml"))
         self.assertEqual(0, done.returncode, done.stderr)
-        documents = r.objects(done.stdout)
+        documents = r.replicas(r.objects(done.stdout))
         spec = r.pod_spec(documents)
         self.assertIn("node-role.kubernetes.io/control-plane", spec["nodeSelector"])
-        (target,) = yaml.safe_load(r.configuration(documents))["targets"]
+        target, _mesh = yaml.safe_load(r.configuration(documents))["targets"]
         mounts = [mount["mountPath"] for mount in r.container(documents)["volumeMounts"]]
         self.assertEqual({"/etc/quorumwatch/secrets/etcd-client"}, {os.path.dirname(file) for file in target["tls"].values()} & set(mounts))
 
@@ -202,9 +202,9 @@ class Chart(unittest.TestCase):
     def test_the_operators_examples_mount_only_the_ca_certificates(self):
         recipes = {block.info.split()[-1]: block.text for block in blocks.of(os.path.join(r.ROOT, "docs/discovery.md"), "docs/discovery.md")}
         for name, cluster in (("cloudnative-pg", "orders"), ("strimzi", "events")):
-            documents = self.rendered(more=["--values", os.path.join(r.ROOT, f"deploy/helm/{name}.yaml")])
+            documents = r.replicas(self.rendered(more=["--values", os.path.join(r.ROOT, f"deploy/helm/{name}.yaml")]))
             (target,) = yaml.safe_load(recipes[name])["targets"]
-            self.assertEqual([target], yaml.safe_load(r.configuration(documents))["targets"])
+            self.assertEqual([target], yaml.safe_load(r.configuration(documents))["targets"][:-1])
             directory, file = os.path.split(target["tls"]["ca_file"].replace("$(group)", cluster))
             (mount,) = [one for one in r.container(documents)["volumeMounts"] if one["mountPath"] == directory]
             (volume,) = [one for one in r.pod_spec(documents)["volumes"] if one["name"] == mount["name"]]
@@ -219,6 +219,7 @@ class Chart(unittest.TestCase):
                              ("port=80", "port"), ("mesh.port=862", "port"), ("runAsUser=0", "runAsUser"), ("hostNetwork=yes", "hostNetwork"),
                              ("podMonitor.interval=15", "interval"), ("web.scheme=https", "scheme"), ("log.level=warning", "level"),
                              ("check.enable=false", "enable"), ("ingress.hosts[0]=a", "hosts"), ("hostDisks={mnt}", "hostDisks"),
+                             ("clusters.replicas=50", "replicas"), ("clusters.resources.limit.memory=1Gi", "limit"), ("mesh.discovery=k8s", "discovery"),
                              ("state.hostPath=var/lib", "hostPath"), ("config.targets[0].system=etcd", "name")):
             with self.subTest(wrong):
                 done = r.helm("default", "--set", wrong)
@@ -243,6 +244,8 @@ class Chart(unittest.TestCase):
         self.compare_keys(SCHEMA, values, "")
 
     def open_objects(self, schema, path):
+        if schema.get("$ref", "").startswith("#/properties/"):
+            return  # the value that it refers to is checked
         if "$ref" in schema:
             schema = SCHEMA["definitions"][schema["$ref"].rsplit("/", 1)[-1]]
         if "object" in schema.get("type", []) and "additionalProperties" not in schema:
@@ -253,6 +256,8 @@ class Chart(unittest.TestCase):
             yield from self.open_objects(schema["items"], path + "[]")
 
     def compare_keys(self, schema, values, path):
+        if schema.get("$ref", "").startswith("#/properties/"):
+            return
         if "$ref" in schema:
             schema = SCHEMA["definitions"][schema["$ref"].rsplit("/", 1)[-1]]
         if schema.get("additionalProperties") is not False or not isinstance(values, dict):

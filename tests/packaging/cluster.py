@@ -13,6 +13,7 @@ import urllib.request
 
 RESOURCES = {"Namespace": "namespaces", "ServiceAccount": "serviceaccounts", "ConfigMap": "configmaps", "Service": "services", "Pod": "pods",
              "DaemonSet": "daemonsets", "NetworkPolicy": "networkpolicies", "PodMonitor": "podmonitors", "PrometheusRule": "prometheusrules",
+             "StatefulSet": "statefulsets", "PodDisruptionBudget": "poddisruptionbudgets", "Role": "roles", "RoleBinding": "rolebindings",
              "Job": "jobs", "Ingress": "ingresses", "CustomResourceDefinition": "customresourcedefinitions"}
 EVERYWHERE = ("Namespace", "CustomResourceDefinition")
 

@@ -31,6 +31,7 @@ class Pod:
         os.chmod(self._root, 0o755)
         self._certificate()
         volumes = {one["name"]: one for one in r.pod_spec(self._documents)["volumes"]}
+        volumes |= {one["metadata"]["name"]: one for one in r.daemon_set(self._documents)["spec"].get("volumeClaimTemplates", [])}
         for mount in self._container["volumeMounts"]:
             self._fill(volumes[mount["name"]], self.inside(mount["mountPath"]), writable=not mount.get("readOnly"))
         self._environment = {**os.environ}
@@ -75,8 +76,8 @@ class Pod:
         self._log = open(self.inside("/log"), "w+", encoding="utf-8")
         self._process = subprocess.Popen([*drop, program, *arguments], env=self._environment, stdout=self._log, stderr=self._log)
 
-    def get(self, path):
-        with urllib.request.urlopen(f"http://127.0.0.1:{self._port}{path}", timeout=5) as reply:
+    def get(self, path, body=None):
+        with urllib.request.urlopen(f"http://127.0.0.1:{self._port}{path}", body, timeout=5) as reply:
             return reply.read().decode()
 
     def wait(self, probe, seconds=30):

@@ -16,7 +16,7 @@ def problems(documents):
         if one["kind"] == "ServiceAccount" and one.get("automountServiceAccountToken") is not False:
             found.append("ServiceAccount: mounts its token")
     for one in documents:
-        if one["kind"] == "DaemonSet":
+        if one["kind"] in ("DaemonSet", "StatefulSet"):
             found += _pod_problems(one["spec"]["template"]["spec"], documents)
     return found
 

@@ -37,10 +37,11 @@ def documented(start):
 
 
 def documented_values():
+    """Without the example's clusters, which do not exist here."""
     (block,) = [
         candidate for candidate in blocks.of(str(_MANUAL), _MANUAL.name) if candidate.info.endswith("my-values.yaml")
     ]
-    return yaml.safe_load(block.text)
+    return {key: value for key, value in yaml.safe_load(block.text).items() if key != "clusters"}
 
 
 class Cluster(contextlib.ExitStack):
@@ -132,6 +133,14 @@ class Cluster(contextlib.ExitStack):
             pause=1,
         )
         return {node: Daemon(pod["status"]["podIP"]) for node, pod in self.pods().items()}
+
+    def replicas(self):
+        """Waits for the rollout, and returns the daemons of `clusters` by node."""
+        self.run(
+            f"kubectl -n {NAMESPACE} rollout status statefulset/quorumwatch-clusters --timeout={_ROLLOUT_SECONDS}s"
+        )
+        pods = self.get("pods -l app.kubernetes.io/name=quorumwatch-clusters")["items"]
+        return {pod["spec"]["nodeName"]: Daemon(pod["status"]["podIP"]) for pod in pods}
 
     def open_link(self, url):
         """Returns the page, which is fetched through the manual's port-forward."""

@@ -16,7 +16,7 @@ fullnameOverride: ""
 
 # The daemon's configuration (docs/configuration.md). The mesh and rules values below add to it, and causes.explain defaults to true.
 # rules.external_url, the base of the links in alerts, defaults to the Ingress, or else to the address of `kubectl port-forward`, or
-# with hostNetwork to the node's host name. A target with `placement: one_node` is probed by one Pod at a time.
+# with hostNetwork to the node's host name. The Pod on every node probes these targets, so put databases in `clusters`.
 # The chart lists all Pods in placement.peers, so that they share alert state, incidents and observations. If the web server uses TLS or
 # authentication, they also need tls, username and password_file in `placement`.
 config:
@@ -30,6 +30,44 @@ config:
   #   - url: http://alertmanager-0.alertmanager-operated.monitoring.svc:9093
   #   - url: http://alertmanager-1.alertmanager-operated.monitoring.svc:9093
 
+# The StatefulSet that probes your clusters. It exists if it has targets, and then serves the status page and the links in alerts.
+# Some defaults of `config` then change: each daemon labels its alerts with `daemon`; HostPartitioned, LinkFault and HeavyPacketLoss
+# are warnings; and the DaemonSet has `metrics: essential` and sends no watchdog.
+clusters:
+  # The replicas' configuration. It inherits the `config` above, except for targets, target_files, reflector and metrics.
+  config:
+    targets: []
+  # 2 or 3, spread over nodes and zones. Each replica probes every target.
+  replicas: 2
+  # For the alert state, the journal and the recording. To change a persistent volume or to add one, first run
+  # `kubectl delete statefulset NAME-clusters --cascade=orphan`.
+  storage:
+    persistent: false
+    size: 1Gi
+    className: ""
+  # NAME.NAMESPACE of another release's headless Service. The replicas then use that DaemonSet, and this release has none.
+  # The other release must admit them in networkPolicy.replicasFrom.
+  nodesService: ""
+  # For the replicas only, in addition to the top-level values of the same name.
+  secrets: []
+  env: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  podLabels: {}
+  podAnnotations: {}
+  nodeSelector: {}
+  resources:
+    requests: {}
+    limits: {}
+  # Instead of the top-level values of the same name.
+  tolerations: []
+  affinity: {}
+  serviceAccount:
+    create: true
+    name: ""
+    podNamespaces: []
+    annotations: {}
+
 # Runs `quorumwatch check` in a Job before each installation and upgrade, so that Helm rejects an invalid configuration. Disable it if
 # the configuration needs files that an injected container provides.
 check:
@@ -41,6 +79,9 @@ mesh:
   enabled: true
   # UDP port of the reflector. Ports above 1023 need no capability.
   port: 10862
+  # dns or api. One DNS response lists only several hundred Pods. With api, each Pod reads two EndpointSlices a minute instead, and
+  # the mesh uses only the first of ipFamilies. Peers then have no DNS names, so TLS needs config.placement.tls.server_name.
+  discovery: dns
   clusterDomain: cluster.local
   # Additional keys for the target; see `system: nodes` in the configuration reference.
   target: {}
@@ -82,7 +123,7 @@ ingress:
   tlsSecret: ""
   annotations: {}
 
-# Secrets to mount as /etc/quorumwatch/secrets/NAME/KEY, for the *_file keys in the configuration.
+# Secrets to mount in all Pods as /etc/quorumwatch/secrets/NAME/KEY, for the *_file keys in the configuration.
 secrets: []
 
 # Storage for the alert state, the journal and the recording. Without hostPath, they are deleted with the Pod, and a new Pod takes the
@@ -93,7 +134,8 @@ state:
   # Creates hostPath and gives it to runAsUser, in an init container that runs as root with only CAP_CHOWN. If this is false or
   # runAsUser is null, the directory must exist and be writable.
   setOwner: true
-  sizeLimit: 64Mi
+  # Kubernetes evicts a Pod that exceeds this. Raise it with journal.max_bytes and recording.max_bytes.
+  sizeLimit: 256Mi
 
 # Directories of the node to mount read-only under /host, such as [/mnt/disks]. The `host` target then reports whether the file systems
 # at and below them are full or stalled. Each must exist on every node. The namespace must allow privileged Pods.
@@ -138,8 +180,8 @@ affinity:
         - matchExpressions:
             - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
             - {key: type, operator: NotIn, values: [virtual-kubelet]}
-# Number or percentage of Pods to replace at a time.
-maxUnavailable: 1
+# Number or percentage of Pods to replace at a time. A percentage is rounded up.
+maxUnavailable: 10%
 terminationGracePeriodSeconds: 10
 
 # The delay lets the first probe round finish before the readiness probe starts.
@@ -176,8 +218,11 @@ dashboards:
 
 networkPolicy:
   enabled: true
-  # NetworkPolicy peers that can reach the HTTP port. Empty allows all. The release's own Pods always can, and only they can reach the reflector.
+  # NetworkPolicy peers that can reach the HTTP port. If empty, all can reach the DaemonSet, and only this namespace can reach the
+  # replicas. The release's own Pods always can.
   httpFrom: []
+  # NetworkPolicy peers that can reach both ports of the DaemonSet: the replicas of other releases (clusters.nodesService).
+  replicasFrom: []
   # null allows all egress. A list of egress rules allows only those destinations, DNS and the release's own Pods.
   egress: null
 

@@ -7,7 +7,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: quorumwatch}
   updateStrategy:
     type: RollingUpdate
-    rollingUpdate: {maxUnavailable: 1}
+    rollingUpdate: {maxUnavailable: 10%}
   template:
     metadata:
       labels: {app.kubernetes.io/name: quorumwatch}
@@ -83,7 +83,7 @@ spec:
         - name: rules
           configMap: {name: quorumwatch-rules}
         - name: state
-          emptyDir: {sizeLimit: 64Mi}
+          emptyDir: {sizeLimit: 256Mi}
       nodeSelector: {kubernetes.io/os: linux}
       # Where no DaemonSet can run, its Pods would stay pending.
       affinity:

@@ -13,7 +13,7 @@ from support.paths import ROOT
 CHART = os.path.join(ROOT, "deploy/helm/quorumwatch")
 OVERLAYS = {"base": "deploy/kubernetes/base", "operator": "deploy/kubernetes/overlays/operator", "node": "deploy/kubernetes/overlays/node"}
 # Files of values; the default render has only what must be set.
-VALUES = ("default", "minimal", "full", "host")
+VALUES = ("default", "minimal", "full", "host", "clusters")
 IMAGE = ["--set", "image.repository=quorumwatch"]
 RELEASE, NAMESPACE = "quorumwatch", "watch"
 SHIPPED_RULES = os.path.join(ROOT, "dashboards/alerts")
@@ -93,8 +93,19 @@ def of_kind(documents, kind):
     return [one for one in documents if one["kind"] == kind]
 
 
+def replicas(documents):
+    """The objects without the DaemonSet, so that the functions below describe the StatefulSet."""
+    return [one for one in documents if one["kind"] != "DaemonSet"]
+
+
+def workloads(documents):
+    """The objects as each workload sees them, the DaemonSet first."""
+    has_both = of_kind(documents, "DaemonSet") and of_kind(documents, "StatefulSet")
+    return [documents, replicas(documents)] if has_both else [documents]
+
+
 def daemon_set(documents):
-    (found,) = of_kind(documents, "DaemonSet")
+    (found,) = of_kind(documents, "DaemonSet") or of_kind(documents, "StatefulSet")
     return found
 
 
@@ -147,5 +158,5 @@ def normalised(documents):
     # Only the current version is replaced, so a stale one differs from the golden files.
     text = re.sub(rf"(version: |quorumwatch[:-]){re.escape(VERSION)}$", r"\1VERSION", text, flags=re.MULTILINE)
     # The hashes of Kustomize's names, and of Helm's annotation.
-    text = re.sub(r"\b(quorumwatch(?:-rules)?)-[a-z0-9]{10}$", r"\1-HASH", text, flags=re.MULTILINE)
+    text = re.sub(r"\b(quorumwatch(?:-clusters)?(?:-rules)?)-[a-z0-9]{10}$", r"\1-HASH", text, flags=re.MULTILINE)
     return re.sub(r"(checksum/rules:) [0-9a-f]{64}$", r"\1 HASH", text, flags=re.MULTILINE)

@@ -55,7 +55,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* What the operator's PodMonitor makes of this Pod: where Prometheus evaluates the shipped rules too, both alerts are one. */}}
 {{- define "quorumwatch.scrapeLabels" -}}
-{{- dict "job" (include "quorumwatch.name" .) "namespace" .Release.Namespace "container" "quorumwatch" "endpoint" "http-metrics"
+{{- dict "job" (include "quorumwatch.name" .root) "namespace" .Release.Namespace "container" "quorumwatch" "endpoint" "http-metrics"
     "instance" "env:QUORUMWATCH_INSTANCE" "pod" "env:QUORUMWATCH_POD" "node" "env:QUORUMWATCH_NODE" | toYaml -}}
 {{- end -}}
 
@@ -64,9 +64,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $config := deepCopy .Values.config -}}
 {{- $targets := $config.targets | default list -}}
 {{- if .Values.mesh.enabled -}}
-{{- $service := printf "_stamp._udp.%s.%s.svc.%s" (include "quorumwatch.fullname" .) .Release.Namespace .Values.mesh.clusterDomain -}}
+{{- $service := printf "_stamp._udp.%s.svc.%s" (include "quorumwatch.nodesService" .root) .Values.mesh.clusterDomain -}}
 {{- $mesh := dict "system" "nodes" "name" "mesh" "members" (list $service) -}}
 {{- $targets = append $targets (mustMergeOverwrite $mesh (deepCopy .Values.mesh.target)) -}}
+{{- end -}}
+{{- if include "quorumwatch.hasReflector" . -}}
 {{- $listen := list -}}
 {{- range .Values.ipFamilies -}}
 {{- $listen = append $listen (printf "%s:%d" (eq . "IPv6" | ternary "[::]" "0.0.0.0") (int $.Values.mesh.port)) -}}
@@ -105,7 +107,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $own -}}
 {{- else if $ingress.enabled -}}
 {{- printf "%s://%s" (empty $ingress.tlsSecret | ternary "http" "https") $ingress.host -}}
-{{- else if not .Values.hostNetwork -}}
+{{- else if or (not .Values.hostNetwork) (include "quorumwatch.hasClusters" .) -}}
 {{- printf "%s://127.0.0.1:%d" (lower .Values.web.scheme) (int .Values.port) -}}
 {{- end -}}
 {{- end -}}
@@ -197,6 +199,15 @@ tcpSocket: {port: http-metrics}
 httpGet: {path: {{ .path }}, port: http-metrics, scheme: {{ $root.Values.web.scheme }}}
 {{- end }}
 {{ toYaml .times }}
+{{- end -}}
+
+{{/* The replicas probe the mesh, to notice when they are cut off, but are not members of it. */}}
+{{- define "quorumwatch.hasReflector" -}}
+{{- if and .Values.mesh.enabled (not .isClusters) }}true{{ end -}}
+{{- end -}}
+
+{{- define "quorumwatch.readsSlices" -}}
+{{- if eq (.Values.mesh.discovery | default "") "api" }}true{{ end -}}
 {{- end -}}
 
 {{/* The names of Leases by namespace, of those targets that ask the Pod's own API. Empty where there are none. */}}

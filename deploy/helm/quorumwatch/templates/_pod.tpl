@@ -1,14 +1,11 @@
 {{/* What the daemon's Pods and the Pod of the configuration check have in common. */}}
 
 {{- define "quorumwatch.podSettings" -}}
-automountServiceAccountToken: {{ ne (print (include "quorumwatch.leases" .) (include "quorumwatch.podNamespaces" .)) "" }}
+automountServiceAccountToken: {{ ne (print (include "quorumwatch.leases" .) (include "quorumwatch.podNamespaces" .) (include "quorumwatch.readsSlices" .)) "" }}
 enableServiceLinks: false
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector:
@@ -88,11 +85,19 @@ securityContext:
 {{- end }}
 {{- end -}}
 
+{{/* Whether this release or a parent chart may create further objects, which do not exist yet when the check runs. */}}
+{{- define "quorumwatch.createsMore" -}}
+{{- if or .Values.extraManifests (contains "/charts/" .Template.BasePath) }}true{{ end -}}
+{{- end -}}
+
 {{/* The objects without which a Pod cannot start and that do not exist yet, as "Secret redis, ConfigMap ca". Without a cluster, none exists. */}}
 {{- define "quorumwatch.missingObjects" -}}
 {{- $needed := list -}}
 {{- range concat (.Values.secrets | default list) (list .Values.web.configSecret) | compact -}}
 {{- $needed = append $needed (dict "Secret" (dict "name" .)) -}}
+{{- end -}}
+{{- if include "quorumwatch.createsMore" . -}}
+{{- range .Values.image.pullSecrets }}{{ $needed = append $needed (dict "Secret" .) }}{{ end -}}
 {{- end -}}
 {{- range .Values.env -}}
 {{- with .valueFrom }}{{ $needed = append $needed (dict "Secret" .secretKeyRef "ConfigMap" .configMapKeyRef) }}{{ end -}}

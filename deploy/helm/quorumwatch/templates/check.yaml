@@ -1,8 +1,9 @@
+{{- define "quorumwatch.objects.check" }}
 {{- /* Runs `quorumwatch check` on the new files, with the new image, before Helm changes anything. */}}
 {{- if dig "enabled" true (.Values.check | default dict) }}
 {{- $missing := include "quorumwatch.missingObjects" . }}
 {{- /* The check cannot wait for an object that this release or a parent chart creates, or that the user adds after installing. */}}
-{{- if and $missing .Release.IsUpgrade (not .Values.extraManifests) (not (contains "/charts/" .Template.BasePath)) (lookup "v1" "Pod" .Release.Namespace "").items }}
+{{- if and $missing .Release.IsUpgrade (not (include "quorumwatch.createsMore" .)) (lookup "v1" "Pod" .Release.Namespace "").items }}
 {{- fail (printf "the Pods need %s in the namespace %s; create what is missing, or set check.enabled=false" $missing .Release.Namespace) }}
 {{- end }}
 {{- if not $missing }}
@@ -40,6 +41,8 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
+  # Ends a Job whose Pod cannot start, before Helm and Flux time out. Argo CD would wait for ever.
+  activeDeadlineSeconds: 270
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
@@ -57,6 +60,9 @@ spec:
       serviceAccountName: {{ $account }}
       {{- end }}
       {{- include "quorumwatch.podSettings" . | nindent 6 }}
+      {{- if and .Values.priorityClassName (not (include "quorumwatch.createsMore" .)) }}
+      priorityClassName: {{ .Values.priorityClassName }}
+      {{- end }}
       securityContext:
         {{- include "quorumwatch.podSecurity" . | nindent 8 }}
       containers:
@@ -90,3 +96,5 @@ spec:
       {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- include "quorumwatch.forEachWorkload" (list . "quorumwatch.objects.check") }}

@@ -1,3 +1,4 @@
+{{- define "quorumwatch.objects.configmap" }}
 {{- $names := include "quorumwatch.configMaps" . | fromYaml }}
 {{- range $volume, $name := $names }}
 ---
@@ -8,6 +9,9 @@ metadata:
   namespace: {{ $.Release.Namespace }}
   labels:
     {{- include "quorumwatch.labels" $ | nindent 4 }}
+  annotations:
+    # Argo CD cannot run the lookup below, and would otherwise delete the old ConfigMaps before the rollout.
+    argocd.argoproj.io/sync-options: PruneLast=true
 immutable: true
 data:
   {{- include (print "quorumwatch.data." $volume) $ | trimPrefix "\n" | nindent 2 }}
@@ -36,3 +40,5 @@ metadata:
 {{ toYaml (pick $old "immutable" "data") }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- include "quorumwatch.forEachWorkload" (list . "quorumwatch.objects.configmap") }}

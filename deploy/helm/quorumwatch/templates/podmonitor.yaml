@@ -1,4 +1,6 @@
+{{- define "quorumwatch.objects.podmonitor" }}
 {{- if .Values.podMonitor.enabled }}
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -23,7 +25,16 @@ spec:
       relabelings:
         # Whose view it is.
         - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node, action: replace}
+        {{- /* Prometheus's copy of an alert must have the labels of the daemon's copy. */}}
+        {{- if .isClusters }}
+        - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: daemon, action: replace}
+        - {replacement: {{ include "quorumwatch.name" .root | quote }}, targetLabel: job, action: replace}
+        {{- else if include "quorumwatch.hasClusters" . }}
+        - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: daemon, action: replace}
+        {{- end }}
       {{- with .Values.podMonitor.endpoint }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
 {{- end }}
+{{- end }}
+{{- include "quorumwatch.forEachWorkload" (list . "quorumwatch.objects.podmonitor") }}

@@ -1,4 +1,6 @@
 {{- if .Values.prometheusRule.enabled }}
+{{- $context := dict "root" . }}
+{{- include "quorumwatch.fillContext" $context }}
 {{- range $file, $_ := .Files.Glob "files/rules/*.rules.yml" }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -12,6 +14,6 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- include "quorumwatch.overriddenRuleFile" (dict "root" $ "file" $file) | nindent 2 }}
+  {{- include "quorumwatch.overriddenRuleFile" (dict "root" $context "file" $file) | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,7 @@
+{{- define "quorumwatch.objects.serviceaccount" }}
 {{- if .Values.serviceAccount.create }}
-# It has a Role, and the Pods its token, only if a target names Leases or discovers Pods.
+---
+# It has a Role, and the Pods its token, only if a target names Leases or discovers Pods, or with mesh.discovery=api.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -13,3 +15,5 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
+{{- end }}
+{{- include "quorumwatch.forEachWorkload" (list . "quorumwatch.objects.serviceaccount") }}

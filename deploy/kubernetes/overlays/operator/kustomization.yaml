@@ -1,8 +1,9 @@
 # An example: a cluster with kube-prometheus-stack and Grafana's sidecar, and a configuration of one's own with a secret in it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources: [../../base]
+resources: [../../base, podmonitor.yaml]
 components:
+  - ../../components/clusters
   - ../../components/prometheus-operator
   - ../../components/dashboards
 configMapGenerator:
@@ -10,9 +11,21 @@ configMapGenerator:
     namespace: quorumwatch
     behavior: replace
     files: [quorumwatch.yml]
+  - name: quorumwatch-clusters
+    namespace: quorumwatch
+    files: [quorumwatch.yml=clusters.yml]
 # `kubectl -n quorumwatch create secret generic redis --from-file=password` makes the secret.
 patches:
   - path: secret.yaml
+  - target: {kind: PodMonitor, name: quorumwatch}
+    patch: |
+      - op: add
+        path: /spec/podMetricsEndpoints/0/relabelings/-
+        value: {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: daemon, action: replace}
+  # Admits Prometheus to the replicas.
+  - target: {kind: NetworkPolicy, name: quorumwatch-clusters}
+    patch: |
+      - {op: add, path: /spec/ingress/0/from/-, value: {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}}
   # kube-prometheus-stack looks only at objects with its release's name.
   - target: {group: monitoring.coreos.com}
     patch: |

@@ -1,7 +1,7 @@
 apiVersion: apps/v1
-kind: DaemonSet
+kind: StatefulSet
 metadata:
-  name: quorumwatch
+  name: quorumwatch-clusters
   namespace: quorumwatch
 spec:
   template:

@@ -23,6 +23,8 @@ data:
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch
@@ -94,6 +96,8 @@ data: <dashboards/alerts/*.rules.yml>
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch
@@ -249,11 +253,11 @@ spec:
           name: quorumwatch-rules-HASH
         name: rules
       - emptyDir:
-          sizeLimit: 64Mi
+          sizeLimit: 256Mi
         name: state
   updateStrategy:
     rollingUpdate:
-      maxUnavailable: 1
+      maxUnavailable: 10%
     type: RollingUpdate
 ---
 apiVersion: batch/v1
@@ -273,6 +277,7 @@ metadata:
   name: quorumwatch-check
   namespace: watch
 spec:
+  activeDeadlineSeconds: 270
   backoffLimit: 0
   template:
     metadata:

@@ -96,6 +96,8 @@ data:
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch
@@ -119,6 +121,8 @@ data: <dashboards/alerts/*.rules.yml>
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch

@@ -27,6 +27,8 @@ data:
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch
@@ -42,6 +44,8 @@ data: <dashboards/alerts/*.rules.yml>
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch
@@ -203,11 +207,11 @@ spec:
           defaultMode: 288
           secretName: redis
       - emptyDir:
-          sizeLimit: 64Mi
+          sizeLimit: 256Mi
         name: state
   updateStrategy:
     rollingUpdate:
-      maxUnavailable: 1
+      maxUnavailable: 10%
     type: RollingUpdate
 ---
 apiVersion: v1

@@ -49,6 +49,8 @@ data:
 immutable: true
 kind: ConfigMap
 metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/instance: quorumwatch
@@ -181,11 +183,11 @@ spec:
           name: quorumwatch-HASH
         name: config
       - emptyDir:
-          sizeLimit: 64Mi
+          sizeLimit: 256Mi
         name: state
   updateStrategy:
     rollingUpdate:
-      maxUnavailable: 1
+      maxUnavailable: 10%
     type: RollingUpdate
 ---
 apiVersion: batch/v1
@@ -205,6 +207,7 @@ metadata:
   name: quorumwatch-check
   namespace: watch
 spec:
+  activeDeadlineSeconds: 270
   backoffLimit: 0
   template:
     metadata:

@@ -173,11 +173,11 @@ spec:
           name: quorumwatch-rules-HASH
         name: rules
       - emptyDir:
-          sizeLimit: 64Mi
+          sizeLimit: 256Mi
         name: state
   updateStrategy:
     rollingUpdate:
-      maxUnavailable: 1
+      maxUnavailable: 10%
     type: RollingUpdate
 ---
 apiVersion: v1

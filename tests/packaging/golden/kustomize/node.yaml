@@ -206,7 +206,7 @@ spec:
         name: rules
   updateStrategy:
     rollingUpdate:
-      maxUnavailable: 1
+      maxUnavailable: 10%
     type: RollingUpdate
 ---
 apiVersion: v1

@@ -1,31 +1,32 @@
 apiVersion: v1
 data:
   quorumwatch.yml: |
+    # Add your clusters here. Keep the mesh, through which the replicas locate faults.
     targets:
-      - {system: host, name: host}
-      - system: nodes
-        name: mesh
-        members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]
+      - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
       - system: redis
         name: sessions
-        # Each by its own name, never the Service that spreads over them.
+        # List each Pod, not a load-balanced Service.
         members:
           - sessions-0.sessions.shop.svc:6379
           - sessions-1.sessions.shop.svc:6379
           - sessions-2.sessions.shop.svc:6379
         password_file: /etc/quorumwatch/secrets/redis/password
-      # Lag is the same seen from every node, so that one Pod at a time asks for it.
       - system: kafka
         name: events
         bootstrap: [events-kafka-bootstrap.shop.svc:9092]
-        placement: one_node
+    placement:
+      peers: [_http-metrics._tcp.quorumwatch-clusters.quorumwatch.svc.cluster.local]
+      node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
+    alerting:
+      # The operator adds the label `prometheus` to the alerts of Prometheus.
+      external_labels: {daemon: "env:QUORUMWATCH_POD", prometheus: monitoring/kube-prometheus-stack-prometheus}
     causes: {explain: true}
-    placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
-    reflector: {listen: ["0.0.0.0:10862"]}
     rules:
       files: ["/etc/quorumwatch/rules/*.rules.yml"]
       external_url: http://127.0.0.1:10979
-      # What the PodMonitor makes of each Pod: the alerts of the daemon and of the PrometheusRules are then one.
+      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts. An override would have to be patched into the
+      # PrometheusRules too.
       scrape_labels:
         job: quorumwatch
         namespace: quorumwatch
@@ -34,9 +35,42 @@ data:
         instance: env:QUORUMWATCH_INSTANCE
         pod: env:QUORUMWATCH_POD
         node: env:QUORUMWATCH_NODE
-    # What the operator's Prometheus adds to every alert: its own namespace and name.
+    alertmanagers:
+      - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
+kind: ConfigMap
+metadata:
+  name: quorumwatch-clusters-HASH
+  namespace: quorumwatch
+---
+apiVersion: v1
+data:
+  quorumwatch.yml: |
+    # The DaemonSet measures only its nodes and the network between them.
+    targets:
+      - {system: host, name: host}
+      - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
+    reflector: {listen: ["0.0.0.0:10862"]}
+    placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
+    metrics: essential
     alerting:
-      external_labels: {prometheus: monitoring/kube-prometheus-stack-prometheus}
+      # Only the replicas feed the dead man's switch.
+      watchdog: false
+      # The operator adds the label `prometheus` to the alerts of Prometheus.
+      external_labels: {daemon: "env:QUORUMWATCH_NODE", prometheus: monitoring/kube-prometheus-stack-prometheus}
+    causes: {explain: true}
+    rules:
+      files: ["/etc/quorumwatch/rules/*.rules.yml"]
+      external_url: http://127.0.0.1:10979
+      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts. An override would have to be patched into the
+      # PrometheusRules too.
+      scrape_labels:
+        job: quorumwatch
+        namespace: quorumwatch
+        container: quorumwatch
+        endpoint: http-metrics
+        instance: env:QUORUMWATCH_INSTANCE
+        pod: env:QUORUMWATCH_POD
+        node: env:QUORUMWATCH_NODE
     alertmanagers:
       - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
 kind: ConfigMap
@@ -162,9 +196,6 @@ spec:
           periodSeconds: 2
           timeoutSeconds: 5
         volumeMounts:
-        - mountPath: /etc/quorumwatch/secrets/redis
-          name: redis
-          readOnly: true
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
@@ -192,10 +223,6 @@ spec:
       - effect: NoSchedule
         operator: Exists
       volumes:
-      - name: redis
-        secret:
-          defaultMode: 288
-          secretName: redis
       - configMap:
           name: quorumwatch-HASH
         name: config
@@ -203,11 +230,11 @@ spec:
           name: quorumwatch-rules-HASH
         name: rules
       - emptyDir:
-          sizeLimit: 64Mi
+          sizeLimit: 256Mi
         name: state
   updateStrategy:
     rollingUpdate:
-      maxUnavailable: 1
+      maxUnavailable: 10%
     type: RollingUpdate
 ---
 apiVersion: v1
@@ -240,11 +267,53 @@ spec:
     ports:
     - port: stamp
       protocol: UDP
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: quorumwatch-clusters
+    ports:
+    - port: http-metrics
+      protocol: TCP
+    - port: stamp
+      protocol: UDP
   podSelector:
     matchLabels:
       app.kubernetes.io/name: quorumwatch
   policyTypes:
   - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: monitoring
+    ports:
+    - port: http-metrics
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: quorumwatch-clusters
+  policyTypes:
+  - Ingress
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: quorumwatch-clusters
+  unhealthyPodEvictionPolicy: AlwaysAllow
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -265,11 +334,47 @@ spec:
       sourceLabels:
       - __meta_kubernetes_pod_node_name
       targetLabel: node
+    - action: replace
+      sourceLabels:
+      - __meta_kubernetes_pod_node_name
+      targetLabel: daemon
     scheme: http
     scrapeTimeout: 10s
   selector:
     matchLabels:
       app.kubernetes.io/name: quorumwatch
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  labels:
+    app.kubernetes.io/name: quorumwatch-clusters
+    release: kube-prometheus-stack
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+spec:
+  jobLabel: app.kubernetes.io/name
+  podMetricsEndpoints:
+  - interval: 15s
+    path: /metrics
+    port: http-metrics
+    relabelings:
+    - action: replace
+      sourceLabels:
+      - __meta_kubernetes_pod_node_name
+      targetLabel: node
+    - action: replace
+      sourceLabels:
+      - __meta_kubernetes_pod_name
+      targetLabel: daemon
+    - action: replace
+      replacement: quorumwatch
+      targetLabel: job
+    scheme: http
+    scrapeTimeout: 10s
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: quorumwatch-clusters
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -310,6 +415,25 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+spec:
+  clusterIP: None
+  ipFamilies:
+  - IPv4
+  ipFamilyPolicy: SingleStack
+  ports:
+  - name: http-metrics
+    port: 10979
+    protocol: TCP
+    targetPort: http-metrics
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: quorumwatch-clusters
+---
+apiVersion: v1
+kind: Service
+metadata:
   labels:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/name: quorumwatch
@@ -325,7 +449,7 @@ spec:
     protocol: TCP
     targetPort: http-metrics
   selector:
-    app.kubernetes.io/name: quorumwatch
+    app.kubernetes.io/name: quorumwatch-clusters
 ---
 apiVersion: v1
 automountServiceAccountToken: false
@@ -336,3 +460,156 @@ metadata:
     app.kubernetes.io/name: quorumwatch
   name: quorumwatch
   namespace: quorumwatch
+---
+apiVersion: v1
+automountServiceAccountToken: false
+kind: ServiceAccount
+metadata:
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+spec:
+  podManagementPolicy: Parallel
+  replicas: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: quorumwatch-clusters
+  serviceName: quorumwatch-clusters
+  template:
+    metadata:
+      annotations:
+        kubectl.kubernetes.io/default-container: quorumwatch
+      labels:
+        app.kubernetes.io/name: quorumwatch-clusters
+    spec:
+      automountServiceAccountToken: false
+      containers:
+      - args:
+        - run
+        - --config.file=/etc/quorumwatch/config/quorumwatch.yml
+        - --web.listen-address=0.0.0.0:10979
+        - --storage.path=/var/lib/quorumwatch
+        - --log.level=info
+        - --log.format=logfmt
+        - --web.disable-reload
+        env:
+        - name: QUORUMWATCH_POD
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: QUORUMWATCH_NODE
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
+        - name: QUORUMWATCH_POD_IP
+          valueFrom:
+            fieldRef:
+              fieldPath: status.podIP
+        - name: QUORUMWATCH_INSTANCE
+          value: $(QUORUMWATCH_POD_IP):10979
+        image: quorumwatch:VERSION
+        imagePullPolicy: IfNotPresent
+        livenessProbe:
+          failureThreshold: 3
+          httpGet:
+            path: /-/healthy
+            port: http-metrics
+            scheme: HTTP
+          periodSeconds: 10
+          timeoutSeconds: 5
+        name: quorumwatch
+        ports:
+        - containerPort: 10979
+          name: http-metrics
+          protocol: TCP
+        readinessProbe:
+          failureThreshold: 3
+          httpGet:
+            path: /-/ready
+            port: http-metrics
+            scheme: HTTP
+          periodSeconds: 5
+          timeoutSeconds: 5
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 50m
+            memory: 64Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          privileged: false
+          readOnlyRootFilesystem: true
+        startupProbe:
+          failureThreshold: 60
+          httpGet:
+            path: /-/healthy
+            port: http-metrics
+            scheme: HTTP
+          initialDelaySeconds: 10
+          periodSeconds: 2
+          timeoutSeconds: 5
+        volumeMounts:
+        - mountPath: /etc/quorumwatch/secrets/redis
+          name: redis
+          readOnly: true
+        - mountPath: /etc/quorumwatch/config
+          name: config
+          readOnly: true
+        - mountPath: /etc/quorumwatch/rules
+          name: rules
+          readOnly: true
+        - mountPath: /var/lib/quorumwatch
+          name: state
+      enableServiceLinks: false
+      nodeSelector:
+        kubernetes.io/os: linux
+      securityContext:
+        fsGroup: 65532
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
+        sysctls:
+        - name: net.ipv4.ping_group_range
+          value: 65532 65532
+      serviceAccountName: quorumwatch-clusters
+      terminationGracePeriodSeconds: 10
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: quorumwatch-clusters
+        maxSkew: 1
+        nodeTaintsPolicy: Honor
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: DoNotSchedule
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: quorumwatch-clusters
+        maxSkew: 1
+        nodeTaintsPolicy: Honor
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
+      volumes:
+      - name: redis
+        secret:
+          defaultMode: 288
+          secretName: redis
+      - configMap:
+          name: quorumwatch-clusters-HASH
+        name: config
+      - configMap:
+          name: quorumwatch-rules-HASH
+        name: rules
+      - emptyDir:
+          sizeLimit: 1Gi
+        name: state

@@ -1,6 +1,9 @@
-{{- $setsOwner := not (empty (and .Values.state.hostPath .Values.runAsUser (dig "setOwner" true .Values.state))) -}}
+{{- define "quorumwatch.objects.workloads" }}
+{{- $setsOwner := not (empty (and .Values.state.hostPath .Values.runAsUser (dig "setOwner" true .Values.state))) }}
+{{- $hasClaim := and .isClusters (.Values.clusters.storage).persistent }}
+---
 apiVersion: apps/v1
-kind: DaemonSet
+kind: {{ if .isClusters }}StatefulSet{{ else }}DaemonSet{{ end }}
 metadata:
   name: {{ include "quorumwatch.fullname" . }}
   namespace: {{ .Release.Namespace }}
@@ -10,9 +13,29 @@ spec:
   selector:
     matchLabels:
       {{- include "quorumwatch.selectorLabels" . | nindent 6 }}
+  {{- if .isClusters }}
+  serviceName: {{ include "quorumwatch.fullname" . }}
+  replicas: {{ .Values.clusters.replicas | default 2 }}
+  # A replica on a failed node must not keep the others from starting.
+  podManagementPolicy: Parallel
+  {{- if $hasClaim }}
+  volumeClaimTemplates:
+    # Without apiVersion and kind, Argo CD reports a difference to the stored object.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: state}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ quote .Values.state.sizeLimit }}}}
+        {{- with .Values.clusters.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+  {{- end }}
+  {{- else }}
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: {{ .Values.maxUnavailable }}}
+  {{- end }}
   template:
     metadata:
       labels:
@@ -28,6 +51,9 @@ spec:
     spec:
       serviceAccountName: {{ include "quorumwatch.serviceAccountName" . }}
       {{- include "quorumwatch.podSettings" . | nindent 6 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
       {{- if .Values.hostNetwork }}
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
@@ -74,9 +100,18 @@ spec:
             - --storage.path=/var/lib/quorumwatch
             - --log.level={{ .Values.log.level }}
             - --log.format={{ .Values.log.format }}
+            {{- if .isClusters }}
+            - --web.disable-reload
+            {{- end }}
+            {{- if include "quorumwatch.readsSlices" . }}
+            - --peers.kubernetes-service={{ include "quorumwatch.nodesService" .root }}
+            {{- if .isClusters }}
+            - --peers.all-slices
+            {{- end }}
+            {{- end }}
           ports:
             - {name: http-metrics, containerPort: {{ .Values.port }}, protocol: TCP}
-            {{- if .Values.mesh.enabled }}
+            {{- if include "quorumwatch.hasReflector" . }}
             - {name: stamp, containerPort: {{ .Values.mesh.port }}, protocol: UDP}
             {{- end }}
           {{- with .Values.startupProbe }}
@@ -95,16 +130,30 @@ spec:
             {{- end }}
       volumes:
         {{- include "quorumwatch.inputVolumes" (dict "root" . "configMaps" (include "quorumwatch.configMaps" . | fromYaml)) | nindent 8 }}
+        {{- if not $hasClaim }}
         - name: state
           {{- if .Values.state.hostPath }}
           hostPath: {path: {{ .Values.state.hostPath }}, type: {{ $setsOwner | ternary "DirectoryOrCreate" "Directory" }}}
           {{- else }}
           emptyDir: {sizeLimit: {{ .Values.state.sizeLimit }}}
           {{- end }}
+        {{- end }}
         {{- range $i, $path := .Values.hostDisks }}
         - name: disk-{{ $i }}
           hostPath: {path: {{ quote $path }}, type: Directory}
         {{- end }}
+      {{- if .isClusters }}
+      topologySpreadConstraints:
+        {{- range $key, $otherwise := dict "kubernetes.io/hostname" "DoNotSchedule" "topology.kubernetes.io/zone" "ScheduleAnyway" }}
+        - topologyKey: {{ $key }}
+          whenUnsatisfiable: {{ $otherwise }}
+          maxSkew: 1
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              {{- include "quorumwatch.selectorLabels" $ | nindent 14 }}
+        {{- end }}
+      {{- end }}
       {{- with .Values.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}
@@ -113,3 +162,5 @@ spec:
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+{{- end }}
+{{- include "quorumwatch.forEachWorkload" (list . "quorumwatch.objects.workloads") }}

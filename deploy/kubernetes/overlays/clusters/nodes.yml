@@ -1,0 +1,20 @@
+# The DaemonSet measures only its nodes and the network between them.
+targets:
+  - {system: host, name: host}
+  - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
+reflector: {listen: ["0.0.0.0:10862"]}
+placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
+metrics: essential
+alerting:
+  # Only the replicas feed the dead man's switch.
+  watchdog: false
+  external_labels: {daemon: "env:QUORUMWATCH_NODE"}
+causes: {explain: true}
+rules:
+  files: ["/etc/quorumwatch/rules/*.rules.yml"]
+  external_url: http://127.0.0.1:10979
+  # Network faults only warn, because a cluster that they harm raises its own critical alert.
+  overrides:
+    QuorumwatchHostPartitioned: {labels: {severity: warning}}
+    QuorumwatchLinkFault: {labels: {severity: warning}}
+    QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}

@@ -1,0 +1,36 @@
+# Add your clusters here. Keep the mesh, through which the replicas locate faults.
+targets:
+  - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
+  - system: redis
+    name: sessions
+    # List each Pod, not a load-balanced Service.
+    members:
+      - sessions-0.sessions.shop.svc:6379
+      - sessions-1.sessions.shop.svc:6379
+      - sessions-2.sessions.shop.svc:6379
+    password_file: /etc/quorumwatch/secrets/redis/password
+  - system: kafka
+    name: events
+    bootstrap: [events-kafka-bootstrap.shop.svc:9092]
+placement:
+  peers: [_http-metrics._tcp.quorumwatch-clusters.quorumwatch.svc.cluster.local]
+  node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
+alerting:
+  # The operator adds the label `prometheus` to the alerts of Prometheus.
+  external_labels: {daemon: "env:QUORUMWATCH_POD", prometheus: monitoring/kube-prometheus-stack-prometheus}
+causes: {explain: true}
+rules:
+  files: ["/etc/quorumwatch/rules/*.rules.yml"]
+  external_url: http://127.0.0.1:10979
+  # The PodMonitor's labels, so that Alertmanager deduplicates the alerts. An override would have to be patched into the
+  # PrometheusRules too.
+  scrape_labels:
+    job: quorumwatch
+    namespace: quorumwatch
+    container: quorumwatch
+    endpoint: http-metrics
+    instance: env:QUORUMWATCH_INSTANCE
+    pod: env:QUORUMWATCH_POD
+    node: env:QUORUMWATCH_NODE
+alertmanagers:
+  - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093

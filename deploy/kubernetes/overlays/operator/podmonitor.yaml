@@ -1,0 +1,20 @@
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: quorumwatch-clusters
+  namespace: quorumwatch
+  labels: {app.kubernetes.io/name: quorumwatch-clusters}
+spec:
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorumwatch-clusters}
+  podMetricsEndpoints:
+    - port: http-metrics
+      path: /metrics
+      scheme: http
+      interval: 15s
+      scrapeTimeout: 10s
+      relabelings:
+        - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node, action: replace}
+        - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: daemon, action: replace}
+        - {replacement: quorumwatch, targetLabel: job, action: replace}
