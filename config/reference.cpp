@@ -150,7 +150,7 @@ target keeps its counters and history. If a file is missing or invalid, or a nam
 `quorumwatch_members_discovery_failed` is 1, and the reason is logged. If the DNS servers do not respond, this is
 reported after five minutes. If you delete one of several files that match a pattern, its
 members are dropped; if you delete the last one, they stay. A file with an invalid address is rejected as a whole. The limits are 64
-files per pattern, 1 MiB per file and 4096 addresses in total, in addition to the limit per target.
+files per pattern, 1 MiB per file and 10,000 addresses in total, in addition to the limit per target.
 
 `kubernetes` discovers Pods, and with `group_by` whole targets. The limits are 5000 Pods per selector and 500 targets per entry.
 )";
