@@ -48,7 +48,8 @@ Result<void> validate_stop_hosts(std::span<const std::string> hosts) {
 
 StopAnswer StopReport::answer() const {
   const bool is_known = std::ranges::all_of(hosts, [](const auto& host) { return host.second.known; });
-  auto out = is_known && !hosts.empty() ? StopAnswer::yes : StopAnswer::unknown;
+  const bool has_clusters = !clusters.empty() || !unaffected.empty();
+  auto out = is_known && !hosts.empty() && has_clusters ? StopAnswer::yes : StopAnswer::unknown;
   for (const auto& [id, outcome] : clusters) out = std::max(out, outcome.answer);
   return out;
 }
@@ -73,6 +74,8 @@ std::string StopReport::json() const {
 }
 
 std::string StopReport::text() const {
+  if (clusters.empty() && unaffected.empty())
+    return "unknown  this daemon monitors no cluster; set QUORUMWATCH_URL to one that does\n";
   std::string answers, mapping;
   for (const auto& [id, outcome] : clusters)
     answers +=

@@ -58,9 +58,18 @@ std::map<std::string_view, HostOutcomes> outcomes_by_host(const View& view) {
   return out;
 }
 
-bool has_foreign_clusters(const View& view) {
-  return std::ranges::any_of(
-      view.placement, [](const auto& entry) { return !entry.second.here && is_cluster(entry.first.system); });
+/// Whether the outcomes by host cover all that could be affected.
+bool locates_all_clusters(const View& view) {
+  for (const auto& [target, standing] : view.placement) {
+    if (!standing.here && is_cluster(target.system)) return false;
+  }
+  bool has_clusters = false;
+  for (const auto& round : view.snapshot->rounds) {
+    if (!is_cluster(round->target.system)) continue;
+    if (!round->risks || round->risks->by_host.empty()) return false;
+    has_clusters = true;
+  }
+  return has_clusters;
 }
 
 /// Writes the tables of one list page.
@@ -119,13 +128,13 @@ class ListWriter {
     sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
     const auto section = begin_section(*html_, "hosts", "Hosts");
     auto outcomes = outcomes_by_host(*view_);
+    const auto best = locates_all_clusters(*view_) ? StopAnswer::yes : StopAnswer::unknown;
     write_rows(hosts, {"host", "state", "members of", "can be stopped"}, kListRows,
                [&](Html& row, const HostState& host) {
                  write_host_cells(row, host);
-                 auto worst = StopAnswer::yes;
+                 auto worst = best;
                  for (const auto& [target, outcome] : outcomes[host.name])
                    worst = std::max(worst, outcome->answer);
-                 if (has_foreign_clusters(*view_)) worst = std::max(worst, StopAnswer::unknown);
                  const auto cell = row.in("td", {{"data-n", "can be stopped"}});
                  row.leaf("a", {{"href", "/hosts?q=" + percent_encode(host.name)}},
                           kStopAnswerNames.at(std::to_underlying(worst)));
@@ -217,7 +226,8 @@ class ListWriter {
                kStopAnswerNames.at(std::to_underlying(entry.second->answer)));
       row.leaf("td", {{"data-n", "reason"}}, entry.second->reason);
     });
-    if (has_foreign_clusters(*view_)) html_->leaf("p", "Clusters that other daemons probe are not shown.");
+    if (!locates_all_clusters(*view_))
+      html_->leaf("p", "Only clusters that this daemon probes and can assign to hosts are shown.");
 
     // Servers can report any text as a member's name, and it must not reach a shell.
     if (!is_valid_host(host)) return;

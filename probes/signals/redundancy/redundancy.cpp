@@ -73,6 +73,20 @@ void locate_members(const Round& round, Risks& into) {
   }
 }
 
+/// A name in a Kubernetes Service does not show which node the Pod runs on.
+void unlocate_services(Risks& into) {
+  bool found = false;
+  for (auto& [member, host] : into.hosts) {
+    if (!(host + ".").contains(".svc.") || host.starts_with("kubernetes.default.")) continue;
+    host.clear();
+    found = true;
+  }
+  if (found)
+    into.requirements.insert(
+        into.requirements.begin(),
+        unpredictable("the nodes of its Pods are unknown", "use Pod discovery instead of DNS names"));
+}
+
 void add_short_ttls(const Facts& facts, std::vector<RiskySetting>& into) {
   if (facts.grants.empty() || facts.round_trips.empty()) return;
   // The median, because a single slow member or request is not a property of the network.
@@ -116,6 +130,7 @@ std::shared_ptr<const Risks> Redundancy::observe(const Round& round, const Risks
     // The failed round does not name the members that the cluster itself had reported.
     if (!round.success && risks_) next.hosts.insert(risks_->hosts.begin(), risks_->hosts.end());
     add_requirements(round, next);
+    unlocate_services(next);
     predict_each_host(stores, next);
   }
   risks_ = std::make_shared<const Risks>(std::move(next));

@@ -19,7 +19,8 @@ TEST(HostAliases, FindsEveryNameOfAMachine) {
 }
 
 TEST(StopReport, RejectsAResponseThatDoesNotSupportItsAnswer) {
-  for (const auto* body : {"", "{}", R"({"answer":"yes"})", R"({"answer":"yes","hosts":[{"host":"a"}]})",
+  for (const auto* body : {"", "{}", R"({"answer":"yes","hosts":[{"host":"a","known":true}]})",
+                           R"({"answer":"yes"})", R"({"answer":"yes","hosts":[{"host":"a"}]})",
                            R"({"answer":"yes","hosts":[{"host":"a","known":true}],"clusters":[{}]})"})
     EXPECT_FALSE(StopReport::parse(body)) << body;
 }

@@ -94,6 +94,12 @@ TEST_F(RedundancyTest, ATerminatingPodDoesNotCount) {
   EXPECT_FALSE(risks->by_host.at("a").permanent);
 }
 
+TEST_F(RedundancyTest, AMemberInAServiceMayBeOnAnyNode) {
+  facts.responded.push_back({"etcd-3.etcd.shop.svc:2379"});
+  answers();
+  EXPECT_THAT(predict_stop(*risks, {"node-1"}).value().reason, testing::HasSubstr("use Pod discovery"));
+}
+
 TEST_F(RedundancyTest, EvidenceIsAsOldAsItsOldestPart) {
   answers();
   EXPECT_EQ(risks->as_of, SteadyTime());
