@@ -155,3 +155,20 @@ groups:
             postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
             {{ $value | humanize }}B of WAL.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
+
+      - alert: QuorumwatchSinglePointOfFailure
+        # One alert for each target, so that it does not start again when a failover moves the weakness to another host.
+        expr: >-
+          count without (host, reason) (quorumwatch_single_point_of_failure)
+          unless on (system, target) ALERTS{alertname=~"QuorumwatchQuorumAtRisk|QuorumwatchNoFailOver|QuorumwatchShardWithoutReplica", alertstate="firing"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster would not survive the loss of one host.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }} would not survive the loss of
+            {{- $hosts := printf "quorumwatch_single_point_of_failure{system=%q,target=%q,instance=%q}"
+            $labels.system $labels.target $labels.instance | query | sortByLabel "host" }}
+            {{- range $i, $host := $hosts }}{{ if $i }} or{{ end }} {{ $host.Labels.host }}{{ else }} one host{{ end }}.
+            {{- with $hosts }} Without {{ . | first | label "host" }}: {{ . | first | label "reason" }}.{{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure

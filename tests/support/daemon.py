@@ -69,6 +69,10 @@ class Daemon:
         alerts = json.loads(self.get("/api/v1/alerts"))["data"]["alerts"]
         known = [alert["labels"] for alert in alerts]
         alerts += [alert for alert in waiting if alert["labels"] not in known]
+        if name is None:
+            # Many labs have too few members on purpose. This describes the lab, not the fault under test.
+            layout = ("QuorumwatchSinglePointOfFailure", "pending")
+            alerts = [alert for alert in alerts if (alert["labels"]["alertname"], alert["state"]) != layout]
         return [alert for alert in alerts if name is None or alert["labels"]["alertname"] == "Quorumwatch" + name]
 
     @functools.cached_property

@@ -27,6 +27,7 @@ _WITHOUT_SECTIONS = {
     "OwnClockOutlier",
     "PacketLoss",
     "RoundTripSlow",
+    "SinglePointOfFailure",
     "DiskFault",
     "LinkFault",
     "ProbingBlocked",

@@ -195,3 +195,23 @@ tests:
       - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
         eval_time: 7m
         exp_samples: [{labels: '{alertname="QuorumwatchSlotHoldsLog",target="stuck"}', value: 1}]
+  - name: QuorumwatchSinglePointOfFailure
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="broken",host="c",reason="earlier"}', values: "1x4 stale"}
+      - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="broken",host="b",reason="no quorum; add a voter"}', values: "_x5 1x15"}
+      - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="broken",host="a",reason="no quorum; add a voter"}', values: "_x5 1x15"}
+      - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="fine",host="a",reason="brief"}', values: "1x10 stale"}
+      - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="unknown",host="a",reason="brief"}', values: "1 stale"}
+      - {series: 'quorumwatch_single_point_of_failure{system="redis",target="reported",host="a",reason="no failover"}', values: "1x20"}
+      - {series: 'ALERTS{alertname="QuorumwatchQuorumAtRisk",alertstate="firing",system="redis",target="reported"}', values: "_x5 1x15"}
+    alert_rule_test:
+      - {alertname: QuorumwatchSinglePointOfFailure, eval_time: 14m, exp_alerts: []}
+      - alertname: QuorumwatchSinglePointOfFailure
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+            exp_annotations:
+              description: "etcd broken would not survive the loss of a or b. Without a: no quorum; add a voter."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure"
+              summary: "Cluster would not survive the loss of one host."
