@@ -146,6 +146,11 @@ class Nodes final : public Probe {
 
   /// The peers that this node probes.
   std::vector<Peer> choose(std::vector<Peer> peers) {
+    // The mesh continues with its last peers while DNS fails, and reports the error beside them.
+    if (peers.size() == 1 && peers[0].error && peers[0].error->kind() != ErrorKind::unreachable) {
+      std::ranges::copy_if(chosen_, std::back_inserter(peers), &Peer::listed);
+      if (peers.size() > 1) return peers;
+    }
     const auto own = own_addresses();
     if (auto& exchange = kept_->exchange)
       peers = exchange->names().update(std::move(peers), own, context_.clock.steady());

@@ -195,7 +195,10 @@ void PacketLane::took(const net::Datagram& answer) {
   const auto returned = way.book.answered(sequence, answer.arrival, understood->reflected);
   outstanding_ -= std::min(outstanding_, before - way.book.outstanding());
   way.follow_up.answered(sequence, understood->follows_up);
-  if (understood->drops) way.own_drops.observe_reflector(*understood->drops);
+  if (understood->drops) {
+    way.drop_counts.resize(2, *understood->drops);
+    way.drop_counts.back() = *understood->drops;
+  }
   if (understood->followed_up) correct_sample(way.samples, *understood->followed_up);
   if (!returned || way.outcome == nullptr) return;
   way.samples.push_back(
@@ -213,6 +216,7 @@ void PacketWay::begin(TrainOutcome& told) {
   follow_up.begin();
   samples.clear();
   bearer.reset();
+  drop_counts.clear();
 }
 
 void PacketWay::end(SteadyTime now) {

@@ -1,6 +1,7 @@
 #include "probes/network/nodes/packet_pinger.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "probes/network/nodes/packet_lane.hpp"
 
@@ -30,6 +31,19 @@ struct Release {
     for (const auto& due : dues) due.way->outcome = nullptr;
   }
 };
+
+/// A reflector may drop all packets from one source port, so its count applies to all ports.
+void share_drop_counts(std::span<const Due> dues) {
+  std::map<PacketWay*, net::Endpoint> ways;
+  std::map<net::Endpoint, std::set<std::uint32_t>> counts;
+  for (const auto& due : dues) {
+    if (ways.try_emplace(due.way, due.order->to).second)
+      counts[due.order->to].insert(due.way->drop_counts.begin(), due.way->drop_counts.end());
+  }
+  for (const auto& [way, to] : ways) {
+    for (const auto count : counts[to]) way->own_drops.observe_reflector(count);
+  }
+}
 
 }  // namespace
 
@@ -80,6 +94,7 @@ Task<std::vector<TrainOutcome>> PacketPinger::send(std::vector<TrainOrder> order
   tasks.push_back(self.depart(dues, used, deadline));
   co_await async::all(std::move(tasks));
   for (auto* lane : used) lane->count_drops();
+  share_drop_counts(dues);
   const SteadyTime now = std::chrono::steady_clock::now();
   for (std::size_t i = 0; i < orders.size(); ++i) {
     const auto way = std::ranges::find(dues, &orders[i], &Due::order);

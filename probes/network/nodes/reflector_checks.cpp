@@ -31,7 +31,8 @@ Task<std::size_t> ReflectorChecks::run(std::vector<NodeWay> reflectors, Facts* i
   const auto start = clock_->steady();
   deadline = std::min(deadline, start + kReflectorChecksWithin);
   const auto api = api_ && !reflectors.empty() ? api_() : nullptr;
-  if (api != directory_.api || start >= directory_expires_) {
+  const auto is_new = [this](const NodeWay& one) { return !peers_.contains({one.member, one.to}); };
+  if (api != directory_.api || std::ranges::any_of(reflectors, is_new) || start >= directory_expires_) {
     directory_ = co_await PeerDirectory::find(net_, api, start + (deadline - start) / 4);
     directory_expires_ = start + list_lifetime(directory_.peers.size());
   }
