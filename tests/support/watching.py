@@ -58,10 +58,8 @@ class Watching(Pasting):
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGTERM)
         until(lambda: not os.path.exists(f"/proc/{pid}/exe"), PATIENCE, "the daemon to stop")
-        parts = sorted(Path(self.path(name + "-state")).glob("recording/*.rec.gz"))
-        Path(directory, f"{self._testMethodName}-{name}.rec.gz").write_bytes(
-            b"".join(part.read_bytes() for part in parts)
-        )
+        packed = subprocess.check_output([self.daemon, "record", "--storage.path=" + self.path(name + "-state")])
+        Path(directory, f"{self._testMethodName}-{name}.rec.gz").write_bytes(packed)
 
     def assert_metrics_are_sound(self, daemon):
         """No clock is held to more than a Date can prove, promtool takes the metrics, and each panel that is about them, and shows not only faults, has data."""
