@@ -11,7 +11,7 @@
 namespace qw {
 namespace {
 
-constexpr std::size_t kMaxStopNotes = 3;
+constexpr std::size_t kMaxStopNotes = 6;
 
 std::string with_scope(const Requirement& requirement, const std::string& text) {
   if (requirement.scope.empty()) return text;
@@ -148,11 +148,13 @@ class StopPrediction {
 
   void add_unmet(const Requirement& requirement, bool is_certain, bool is_structural,
                  const std::string& detail) {
-    if (requirement.if_unmet == IfUnmet::notice)
-      return notes_.push_back(with_scope(requirement, requirement.consequence));
     const bool is_harm = requirement.if_unmet == IfUnmet::harm;
-    auto text = with_scope(requirement,
-                           (is_harm && !is_certain ? "cannot rule out that " : "") + requirement.consequence);
+    const bool is_hedged = !is_certain && requirement.if_unmet != IfUnmet::unknown;
+    auto text = with_scope(requirement, (is_hedged ? "cannot rule out that " : "") + requirement.consequence);
+    if (requirement.if_unmet == IfUnmet::notice) {
+      if (std::ranges::count(notes_, text) == 0) notes_.push_back(text);
+      return;
+    }
     if (is_harm && !detail.empty()) text += fmt::format(" ({})", detail);
 
     const bool is_permanent = is_structural && (is_harm ? cluster_->settled || !requirement.redundant

@@ -82,8 +82,11 @@ Readiness MemberReadiness::of(const RequiredMember& required, std::string_view n
   const auto& scope = found->second;
   if (scope.claims.contains(member) && !supports_leader(*scope.claims.at(member), scope.leader))
     return Readiness::behind;
-  if (!scope.positions.contains(member)) return Readiness::ready;
-  return readiness_of_position(*scope.positions.at(member), scope.head, earlier);
+  if (scope.positions.contains(member))
+    return readiness_of_position(*scope.positions.at(member), scope.head, earlier);
+  // Sentinels and arbiters have no position, because they hold no data.
+  const bool has_data = scope.claims.contains(member) && scope.claims.at(member)->may_lead;
+  return has_data && scope.head != nullptr ? Readiness::unknown : Readiness::ready;
 }
 
 bool MemberReadiness::lacks_leader(std::string_view name) const {

@@ -75,6 +75,8 @@ TEST_F(RedundancyTest, AMemberMustRespondAndFollowTheLeader) {
 }
 
 TEST_F(RedundancyTest, MissingEvidenceIsUnknown) {
+  facts.positions.pop_back();
+  EXPECT_EQ(answers(), "unknown unknown yes");
   facts.claims[1].claim = Claim::leader;
   EXPECT_EQ(answers(), "unknown unknown unknown");
   facts.claims[1].claim = Claim::not_leader;
