@@ -104,6 +104,7 @@ class Kafka final : public Probe {
       co_return facts;
     }
     if (question.only.empty()) cluster_.plan_risks(question.risks, question.fresh_since);
+    fewest_brokers_ = SIZE_MAX;
     checks_visibility_ = question.risks && (!sees_all_topics_ || question.fresh_since);
     const SteadyTime controllers_until =
         question.only.empty() ? part(deadline, kControllersPercent) : deadline;
@@ -173,6 +174,9 @@ class Kafka final : public Probe {
       co_return;
     }
     co_await async::run_borrowed(has_large_metadata_ ? pool_ : nullptr, [&] { cluster_.add_risks(facts); });
+    // An isolated broker goes on listing itself, and the ISRs from before its isolation.
+    if (fewest_brokers_ < cluster_.brokers().size())
+      out.push_back(unpredictable("the brokers disagree on which brokers are live"));
     if (!*sees_all_topics_)
       out.push_back(unpredictable("topics may be hidden from the user", "allow Describe on the topic '*'"));
     if (!zookeeper_.empty()) {
@@ -440,6 +444,7 @@ class Kafka final : public Probe {
   Result<void> take_visibility(const KafkaReply& reply) {
     const auto read = kafka::MetadataReply::read(reply.body, reply.version);
     if (!read) return std::unexpected(read.error());
+    fewest_brokers_ = std::min(fewest_brokers_, read->brokers.size());
     sees_all_topics_ = std::ranges::count(read->topics, kafka::ErrorCode::topic_authorization_failed,
                                           &kafka::MetadataReply::Topic::error) == 0;
     return {};
@@ -566,7 +571,8 @@ class Kafka final : public Probe {
   std::optional<std::pair<std::string, std::int16_t>> large_metadata_;  ///< body and version, not yet decoded
   std::optional<Error> metadata_error_;                                 ///< of a large reply in this round
   bool has_large_metadata_ = false;
-  bool checks_visibility_ = false;  ///< in this round
+  bool checks_visibility_ = false;         ///< in this round
+  std::size_t fewest_brokers_ = SIZE_MAX;  ///< that any broker listed in that check
   std::optional<bool> sees_all_topics_;
   bool no_topic_ = false;  ///< the last metadata named none
 };

@@ -164,7 +164,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     ServerAnswer answer{member.name(), state->times, {server->name, std::move(state->value)}};
     answer.state.with_consumers = with_consumers;
     co_await async::run_borrowed(worker_for({&answer, 1}), [&] {
-      if (question().risks) answer.state.add_requirements(/*with_streams=*/true, answer.state.requirements);
+      if (question().risks) answer.state.find_requirements(/*with_streams=*/true);
       answer.state.narrow(options_.filter);
     });
     if (!answer.state.jetstream.meta) co_return answer;
@@ -264,6 +264,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     for (const auto& answer : answers) responding.insert(answer.state.name);
     for (const auto& [member, times, state] : answers) {
       out.insert(out.end(), state.requirements.begin(), state.requirements.end());
+      // An isolated server has lost its leaders, but the other servers have not.
+      if (!std::ranges::includes(responding, state.followed) && !round_->members.offline.contains(state.name))
+        out.push_back(unpredictable("a stream or consumer on " + state.name + " has no reachable leader"));
       if (!state.leads(state.jetstream.meta)) continue;
       leaderless.erase(server_of(member).domain);
       const auto meta = state.jetstream.meta.value_or(wire::NatsGroup());

@@ -140,7 +140,11 @@ void NatsListing::read(NatsMembers members, Facts& into) {
   std::vector<Answer<NatsState>> answers;
   requirements_.clear();
   for (auto& [answer, error] : *parts_) {
-    answer.state.add_requirements(/*with_streams=*/false, requirements_);
+    answer.state.find_requirements(/*with_streams=*/false);
+    requirements_.insert(requirements_.end(), answer.state.requirements.begin(),
+                         answer.state.requirements.end());
+    if (answer.state.followed.contains("") && !members.offline.contains(answer.state.name))
+      requirements_.push_back(unpredictable("a consumer has no leader"));
     if (error) {
       requirements_.push_back(
           unpredictable("the consumers cannot be listed",

@@ -39,18 +39,21 @@ Requirement NatsState::quorum_of(const wire::NatsGroup& group, unsigned size, st
   return majority_of(std::move(voters), std::move(scope), subject);
 }
 
-void NatsState::add_requirements(bool with_streams, std::vector<Requirement>& into) const {
+void NatsState::find_requirements(bool with_streams) {
+  requirements.clear();
+  followed.clear();
   if (!jetstream.meta) return;
   for (const auto& stream : jetstream.streams) {
     if (stream.is_write_check || !stream.group) continue;
     const auto add = [&](const wire::NatsGroup& group, unsigned size, const std::string& subject) {
-      if (!group.leader.empty() && group.leader != name) return;
-      auto quorum = group.leader.empty() ? unpredictable(subject + " has no leader")
-                                         : quorum_of(group, size, "", subject);
-      quorum.scope = topic(stream.account, stream.name);
+      if (group.leader != name) {
+        followed.insert(group.leader);
+        return;
+      }
+      auto quorum = quorum_of(group, size, topic(stream.account, stream.name), subject);
       if (!quorum.redundant && stream.in_memory)
         quorum.consequence = subject + " would lose its data, which is only in memory";
-      add_merged(into, std::move(quorum));
+      add_merged(requirements, std::move(quorum));
     };
     if (with_streams) add(*stream.group, stream.replicas, "the stream");
     for (const auto& [key, group] : stream.consumer_groups) {

@@ -20,6 +20,7 @@ struct NatsState {
   std::uint64_t to_list = 0;                                    ///< consumers in that account, or else in all
   std::optional<wire::NatsStream> check_stream = std::nullopt;  ///< narrow() moves it here
   std::vector<Requirement> requirements = {};  ///< of the streams and consumers that it leads
+  std::set<std::string> followed = {};         ///< the leaders of its other groups; "" if a group has none
 
   /// "ORDERS", in another account than the global one "shop/ORDERS".
   std::string topic(const std::string& account, const std::string& stream) const {
@@ -34,8 +35,8 @@ struct NatsState {
   /// The majority of a group that this server leads, by server name. `size` includes peers that it omits.
   Requirement quorum_of(const wire::NatsGroup& group, unsigned size, std::string scope,
                         std::string_view subject) const;
-  /// Adds the requirements of the consumers that this server leads, and optionally of the streams.
-  void add_requirements(bool with_streams, std::vector<Requirement>& into) const;
+  /// Fills `requirements` and `followed` from the consumers, and optionally from the streams.
+  void find_requirements(bool with_streams);
   /// Removes the streams that `filter` excludes, and this server from its own lists of peers.
   void narrow(const NameFilter& filter);
 };

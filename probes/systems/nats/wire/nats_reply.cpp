@@ -24,10 +24,10 @@ std::optional<NatsGroup> read_nats_group(JsonReader& from, std::string_view key,
     constexpr std::uint64_t kInFlight = 32;
     const auto inactive_for = bounded_time<Nanoseconds>(or_zero(peer, "active"));
     const auto lag = or_zero(peer, "lag");
-    const bool keeps_up =
-        lag > 0 && lag <= kInFlight && inactive_for > Nanoseconds{} && inactive_for < std::chrono::seconds(1);
-    out.peers.push_back(
-        {peer.name("name"), peer.flag("offline"), inactive_for, peer.flag("current") || keeps_up});
+    const bool keeps_up = peer.flag("current") || (lag > 0 && lag <= kInFlight);
+    // A lost replica of an idle group stays `current` for ten heartbeats.
+    const bool responds = inactive_for > Nanoseconds{} && inactive_for < std::chrono::seconds(3);
+    out.peers.push_back({peer.name("name"), peer.flag("offline"), inactive_for, keeps_up && responds});
   }
   return out;
 }
