@@ -159,3 +159,19 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
             $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
+
+      # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
+      - alert: QuorumwatchHeadroomLow
+        expr: >-
+          min without (instance, node, pod) (last_over_time(quorumwatch_headroom_ratio[3m])) < 0.1
+          unless on (system, target) quorumwatch_problem{code=~"alarm_active|shard_alarm_active|writes_failing|reads_failing"} == 2
+          unless on (system, target, member) quorumwatch_problem{code=~"member_writes_failing|member_reads_failing"} == 2
+          unless on (member) label_replace(quorumwatch_problem{code=~"disk_fault|leader_disk_fault"} == 2, "member", "$1", "host", "(.+)")
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A member is close to a hard limit.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
+            {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow

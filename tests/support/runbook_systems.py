@@ -16,6 +16,7 @@ _WITHOUT_SECTIONS = {
     "ClockUnproved",
     "ClockUnsynchronised",
     "ClocksApart",
+    "HeadroomLow",
     "HeavyPacketLoss",
     "HostClockSkewed",
     "HostPartitioned",

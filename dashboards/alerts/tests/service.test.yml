@@ -124,3 +124,33 @@ tests:
       - expr: count by (alertname, severity, target) (ALERTS)
         eval_time: 4m
         exp_samples: []
+  - name: QuorumwatchHeadroomLow
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_headroom_ratio{system="postgres",target="low",member="a",resource="transaction_ids",instance="1"}', values: "0.08x6 0.9"}
+      - {series: 'quorumwatch_headroom_ratio{system="postgres",target="low",member="a",resource="transaction_ids",instance="2"}', values: "0.09x6 0.9"}
+      - {series: 'quorumwatch_headroom_ratio{system="host",target="local",member="db-1",resource="disk",name="/data"}', values: "0.05x6 0.5"}
+      - {series: 'quorumwatch_headroom_ratio{system="redis",target="fine",member="a",resource="connections"}', values: "0.1x7"}
+      - {series: 'quorumwatch_headroom_ratio{system="redis",target="peak",member="a",resource="connections"}', values: "0.5 0.5 0.01x3 0.5 0.5"}
+      - {series: 'quorumwatch_headroom_ratio{system="etcd",target="full",member="a",resource="quota"}', values: "0x7"}
+      - {series: 'quorumwatch_problem{system="etcd",target="full",code="alarm_active"}', values: "2x7"}
+      - {series: 'quorumwatch_headroom_ratio{system="mysql",target="full",member="a",resource="connections"}', values: "0x7"}
+      - {series: 'quorumwatch_problem{system="mysql",target="full",member="a",code="member_reads_failing"}', values: "2x7"}
+      - {series: 'quorumwatch_headroom_ratio{system="host",target="local",member="db-2",resource="disk",name="/"}', values: "0x7"}
+      - {series: 'quorumwatch_problem{host="db-2",code="disk_fault"}', values: "2x7"}
+    alert_rule_test:
+      - {alertname: QuorumwatchHeadroomLow, eval_time: 4m, exp_alerts: []}
+      - alertname: QuorumwatchHeadroomLow
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, system: postgres, target: low, member: a, resource: transaction_ids}
+            exp_annotations:
+              description: "postgres low: a has 8% of its transaction IDs left. Requests fail when the limit is reached."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
+              summary: "A member is close to a hard limit."
+          - exp_labels: {severity: warning, system: host, target: local, member: db-1, resource: disk, name: /data}
+            exp_annotations:
+              description: "host local: db-1 has 5% of its disk /data left. Requests fail when the limit is reached."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
+              summary: "A member is close to a hard limit."
+      - {alertname: QuorumwatchHeadroomLow, eval_time: 7m, exp_alerts: []}

@@ -24,7 +24,7 @@ TOPICS: dict[str, tuple[str, str]] = {
     "Leaders and locks": ("leadership", ""),
     "Cluster members": (
         "databases",
-        "MemberUnanswered MemberRestarting ServiceSlow QuorumAtRisk NodeUnclean PartitionWithoutQuorum FencingUnavailable MaintenanceForgotten",
+        "MemberUnanswered MemberRestarting ServiceSlow HeadroomLow QuorumAtRisk NodeUnclean PartitionWithoutQuorum FencingUnavailable MaintenanceForgotten",
     ),
     "Replication": ("replication", "PartitionsUnderReplicated ShardWithoutReplica FlowControl StaleReads"),
     "Consumers and queues": ("consumers queues", ""),
