@@ -102,6 +102,7 @@ deep_harmless() {
 
 deep_stops() {
   check "Patroni and Ansible" tests/packages recipes
+  might "ok-to-stop rules of the databases" tests/deep/database_stops
   might "ok-to-stop on random installations" tests/deep/random_stops
   might "the rolling reboot of the manual" tests/deep/rolling_reboot
 }
@@ -112,6 +113,8 @@ deep_long() {
   might "five faults, five incidents" tests/deep/five_incidents
   check "build the comparison of the views" build release unit_app
   check "the views of every recording" tests/deep/views
+  might "shared targets" tests/deep/shared_targets
+  might "a fleet of ten daemons" tests/bench/fleet
   might "rare faults" tests/deep/rare_faults
   might "lag without a leader" tests/deep/replica_lag
   might "reasons and look-alikes" tests/deep/evidence

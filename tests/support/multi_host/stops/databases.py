@@ -17,6 +17,7 @@ class Redis(RandomCluster, clusters.Redis):
     """The helpers are Sentinels."""
 
     reconnects, notice_seconds = True, 6
+    accounts = (*redis.Redis.accounts, "redis-settings")
 
     @staticmethod
     def draw(chance):

@@ -40,3 +40,5 @@ class Connection(ConnectionBase):
 
     def close(self):
         """Each command has its own process."""
+
+    reset = close
