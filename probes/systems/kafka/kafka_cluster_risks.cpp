@@ -8,6 +8,12 @@
 #include "probes/systems/kafka/kafka_cluster.hpp"
 
 namespace qw::probes {
+namespace {
+
+/// With more sets of brokers than this, one requirement stands for all partitions that can spare a replica.
+constexpr std::size_t kMaxPlacements = 1000;
+
+}  // namespace
 
 void KafkaCluster::plan_risks(bool risks, std::optional<SteadyTime> fresh_since) {
   wants_risks_ = risks;
@@ -54,6 +60,9 @@ void KafkaCluster::add_requirements(const Placement& placement, std::span<const 
   for (const auto& [minimum, alike] : by_minimum) {
     const auto needed =
         std::max<std::int64_t>(1, std::min(minimum.value_or(INT64_MAX), std::ssize(replicas)));
+    if (placements_.size() > kMaxPlacements &&
+        std::ranges::count(replicas, Readiness::ready, &RequiredMember::readiness) > needed)
+      continue;
     Requirement isr{
         .scope = sanitize(std::ranges::min(alike, {}, &KafkaTopic::name)->name),
         .members = replicas,
@@ -87,6 +96,12 @@ void KafkaCluster::add_risks(Facts& into) const {
         {.trigger = broker.name,
          .if_unmet = IfUnmet::notice,
          .consequence = "partition leaders would move, and writes with acks=1 could be lost"});
+  }
+  if (placements_.size() > kMaxPlacements && !brokers_.empty()) {
+    auto& spare = into.requirements.emplace_back(unpredictable(
+        "the cluster is too large to check the loss of several brokers", "stop one broker at a time"));
+    spare.members = any.members;
+    spare.needed = static_cast<unsigned>(brokers_.size() - 1);
   }
   std::set<std::string> unclean;
   for (const auto& [name, topic] : topics_) {

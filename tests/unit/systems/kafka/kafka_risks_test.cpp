@@ -34,6 +34,20 @@ TEST_F(KafkaRisks, EachIsrMustKeepItsCurrentMinimum) {
   EXPECT_THAT(stop_broker(3), is_answer("no", "orders: "));
 }
 
+TEST_F(KafkaRisks, ALargeClusterHasFewRequirements) {
+  auto& orders = replicated("orders");
+  orders.partitions.resize(1001, orders.partitions.front());
+  int further = 3;
+  for (auto& partition : orders.partitions) partition.replicas.push_back(++further);
+  watch_controllers();
+  const auto facts = fresh_risks();
+  EXPECT_LT(facts.requirements.size(), 10U);
+  EXPECT_THAT(after_stop(facts, {broker(1).address()}), is_answer("yes"));
+  EXPECT_THAT(after_stop(facts, {broker(1).address(), broker(2).address()}), is_answer("unknown"));
+  orders.partitions[7].in_sync = {1, 2};
+  EXPECT_THAT(stop_broker(1), is_answer("no", "orders: "));
+}
+
 TEST_F(KafkaRisks, AnUnreadableMinimumOrQuorumIsUnknown) {
   replicated("orders");
   watch();
