@@ -32,7 +32,7 @@ export function readRules(folder: string): Map<string, Rule> {
       // A second rule of the same name is the warning for a single member.
       if (rules.has(name)) continue;
       const written = /\bexpr: (?:>-)?([^]*?)\n +(?:for|keep_firing_for|labels):/.exec(text)?.[1] ?? "";
-      const expression = LIMITS[name.replace("Quorumwatch", "")] ?? (/^[^{]*quorumwatch_problem\{/.test(written) ? "> 0" : written);
+      const expression = LIMITS[name.replace("Quorumwatch", "")] ?? (/^[^{<]*quorumwatch_problem\{/.test(written) ? "> 0" : written);
       // Quotes may hold anything; what is in braces or brackets is no comparison.
       const compared = /([<>]=?|==) *(-?[\d.]+)/.exec(withoutExceptions(expression.replace(/\{.*?\}/g, "")));
       const severity = /severity: (\w+)/.exec(text)?.[1];

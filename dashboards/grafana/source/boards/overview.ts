@@ -71,13 +71,23 @@ export const overview = (rule: Find): Board => ({
         ),
         grid(
           {
-            title: "Hosts that can be stopped", width: 24,
+            title: "Hosts that can be stopped",
             is: "Whether the selected clusters would keep serving without each host. Each answer is for one host alone. Before you stop a host, run `quorumwatch ok-to-stop`, which checks all clusters and gives the reasons.",
             absent: "no selected target has a member on a known host.",
+            runbooks: [rule("SinglePointOfFailure")],
           },
           [[0, "yes", "green"], [1, "unknown", "orange"], [2, "no", "yellow"]],
           "host", "column",
           `label_replace(${STOP_RISK}, "column", "for the selected targets", "", "")`,
+        ),
+        lines(
+          {
+            title: "Headroom", unit: "percentunit",
+            is: "The unused share of each resource with a hard limit, such as disk space or connections, on the member that has the least.",
+            absent: "no selected target reports a limit.",
+            alerts: [rule("HeadroomLow")],
+          },
+          [least(of("quorumwatch_headroom_ratio"), "resource"), "{{system}} {{target}} {{resource}}"],
         ),
       ],
     },
