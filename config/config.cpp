@@ -208,11 +208,11 @@ class FileReader {
 }  // namespace
 
 void metrics_field(Fields& fields, Config& config) {
-  fields.optional(
-      "metrics", Choice{&config.metrics, {"all", "essential"}},
-      "With `essential`, `/metrics` has only what the shipped rules and dashboards use. In a mesh, only one "
-      "peer has a histogram, and most states and packet counters of the others are omitted while they are 0. "
-      "The daemon's own rules, pages and query API keep all series.");
+  fields.optional("metrics", Choice{&config.metrics, {"all", "essential"}},
+                  "With `essential`, `/metrics` has only what the shipped rules and dashboards use. In a "
+                  "mesh, only one peer has a histogram, and most states and packet counters of the others "
+                  "are omitted while they are 0, as are TCP peers without retransmissions. The daemon's own "
+                  "rules, pages and query API keep all series.");
 }
 
 Loaded load_file(const std::string& file, std::span<const Kind> kinds) {

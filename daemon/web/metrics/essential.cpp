@@ -1,6 +1,7 @@
 #include "daemon/web/metrics/essential.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "daemon/core/model/metric_names.hpp"
 
@@ -25,6 +26,23 @@ bool is_peer_detail(const Sample& sample) {
          name == metric::kRttMethodDegraded || name == metric::kClockState || name == metric::kClockOutlier;
 }
 
+/// Keeps the TCP series of the peers that have had a retransmission, and of the busiest peer.
+void omit_clean_tcp_peers(std::vector<Sample>& samples) {
+  std::map<std::string_view, double> retransmits;
+  std::pair<double, std::string_view> busiest;
+  for (const auto& [series, value] : samples) {
+    if (series->family->name == "quorumwatch_tcp_retransmits_total")
+      retransmits[series->labels.get("peer")] += value;
+    if (series->family->name == "quorumwatch_tcp_segments_sent_total")
+      busiest = std::max(busiest, {value, series->labels.get("peer")});
+  }
+  std::erase_if(samples, [&](const Sample& sample) {
+    if (!sample.series->family->name.starts_with("quorumwatch_tcp_")) return false;
+    const auto peer = retransmits.find(sample.series->labels.get("peer"));
+    return peer != retransmits.end() && peer->second == 0 && peer->first != busiest.second;
+  });
+}
+
 }  // namespace
 
 std::vector<Sample> essential_samples(std::span<const Sample> samples) {
@@ -39,6 +57,7 @@ std::vector<Sample> essential_samples(std::span<const Sample> samples) {
     if (is_mesh && is_peer_detail(sample) && !sample.series->labels.has("member", detailed)) continue;
     if (is_used_family(sample.series->family->name)) out.push_back(sample);
   }
+  omit_clean_tcp_peers(out);
   return out;
 }
 
