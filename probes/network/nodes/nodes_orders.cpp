@@ -9,6 +9,8 @@ namespace {
 
 constexpr Nanoseconds kShortestSpacing = std::chrono::milliseconds(1);
 constexpr std::uint32_t kKnock = 3;
+/// Packets from one source port.
+constexpr std::uint32_t kShortTrain = 5;
 /// Each is a connection to somebody's server.
 constexpr std::uint32_t kMostHandshakes = 50;
 
@@ -55,7 +57,8 @@ std::vector<TrainOrder> make_orders(std::span<const NodeWay> ways, std::span<con
                         .lane = lane,
                         .packets = packets / lanes + (lane < packets % lanes ? 1 : 0),
                         .first = packets < full ? start : start + phase + lane * step,
-                        .every = step * lanes});
+                        .every = step * lanes,
+                        .in_two_bursts = packets < full && packets <= lanes * kShortTrain});
     }
   }
   return orders;

@@ -150,16 +150,16 @@ std::vector<Due> PacketPinger::Impl::schedule(std::span<const TrainOrder> orders
     way.begin(outcome);
     const auto packets = std::min(order.packets, kMostPackets);
     for (std::uint32_t k = 0; k < packets; ++k) {
-      dues.push_back({.at = order.first + k * order.every, .lane = *opened, .way = &way, .order = &order});
+      dues.push_back({.at = order.departure(k), .lane = *opened, .way = &way, .order = &order});
     }
     if (way.follow_up.told()) {
       auto bearer = dues.back();
-      bearer.at += std::min(order.every, kBearerAfter);
+      if (!order.in_two_bursts) bearer.at += std::min(order.every, kBearerAfter);
       bearer.bearer = true;
       dues.push_back(bearer);
     }
   }
-  std::ranges::sort(dues, {}, &Due::at);
+  std::ranges::sort(dues, {}, [](const Due& due) { return std::pair(due.at, due.bearer); });
   return dues;
 }
 

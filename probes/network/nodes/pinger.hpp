@@ -21,6 +21,13 @@ struct TrainOrder {
   SteadyTime first;     ///< when the first one leaves
   Nanoseconds every{};  ///< and each one after the one before
   bool extra = false;   ///< asked for by a signal
+  /// Half of the packets leave with the first and half with the last, which wakes both hosts only twice.
+  bool in_two_bursts = false;
+
+  SteadyTime departure(std::uint32_t packet) const {
+    if (in_two_bursts) packet = 2 * packet < packets ? 0 : packets - 1;
+    return first + packet * every;
+  }
 };
 
 /// What became of an order.

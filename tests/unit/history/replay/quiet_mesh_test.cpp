@@ -82,7 +82,7 @@ class QuietPath {
     for (std::uint32_t i = 0; i <= order.packets; ++i) {
       net::Arrival arrival{};
       auto& at = arrival.read.steady;
-      at = order.first + (i < order.packets ? i * order.every : (i - 1) * order.every + 2ms);
+      at = order.departure(std::min(i, order.packets - 1));
       const auto sequence = book.plan(at);
       book.sent(sequence, arrival.read, arrival.read);
       const bool is_lost = at >= onset_ && std::bernoulli_distribution(loss_)(random_);
