@@ -95,6 +95,8 @@ class StopPrediction {
   std::optional<StopOutcome> finish() {
     if (!is_affected_) return std::nullopt;
     if (out_.answer != StopAnswer::yes) return out_;
+    std::set<std::string> seen;
+    std::erase_if(notes_, [&seen](const std::string& note) { return !seen.insert(note).second; });
     if (!out_.accepted) notes_.insert(notes_.begin(), "no known obstacle");
     if (notes_.size() > kMaxStopNotes + 1) {
       notes_[kMaxStopNotes] = fmt::format("and {} more effects", notes_.size() - kMaxStopNotes);
@@ -151,10 +153,7 @@ class StopPrediction {
     const bool is_harm = requirement.if_unmet == IfUnmet::harm;
     const bool is_hedged = !is_certain && requirement.if_unmet != IfUnmet::unknown;
     auto text = with_scope(requirement, (is_hedged ? "cannot rule out that " : "") + requirement.consequence);
-    if (requirement.if_unmet == IfUnmet::notice) {
-      if (std::ranges::count(notes_, text) == 0) notes_.push_back(text);
-      return;
-    }
+    if (requirement.if_unmet == IfUnmet::notice) return notes_.push_back(text);
     if (is_harm && !detail.empty()) text += fmt::format(" ({})", detail);
 
     const bool is_permanent = is_structural && (is_harm ? cluster_->settled || !requirement.redundant
