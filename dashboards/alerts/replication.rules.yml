@@ -159,8 +159,9 @@ groups:
       - alert: QuorumwatchSinglePointOfFailure
         # One alert for each target, so that it does not start again when a failover moves the weakness to another host.
         expr: >-
-          count without (host, reason) (quorumwatch_single_point_of_failure)
-          unless on (system, target) ALERTS{alertname=~"QuorumwatchQuorumAtRisk|QuorumwatchNoFailOver|QuorumwatchShardWithoutReplica", alertstate="firing"}
+          count without (host, reason) (quorumwatch_single_point_of_failure{host!=""})
+          unless on (instance, system, target) quorumwatch_problem{code=~"quorum_at_risk|sentinels_unreachable"} == 2
+          unless on (instance, system, target) quorumwatch_redis_shard_replicas == 0
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -54,7 +54,7 @@ class OkToStop(unittest.TestCase):
         return done.stdout
 
     def expect_permanent_risk(self, *hosts):
-        until(lambda: "add --accept=store" in self.check(*hosts).stdout, PATIENCE, lambda: str(self.check(*hosts)))
+        until(lambda: "add --accept='store'" in self.check(*hosts).stdout, PATIENCE, lambda: str(self.check(*hosts)))
 
     def test_a_failure_just_before_the_request_counts(self):
         self.start_daemon()

@@ -204,7 +204,9 @@ tests:
       - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="fine",host="a",reason="brief"}', values: "1x10 stale"}
       - {series: 'quorumwatch_single_point_of_failure{system="etcd",target="unknown",host="a",reason="brief"}', values: "1 stale"}
       - {series: 'quorumwatch_single_point_of_failure{system="redis",target="reported",host="a",reason="no failover"}', values: "1x20"}
-      - {series: 'ALERTS{alertname="QuorumwatchQuorumAtRisk",alertstate="firing",system="redis",target="reported"}', values: "_x5 1x15"}
+      - {series: 'quorumwatch_problem{code="quorum_at_risk",system="redis",target="reported"}', values: "1x4 2x15"}
+      - {series: 'quorumwatch_single_point_of_failure{system="redis",target="sharded",host="a",reason="no replica"}', values: "1x20"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",target="sharded",scope="0-5460"}', values: "0x20"}
     alert_rule_test:
       - {alertname: QuorumwatchSinglePointOfFailure, eval_time: 14m, exp_alerts: []}
       - alertname: QuorumwatchSinglePointOfFailure
