@@ -104,7 +104,7 @@ class Report(unittest.TestCase):
         self.assertGreaterEqual(len(rows), 1, played)
         self.assertNotIn("NOT IN REPLAY", played)
         for row in rows:
-            now, then = row[5], row[-3].rstrip(",")
+            now, then = row[5], next(word for word in row if word.endswith("Z,")).rstrip(",")
             self.assertLess(abs(seconds(now) - seconds(then)), 2.5, played)
         sent = os.path.join(self.folder, "sent.rec.gz")
         with open(sent, "wb") as out:

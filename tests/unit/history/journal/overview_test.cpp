@@ -77,19 +77,21 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
                                         "written only to the old leader (as of 11:11:15) |"));
   split_for(320, 0);
   probe(325);
+  EXPECT_THAT(words(probe(330)), ElementsAre("ended diverged_writes"));
   EXPECT_LT(journal.size(), 16U);
-  EXPECT_THAT(report(0, 400),
-              StartsWith("# Incident report\n\n"
-                         "* **Incident:** redis sessions: split brain (critical, ended before it paged)\n"
-                         "* **Cause:** cause not identified\n"
-                         "* **Start:** 2026-11-18 11:06:45 UTC\n"
-                         "* **Duration:** 5m 20s, until 2026-11-18 11:12:05 UTC\n"
-                         "* **Affected clusters:** redis sessions\n"
-                         "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
-                         "the same time and accepted writes, for at least 5m 20s, start not observed; "
-                         "32kB were written only to the old leader.\n\n"));
+  EXPECT_THAT(
+      report(0, 400),
+      StartsWith("# Incident report\n\n"
+                 "* **Incident:** redis sessions: split brain (critical, ended before it paged)\n"
+                 "* **Cause:** cause not identified\n"
+                 "* **Start:** 2026-11-18 11:06:45 UTC\n"
+                 "* **Duration:** 5m 25s, until 2026-11-18 11:12:10 UTC\n"
+                 "* **Affected clusters:** redis sessions\n"
+                 "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
+                 "the same time and accepted writes, for at least 5m 20s, start not observed; "
+                 "32kB were written only to the old leader. **redis sessions**: some writes went only"));
   EXPECT_THAT(report(0, 400), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
-  EXPECT_EQ(newest_of(journal, Search()).events.size(), 2U) << "nor does the API";
+  EXPECT_EQ(newest_of(journal, Search()).events.size(), 4U) << "nor does the API";
 }
 
 TEST_F(Overviews, AnOutageOlderThanTheReportHasItsWorstSeverity) {
@@ -118,8 +120,9 @@ TEST_F(Overviews, AnIsolatedLeaderPutsDataAtRisk) {
   rounds.say("leader_claim", 1, {{"member", "a:1"}}).say("leader_isolated", 1, {{"member", "a:1"}});
   rounds.say("split_brain_unchecked", 1, {{"member", "b:1"}});
   EXPECT_THAT(words(probe(0)), ElementsAre("began isolated a:1"));
-  EXPECT_THAT(report(0, 10),
-              HasSubstr("* **Data at risk:** **redis sessions** a:1: leader accepts writes while cut off"));
+  EXPECT_THAT(
+      report(0, 10),
+      HasSubstr("* **Data at risk:** **redis sessions** a:1: the leader accepts writes while cut off"));
   rounds.say("leader_claim", 0, {{"member", "a:1"}});
   EXPECT_THAT(words(probe(5)), ElementsAre("ended isolated a:1"));
 }
@@ -129,8 +132,8 @@ TEST_F(Overviews, ASplitBrainEndsWhileAThirdMemberIsUnreachable) {
   probe(5);
   rounds.say("leader_claim", 1, {{"member", "b:1"}}).say("split_brain_unchecked", 1, {{"member", "c:1"}});
   const auto events = probe(10);
-  ASSERT_THAT(words(events), ElementsAre("ended unfenced"));
-  EXPECT_EQ(events[0].text, "b:1 is the leader; split brain cannot be ruled out: c:1 does not respond");
+  ASSERT_THAT(words(events), ElementsAre("ended diverged_writes", "ended unfenced"));
+  EXPECT_EQ(events[1].text, "b:1 is the leader; split brain cannot be ruled out: c:1 does not respond");
 }
 
 TEST_F(Overviews, ACauseIsNamedOnlyForTheClustersThatItAffects) {

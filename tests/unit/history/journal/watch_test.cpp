@@ -584,7 +584,7 @@ TEST(Watch, WhatFlapsForHoursDoesNotFillTheJournal) {
   Rounds rounds;
   std::size_t began = 0, ended = 0;
   for (int i = 0; i < 3600; ++i) {
-    if (i % 2 == 0) rounds.silent("b:1");
+    rounds.say("leader_views", i % 2 == 0 ? 2 : 1);
     for (const auto& event : watch.on_round(rounds.good(i))) {
       began += event.change == Change::began ? 1 : 0;
       ended += event.change == Change::ended ? 1 : 0;

@@ -348,7 +348,7 @@ TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
   EXPECT_HAS(text, "30s behind");
   EXPECT_HAS(text, "about 1m");
   EXPECT_HAS(html, "<svg class=\"spark\"");
-  EXPECT_HAS(html, "aria-label=\"lag over the last 1 min: now 30s, peak 1m\"");
+  EXPECT_HAS(html, "aria-label=\"lag over the last 1m: now 30s, peak 1m\"");
   EXPECT_HAS_NOT(text, "fine");
 }
 
@@ -403,7 +403,7 @@ TEST(RoundTrips, SayInWordsWhatTheColoursShow) {
   nodes.samples.add(kDirection, 0, {of, by, {"direction", "backward"}});
   nodes.samples.add(kConfirmed, 1, {of, by, {"direction", "forward"}});
   const auto html = section(view_of({nodes.make()}), "part-round-trips");
-  EXPECT_HAS(text_of(html), "n1mesh, via stamp120 us2 %2 %0 %packet loss on the forward path");
+  EXPECT_HAS(text_of(html), "n1mesh, via stamp120us2%2%0%packet loss on the forward path");
   EXPECT_HAS(html, "<td data-n=\"RTT\" class=\"number heat h0\">120us</td>");
 }
 
