@@ -35,7 +35,9 @@ class StopPrediction {
       : cluster_(&cluster), hosts_(&hosts), accepted_(accepted) {
     for (const auto& [member, host] : cluster.hosts) {
       if (host.empty()) unlocated_.insert(member);
-      if (hosts.contains(host)) stopped_.insert(member);
+      if (!hosts.contains(host)) continue;
+      stopped_.insert(member);
+      stopped_hosts_.insert(host);
     }
     has_member_ = is_affected_ = !stopped_.empty() || !unlocated_.empty();
     if (has_member_) stopped_.insert(cluster.terminating.begin(), cluster.terminating.end());
@@ -171,7 +173,9 @@ class StopPrediction {
     out_.answer = answer;
     out_.permanent = is_permanent;
     out_.scope = scope;
-    out_.reason = !is_harm || (is_permanent && is_certain) ? with_remedy(requirement, text) : text;
+    // A remedy protects against the loss of one host, so it may already be in place if several stop.
+    const bool has_remedy = is_permanent && is_certain && stopped_hosts_.size() <= 1;
+    out_.reason = !is_harm || has_remedy ? with_remedy(requirement, text) : text;
   }
 
   void note_weakness(const Requirement& requirement) {
@@ -205,7 +209,7 @@ class StopPrediction {
   const Risks* cluster_;
   const HostSet* hosts_;
   std::span<const std::string> accepted_;
-  std::set<std::string_view> stopped_, unlocated_;
+  std::set<std::string_view> stopped_, unlocated_, stopped_hosts_;
   bool has_member_ = false;
   bool is_affected_ = false;  ///< also through a store
   std::vector<std::string> notes_;
