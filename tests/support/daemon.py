@@ -81,7 +81,7 @@ class Daemon:
             code: rule
             for group in json.loads(self.get("/api/v1/rules?type=alert"))["data"]["groups"]
             for rule in group["rules"]
-            if (codes := re.match(r'[^{]*quorumwatch_problem\{code=~?"([\w|]+)"', rule["query"]))
+            if (codes := re.match(r'[^{<]*quorumwatch_problem\{code=~?"([\w|]+)"', rule["query"]))
             for code in codes[1].split("|")
         }
 

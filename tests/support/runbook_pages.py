@@ -109,7 +109,7 @@ def alerts():
             })
     codes = (HEALTH / "codes.cpp").read_text(encoding="utf-8")
     for rule in found.values():
-        if code := re.match(r'[^{]*quorumwatch_problem\{code=~?"(\w+)', rule["expr"]):
+        if code := re.match(r'[^{<]*quorumwatch_problem\{code=~?"(\w+)', rule["expr"]):
             rule["for"] = total_wait(code[1], rule["for"], codes)
     return found
 

@@ -251,8 +251,8 @@ TEST(Renamer, LeavesNoNameAndKeepsWhoIsWho) {
     for (std::stringstream lines(text); lines;) {
       std::string line;
       std::getline(lines, line);
-      for (const auto* own :
-           {" method=", " source=", " clock_profile=", " degraded_from=", " part=", " unit="}) {
+      for (const auto* own : {" method=", " source=", " clock_profile=", " degraded_from=", " part=",
+                              " unit=", " store_system=", " setting=", " resource="}) {
         if (const auto at = line.find(own); at != std::string::npos)
           line.erase(at, line.find(' ', at + 1) - at);
       }
