@@ -79,6 +79,7 @@ groups:
         expr: >-
           quorumwatch_rtt_slow{part!="self"} == 1
           unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
+          unless on (instance, system, target, member) quorumwatch_member_up == 0
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
         for: 5m
         labels: {severity: warning}
@@ -108,7 +109,7 @@ groups:
           rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
           and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
           and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
-          unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable"}
+          unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable|monitor_isolated"}
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -77,6 +77,8 @@ tests:
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="fine",member="n2",method="stamp",part="wire"}', values: "0x10"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="unknown",member="n2",method="stamp",part="wire"}', values: "1 stale"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="ours",member="n2",method="stamp",part="self"}', values: "1x10"}
+      - {series: 'quorumwatch_rtt_slow{system="nodes",target="dead",member="n2",method="stamp",part="peer"}', values: "1x10"}
+      - {series: 'quorumwatch_member_up{system="nodes",target="dead",member="n2"}', values: "0x10"}
     alert_rule_test:
       - alertname: QuorumwatchRoundTripSlow
         eval_time: 6m
@@ -127,8 +129,11 @@ tests:
       - {series: 'quorumwatch_tcp_retransmits_total{system="host",target="repaired"}', values: "0+300x8 2400x11"}
       - {series: 'quorumwatch_tcp_segments_sent_total{system="host",target="repaired"}', values: "0+1000x20"}
       - {series: 'quorumwatch_tcp_retransmits_total{instance="a",system="host",target="explained"}', values: "0+60x20"}
+      - {series: 'quorumwatch_tcp_retransmits_total{instance="cut-off",system="host",target="explained"}', values: "0+60x20"}
       - {series: 'quorumwatch_tcp_segments_sent_total{instance="a",system="host",target="explained"}', values: "0+1000x20"}
+      - {series: 'quorumwatch_tcp_segments_sent_total{instance="cut-off",system="host",target="explained"}', values: "0+1000x20"}
       - {series: 'quorumwatch:folded:reported{instance="a",cause="bad_path"}', values: "1x20"}
+      - {series: 'quorumwatch:folded:reported{instance="cut-off",cause="monitor_isolated"}', values: "1x20"}
       - {series: 'quorumwatch_tcp_retransmits_total{system="host",target="few",peer="10.0.0.2",port_class="etcd"}', values: "0+1x20"}
       - {series: 'quorumwatch_tcp_segments_sent_total{system="host",target="few",peer="10.0.0.2",port_class="etcd"}', values: "0+2x20"}
     alert_rule_test:
