@@ -257,15 +257,21 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
   /// Only the leader of a group knows its peers, so every running server has to respond.
   void add_risks(std::span<const ServerAnswer> answers, Facts& into) override {
     auto& out = into.requirements;
-    std::set<std::string> leaderless, responding;
+    std::set<std::string> leaderless, responding, isolated;
     for (const auto& [member, server] : servers_) {
       if (*server) leaderless.insert((*server)->domain);
     }
-    for (const auto& answer : answers) responding.insert(answer.state.name);
+    for (const auto& [member, times, state] : answers) {
+      responding.insert(state.name);
+      if (!state.jetstream.meta || !state.leads(state.jetstream.meta)) continue;
+      for (const auto& peer : state.jetstream.meta->peers) {
+        if (!peer.current) isolated.insert(peer.name);
+      }
+    }
     for (const auto& [member, times, state] : answers) {
       out.insert(out.end(), state.requirements.begin(), state.requirements.end());
       // An isolated server has lost its leaders, but the other servers have not.
-      if (!std::ranges::includes(responding, state.followed) && !round_->members.offline.contains(state.name))
+      if (!std::ranges::includes(responding, state.followed) && !isolated.contains(state.name))
         out.push_back(unpredictable("a stream or consumer on " + state.name + " has no reachable leader"));
       if (!state.leads(state.jetstream.meta)) continue;
       leaderless.erase(server_of(member).domain);

@@ -51,6 +51,7 @@ void NatsState::find_requirements(bool with_streams) {
         return;
       }
       auto quorum = quorum_of(group, size, topic(stream.account, stream.name), subject);
+      if (&group != &*stream.group) quorum.takeover = Takeover::none;
       if (!quorum.redundant && stream.in_memory)
         quorum.consequence = subject + " would lose its data, which is only in memory";
       add_merged(requirements, std::move(quorum));

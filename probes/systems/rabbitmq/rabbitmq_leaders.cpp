@@ -78,7 +78,9 @@ Requirement quorum_of_replicas(const wire::RabbitmqQueue& queue,
     voters.push_back(
         {node, replica != replicas.end() && replica->votes ? Readiness::derived : Readiness::behind});
   }
-  return majority_of(std::move(voters), rabbitmq_topic(queue.vhost, queue.name), "the queue");
+  auto quorum = majority_of(std::move(voters), rabbitmq_topic(queue.vhost, queue.name), "the queue");
+  quorum.takeover = Takeover::none;  // the listing announces it
+  return quorum;
 }
 
 }  // namespace
