@@ -108,7 +108,7 @@ TEST(ClockLab, AgreesWithChronycToTheDigitsThatItPrints) {
            same("quorumwatch_chrony_source_selected", source[1] == "*" ? 1 : 0, 0) &&
            same("quorumwatch_chrony_source_reachable", source[5] == "0" ? 0 : 1, 0);
   };
-  target.until(agrees);
+  EXPECT_EQ(target.until(agrees).facts->risky_settings.size(), 1U) << "it has a single source";
 }
 
 // From whole seconds to milliseconds.

@@ -40,6 +40,7 @@ class Search(Watching):
         daemon = self.watch_nodes([first])
         daemon.expect_values('q_shards_unassigned{system="elasticsearch"}', 1)
         daemon.expect_values("q_shards_leaderless", 0)
+        daemon.expect_values('count(q_headroom_ratio{resource="disk"} > 0)', 1)
         daemon.expect_quiet()
         self.assert_metrics_are_sound(daemon)
 

@@ -11,6 +11,9 @@ class Pacemaker(PacemakerPair):
         daemon.expect_values("q_pacemaker_fencing_ready", 0, 0)
         daemon.expect_alert("FencingUnavailable")
         self.stopped_resources(daemon)
+        self.shell("crm_attribute --name no-quorum-policy --update ignore", self.inside[0])
+        self.assertIn("no-quorum-policy is ignore", str(self.once([*self.inside[0], "env", "-C", self.folder]).all))
+        self.shell("crm_attribute --name no-quorum-policy --delete", self.inside[0])
         self.shell(
             "nft 'add table ip link; add chain ip link in { type filter hook input priority 0; }; add chain ip link out { type filter hook output "
             "priority 0; }; add rule ip link in iif != lo udp dport 5405 drop; add rule ip link out oif != lo udp dport 5405 drop'",
