@@ -96,6 +96,11 @@ class Mariadb(_Mysql):
         for name in (old, other):
             mysql.follow(self.address(name), self.address(new))
 
+    def switch_over(self):
+        """A failover that can be repeated: the new primary becomes the first of `names`."""
+        self.fail_over()
+        self.names = [*self.names[1:], self.names[0]]
+
     def replace(self, name):
         """The primary still has its whole binary log."""
         self.stop_member(name)

@@ -37,8 +37,8 @@ class Postgres(Column):
             f"{max(glob.glob('/usr/lib/postgresql/*/bin/psql'))} -X 'host={self.address(name)} user=postgres sslmode=disable' -c '{statement}'"
         )
 
-    def write_once(self, name="postgres-1"):
-        self.sql(name, "INSERT INTO lab SELECT generate_series(1, 100)")
+    def write_once(self, name=None):
+        self.sql(name or self.names[0], "INSERT INTO lab SELECT generate_series(1, 100)")
 
     def accepts_write(self):
         psql = max(glob.glob("/usr/lib/postgresql/*/bin/psql"))
@@ -67,6 +67,11 @@ class Postgres(Column):
         self.sql(new, "SELECT pg_promote()")
         self.stop_member(other)
         self.lab("start", old, other, "--follow", new)
+
+    def switch_over(self):
+        """A failover that can be repeated: the new primary becomes the first of `names`."""
+        self.fail_over()
+        self.names = [*self.names[1:], self.names[0]]
 
     def replace(self, name):
         self.stop_member(name)

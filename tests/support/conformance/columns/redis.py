@@ -80,6 +80,12 @@ class Redis(_Redis, QueueColumn):
         wait(lambda: self.command(self.sentinels[0], "SENTINEL", "FAILOVER", "mymaster"), "the failover to begin")
         wait(lambda: self.command(old, "ROLE")[0] == "slave", "the old primary to follow")
 
+    def switch_over(self):
+        """The planned failover of the manual. The new primary becomes the first of `names`."""
+        self.command(self.leader(), "CLIENT", "PAUSE", 15000, "WRITE")
+        self.fail_over()
+        self.names = sorted(self.names, key=lambda name: self.command(name, "ROLE")[0] != "master")
+
     def replace(self, name):
         self.stop_member(name)
         self.erase(name, "redis.conf")
