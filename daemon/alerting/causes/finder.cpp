@@ -6,6 +6,7 @@
 
 #include "daemon/alerting/causes/diagnose.hpp"
 #include "daemon/alerting/causes/effects.hpp"
+#include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/causes/observe.hpp"
 
 namespace qw::causes {
@@ -51,14 +52,18 @@ struct Survey {
   Survey& operator=(Survey&&) = delete;
   ~Survey() = default;
 
-  void note_reach(const TargetState& target) {
-    if (target.without_most_peers.rounds > 1) {
+  void note_reach() {
+    for (const auto* target : targets) {
+      if (target->without_most_peers.rounds < 2) continue;
       site.has_lost_most_peers = true;
-      site.mesh_size = target.mesh_peers + 1;
+      site.mesh_size = target->mesh_peers + 1;
     }
-    const auto lost = std::ranges::count_if(
-        target.members, [](const MemberState& member) { return member.unreachable.rounds > 1; });
-    if (target.id.system != "nodes" && 2 * lost > std::ssize(target.members)) site.has_lost_target = true;
+    site.has_lost_target = std::ranges::any_of(targets, [this](const TargetState* target) {
+      const auto size = std::ssize(target->members);
+      const auto lost = std::ranges::count_if(
+          target->members, [](const MemberState& member) { return member.unreachable.rounds > 1; });
+      return target->id.system != "nodes" && 2 * lost > size && (lost == size || site.mesh_size > kSmallMesh);
+    });
   }
 
   /// The failures that peers have shared outlast the repair.
@@ -76,12 +81,12 @@ struct Survey {
 
   std::vector<Finding> find_faults(const Causes& before) {
     for (const auto* target : targets) {
-      note_reach(*target);
       // A member that has been unreachable since the start has not shown its role.
       if (std::ranges::none_of(target->members, &MemberState::was_clustered)) continue;
       for (const auto& member : target->members) site.cluster_hosts.insert(member.host);
     }
     site.cluster_hosts.erase("");
+    note_reach();
     auto findings = diagnose(all, site, before);
     std::erase_if(findings, [this](const Finding& finding) { return has_process_returned(finding); });
     return findings;

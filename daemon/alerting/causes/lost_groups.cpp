@@ -57,8 +57,8 @@ void blame_own_side(std::vector<Finding>& findings, std::span<const Observation*
     if (failure->step == Step::echo) lost.insert(failure->host);
   }
   // A daemon may list only a part of a large mesh, and then learns of more hosts than it lists.
-  const bool is_minority =
-      2 * lost.size() > site.mesh_size && lost.size() + responding.size() <= site.mesh_size;
+  const bool is_minority = site.mesh_size > kSmallMesh && 2 * lost.size() > site.mesh_size &&
+                           lost.size() + responding.size() <= site.mesh_size;
   if (isolated.failures.empty() || (!site.has_lost_target && !is_minority)) return;
 
   std::erase_if(findings,
@@ -89,6 +89,14 @@ std::map<std::string, SteadyTime> find_lost_group(const std::vector<Finding>& fi
 
 }  // namespace
 
+std::size_t probed_mesh_size(const Round& round) {
+  for (const auto& reading : round.facts->readings) {
+    if (reading.family->name == metric::kMeshProbedPeers) return static_cast<std::size_t>(reading.value) + 1;
+  }
+  // A failed round has no readings.
+  return round.facts->unanswered.size() + 1;
+}
+
 bool has_lost_most_peers(const Round& round) {
   const auto& facts = *round.facts;
   if (round.target.system != "nodes" || facts.traits.own_host.empty()) return false;
@@ -96,11 +104,7 @@ bool has_lost_most_peers(const Round& round) {
   for (const auto& peer : facts.responded) responding.insert(peer.member);
   responding.erase("");
 
-  // A failed round has no readings.
-  auto probed = facts.unanswered.size();
-  for (const auto& reading : facts.readings) {
-    if (reading.family->name == metric::kMeshProbedPeers) probed = static_cast<std::size_t>(reading.value);
-  }
+  const auto probed = probed_mesh_size(round) - 1;
   return probed >= responding.size() + kSmallestGroup && probed > (2 * responding.size()) + 1;
 }
 

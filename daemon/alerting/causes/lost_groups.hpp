@@ -6,6 +6,11 @@
 
 namespace qw::causes {
 
+/// Most hosts of a mesh up to this size may really be down. Its daemons believe the members that they reach.
+inline constexpr std::size_t kSmallMesh = 5;
+
+/// The peers of a mesh round, and this daemon.
+std::size_t probed_mesh_size(const Round& round);
 /// Whether a mesh round shows this daemon in a minority of the peers that it probes. Peers from DNS count at
 /// once, although the probe reports them as unreachable only later.
 bool has_lost_most_peers(const Round& round);

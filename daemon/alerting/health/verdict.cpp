@@ -48,7 +48,7 @@ struct Subject {
   Memory memory;
   Members members;
   Reach reach;
-  bool has_lost_most_peers = false;
+  std::size_t lost_mesh_size = 0;  ///< 0 unless this is a mesh that has lost most of its peers
   Gauges gauges;
 };
 
@@ -210,7 +210,9 @@ bool Verdict::Impl::seems_in_minority(const Round& round) const {
     return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
   };
   return std::ranges::any_of(round.facts->unanswered, is_lost) &&
-         std::ranges::any_of(subjects, [](const auto& entry) { return entry.second.has_lost_most_peers; });
+         std::ranges::any_of(subjects, [&round](const auto& entry) {
+           return entry.second.lost_mesh_size > (round.success ? causes::kSmallMesh : 0);
+         });
 }
 
 /// Marks the problems that may exist only in the daemon's view. Returns the reported cause of that, if any.
@@ -333,7 +335,7 @@ bool Verdict::on_round(const Round& round) {
   find_problems(survey, target.memory);
   if (is_relieved)
     std::erase_if(survey.found(), [](const Problem& problem) { return problem.code->inferred; });
-  target.has_lost_most_peers = causes::has_lost_most_peers(round);
+  target.lost_mesh_size = causes::has_lost_most_peers(round) ? causes::probed_mesh_size(round) : 0;
   if (const auto& own = round.facts->traits.own_host; !own.empty() && survey.system() != "host")
     self.own_host = machine_of(round.tuning.get(), own);
   target.reach = reach_in(survey, self.own_host);
