@@ -120,7 +120,7 @@ groups:
             {{- with printf "quorumwatch_clock_steps_total{system=%q,target=%q,member=%q,direction=%q,instance=%q}" $labels.system $labels.target
             $labels.member $labels.direction $labels.instance
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[10m:15s]))) / 60)" | query }}
-            The latest step was within the last {{ . | first | value }} min.{{ end }}
+            The latest step was within the last {{ . | first | value }}m.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
       # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
       # unknown.

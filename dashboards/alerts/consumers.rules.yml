@@ -163,7 +163,7 @@ groups:
             {{- with printf "quorumwatch_consumer_lost_messages_total{system=%q,target=%q,consumer_group=%q,topic=%q}" $labels.system $labels.target
             $labels.consumer_group $labels.topic
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-            The latest loss was detected within the last {{ . | first | value }} min.{{ end }}
+            The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -254,7 +254,7 @@ groups:
             acknowledged but never consumed.
             {{- with printf "quorumwatch_kafka_canary_lost_total{system=%q,target=%q}" $labels.system $labels.target
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-            The latest loss was detected within the last {{ . | first | value }} min.{{ end }}
+            The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
           first_step: >-
             Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check
             quorumwatch_kafka_canary_late_total.

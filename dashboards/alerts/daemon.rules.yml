@@ -266,7 +266,7 @@ groups:
           description: >-
             The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} had an internal error, was killed or went down with its host
             {{- with printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job
-            | query }}, and restarted within the last {{ . | first | value }} min{{ end }}.
+            | query }}, and restarted within the last {{ . | first | value }}m{{ end }}.
             Nothing was monitored while it was down. The last log lines before the restart show the cause.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
       - alert: QuorumwatchSeriesDropped

@@ -44,7 +44,7 @@ groups:
             and on (member) quorumwatch_leader_claim{%[1]s} == 1`
             (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
             {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
-            {{- else }}was promoted within the last {{ .Value }} min{{ end }}.{{ end }}
+            {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
             Clients on each side see different data. Only one leader's writes will survive the end of the partition.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
@@ -219,7 +219,7 @@ groups:
             {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
             or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})`
             (printf "quorumwatch_leader_elections_total{%s,scope=%q,cause!='planned'}" $target $labels.scope) $target $labels.scope | query }}
-            {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0f min." .Value) }}{{ end }}{{ end }}
+            {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
             or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
@@ -240,7 +240,7 @@ groups:
             or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`
             (print "quorumwatch_leader_epoch_regressions_total" $cluster) $cluster | query | sortByLabel "member" }}
             {{ with .Labels.member }}The epoch of {{ . }} has decreased since the daemon started.
-            {{- else }}The latest decrease was within the last {{ .Value }} min.{{ end }}{{ end }}
+            {{- else }}The latest decrease was within the last {{ .Value }}m.{{ end }}{{ end }}
           first_step: >-
             Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of
             the data that later writes are missing.
@@ -437,7 +437,7 @@ groups:
             {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
             {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
             or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
-            | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0f min." .Value) }}{{ end }}
+            | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}

@@ -127,7 +127,7 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted {{ $value }} times within 20 minutes.
             {{- with printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[20m:15s]))) / 60)" | query }}
-            The latest restart was within the last {{ . | first | value }} min.{{ end }}
+            The latest restart was within the last {{ . | first | value }}m.{{ end }}
             Its log shows why it stopped.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 

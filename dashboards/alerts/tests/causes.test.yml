@@ -122,7 +122,7 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: a}
             exp_annotations:
               cause: "The network path to h is slow. "
-              description: "etcd a: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1 min."
+              description: "etcd a: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
               summary: "Lock canary failed to acquire locks in the last 15 minutes."
   - name: a rejected certificate names the wrong clock

@@ -91,7 +91,7 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 4 min."
+              description: "postgres broken: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 4m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
               summary: "A member's clock was stepped (time jump)."
   - name: QuorumwatchClockUnsynchronised
@@ -127,6 +127,6 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "orders"}
             exp_annotations:
-              description: "postgres orders: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 3 min."
+              description: "postgres orders: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 3m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
               summary: "A member's clock was stepped (time jump)."

@@ -158,7 +158,7 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: in the last 15 minutes, about 10 messages of orders were deleted before group shop consumed them. The latest loss was detected within the last 5 min."
+              description: "kafka broken: in the last 15 minutes, about 10 messages of orders were deleted before group shop consumed them. The latest loss was detected within the last 5m."
               first_step: "Increase the retention of orders, if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
@@ -204,7 +204,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes, about 2 canary message(s) were acknowledged but never consumed. The latest loss was detected within the last 5 min."
+              description: "kafka broken: in the last 15 minutes, about 2 canary message(s) were acknowledged but never consumed. The latest loss was detected within the last 5m."
               first_step: "Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check quorumwatch_kafka_canary_late_total."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryLost"
               summary: "Kafka lost acknowledged canary messages."
@@ -334,7 +334,7 @@ tests:
           - exp_labels: {severity: "critical", target: "bus", system: "nats", consumer_group: "workers", topic: "jobs"}
             exp_annotations:
               cause: ""
-              description: "nats bus: in the last 15 minutes, at least 10 messages of jobs were deleted before group workers consumed them. The latest loss was detected within the last 10 min."
+              description: "nats bus: in the last 15 minutes, at least 10 messages of jobs were deleted before group workers consumed them. The latest loss was detected within the last 10m."
               first_step: "Raise the limits of jobs, if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."

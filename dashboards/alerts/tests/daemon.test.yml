@@ -110,7 +110,7 @@ tests:
               summary: "quorumwatch crashed or was killed, and has restarted."
           - exp_labels: {instance: "restarted", severity: "warning"}
             exp_annotations:
-              description: "The daemon on restarted had an internal error, was killed or went down with its host, and restarted within the last 4 min. Nothing was monitored while it was down. The last log lines before the restart show the cause."
+              description: "The daemon on restarted had an internal error, was killed or went down with its host, and restarted within the last 4m. Nothing was monitored while it was down. The last log lines before the restart show the cause."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
               summary: "quorumwatch crashed or was killed, and has restarted."
       - {alertname: QuorumwatchTaskFailed, eval_time: 62m, exp_alerts: []}

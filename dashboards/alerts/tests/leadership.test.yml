@@ -53,13 +53,13 @@ tests:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               cause: ""
-              description: "etcd broken: about 4 unplanned leader elections in the last 15 minutes. The latest was within the last 8 min."
+              description: "etcd broken: about 4 unplanned leader elections in the last 15 minutes. The latest was within the last 8m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               summary: "Cluster had repeated unplanned leader elections, or a lock keeps expiring."
           - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
             exp_annotations:
               cause: ""
-              description: "nats flapping: about 3 unplanned leader elections in the last 15 minutes. The latest was within the last 9 min."
+              description: "nats flapping: about 3 unplanned leader elections in the last 15 minutes. The latest was within the last 9m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               summary: "Cluster had repeated unplanned leader elections, or a lock keeps expiring."
   - name: QuorumwatchEpochRegression
@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: an epoch decreased in the last 30 minutes. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6 min."
+              description: "etcd broken: an epoch decreased in the last 30 minutes. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6m."
               first_step: "Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of the data that later writes are missing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression"
               summary: "A member's leader epoch (term) went backwards."
@@ -230,7 +230,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "consul"}
             exp_annotations:
               cause: ""
-              description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1 min."
+              description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
               summary: "Lock canary failed to acquire locks in the last 15 minutes."
   - name: Skipped epochs are not lost leaders

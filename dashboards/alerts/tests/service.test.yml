@@ -86,7 +86,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, system: etcd, target: loop, member: n1}
             exp_annotations:
-              description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2 min. Its log shows why it stopped."
+              description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2m. Its log shows why it stopped."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting"
               summary: "A member restarted repeatedly."
     promql_expr_test:
