@@ -16,6 +16,7 @@ from support.waiting import PATIENCE, until
 # The alerts that every set-up may raise, and why.
 _ALWAYS_ALLOWED = {
     "Watchdog": "it always fires",
+    "HeadroomLow": "servers report the disk of this machine, which may be nearly full",
     **dict.fromkeys(
         ("LoopLag", "RoundsMissed", "ElectionMarginLow", "HeartbeatMarginLow", "RoundTripSlow"),
         "other tests share the CPU",
