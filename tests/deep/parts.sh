@@ -117,6 +117,7 @@ deep_long() {
   might "shared targets" tests/deep/shared_targets
   might "a fleet of ten daemons" tests/bench/fleet
   might "rare faults" tests/deep/rare_faults
+  might "a quiet mesh" tests/deep/quiet_mesh
   might "lag without a leader" tests/deep/replica_lag
   might "reasons and look-alikes" tests/deep/evidence
   might "healthy set-ups" tests/deep/healthy
