@@ -1,11 +1,20 @@
 #include "probes/systems/redis/redis_history.hpp"
 
+#include <set>
+
 namespace qw::probes {
 
 void RedisHistory::amend(std::span<RedisResponse> said) {
   for (const RedisResponse& one : said) {
     if (const auto* node = std::get_if<RedisNodeState>(&one); node && node->role && !node->loading)
       learn(*node);
+  }
+  constexpr std::size_t kMaxRemembered = 2048;
+  if (nodes_.size() > kMaxRemembered) {
+    std::set<std::string> probed;
+    for (const auto& response : said)
+      std::visit([&](const auto& state) { probed.insert(state.member); }, response);
+    std::erase_if(nodes_, [&probed](const auto& entry) { return !probed.contains(entry.first); });
   }
   for (RedisResponse& one : said) {
     auto* const node = std::get_if<RedisNodeState>(&one);
