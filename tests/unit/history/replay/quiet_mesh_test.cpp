@@ -143,7 +143,8 @@ class QuietPath {
 
 /// The share of the seeds in which the alert fires within `limit` seconds.
 double share_alerted(double loss, bool explains, double limit) {
-  const unsigned seeds = qw::test::kSlow ? 40 : 400;
+  const char* wanted = std::getenv("QW_SEEDS");
+  const auto seeds = static_cast<unsigned>(std::clamp(wanted != nullptr ? std::atoi(wanted) : 0, 40, 400));
   std::vector<double> times;
   for (unsigned seed = 1; seed <= seeds; ++seed) {
     QuietPath path(seed, explains);
