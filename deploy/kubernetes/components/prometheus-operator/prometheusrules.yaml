@@ -129,7 +129,7 @@ spec:
               {{- with printf "quorumwatch_clock_steps_total{system=%q,target=%q,member=%q,direction=%q,instance=%q}" $labels.system $labels.target
               $labels.member $labels.direction $labels.instance
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[10m:15s]))) / 60)" | query }}
-              The latest step was within the last {{ . | first | value }} min.{{ end }}
+              The latest step was within the last {{ . | first | value }}m.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
         # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
         # unknown.
@@ -316,7 +316,7 @@ spec:
               {{- with printf "quorumwatch_consumer_lost_messages_total{system=%q,target=%q,consumer_group=%q,topic=%q}" $labels.system $labels.target
               $labels.consumer_group $labels.topic
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-              The latest loss was detected within the last {{ . | first | value }} min.{{ end }}
+              The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -407,7 +407,7 @@ spec:
               acknowledged but never consumed.
               {{- with printf "quorumwatch_kafka_canary_lost_total{system=%q,target=%q}" $labels.system $labels.target
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-              The latest loss was detected within the last {{ . | first | value }} min.{{ end }}
+              The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
             first_step: >-
               Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check
               quorumwatch_kafka_canary_late_total.
@@ -443,7 +443,7 @@ spec:
           expr: max without (code) (quorumwatch_problem{code="monitor_isolated"}) == 2
           labels: {severity: critical}
           annotations:
-            summary: quorumwatch cannot reach any other host.
+            summary: quorumwatch cannot reach most other hosts.
             description: >-
               {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
               $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}
@@ -703,7 +703,7 @@ spec:
             description: >-
               The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} had an internal error, was killed or went down with its host
               {{- with printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job
-              | query }}, and restarted within the last {{ . | first | value }} min{{ end }}.
+              | query }}, and restarted within the last {{ . | first | value }}m{{ end }}.
               Nothing was monitored while it was down. The last log lines before the restart show the cause.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
         - alert: QuorumwatchSeriesDropped
@@ -1129,7 +1129,8 @@ spec:
         # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
         - alert: QuorumwatchBackendOnBackup
           expr: >-
-            max without (instance, node, pod) (quorumwatch_backend_on_backup) == 1
+            max without (instance, node, pod) (quorumwatch_backend_on_backup
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"}) == 1
             unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
           for: 1m
           labels: {severity: warning}
@@ -1145,7 +1146,9 @@ spec:
         # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
         - alert: QuorumwatchBackendDegraded
           expr: >-
-            max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0) < max without (instance, node, pod, expect) (
+            max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0
+            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"})
+            < max without (instance, node, pod, expect) (
             quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
             unless on (system, target, member, backend) (quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
           for: 5m
@@ -1432,7 +1435,7 @@ spec:
               and on (member) quorumwatch_leader_claim{%[1]s} == 1`
               (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
               {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
-              {{- else }}was promoted within the last {{ .Value }} min{{ end }}.{{ end }}
+              {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
               Clients on each side see different data. Only one leader's writes will survive the end of the partition.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
@@ -1607,7 +1610,7 @@ spec:
               {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
               or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})`
               (printf "quorumwatch_leader_elections_total{%s,scope=%q,cause!='planned'}" $target $labels.scope) $target $labels.scope | query }}
-              {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0f min." .Value) }}{{ end }}{{ end }}
+              {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
               or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
@@ -1628,7 +1631,7 @@ spec:
               or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`
               (print "quorumwatch_leader_epoch_regressions_total" $cluster) $cluster | query | sortByLabel "member" }}
               {{ with .Labels.member }}The epoch of {{ . }} has decreased since the daemon started.
-              {{- else }}The latest decrease was within the last {{ .Value }} min.{{ end }}{{ end }}
+              {{- else }}The latest decrease was within the last {{ .Value }}m.{{ end }}{{ end }}
             first_step: >-
               Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of
               the data that later writes are missing.
@@ -1825,7 +1828,7 @@ spec:
               {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
               {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
               or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
-              | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0f min." .Value) }}{{ end }}
+              | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -2123,6 +2126,24 @@ spec:
               postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
               {{ $value | humanize }}B of WAL.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
+
+        - alert: QuorumwatchSinglePointOfFailure
+          # One alert for each target, so that it does not start again when a failover moves the weakness to another host.
+          expr: >-
+            count without (host, reason) (quorumwatch_single_point_of_failure{host!=""})
+            unless on (instance, system, target) quorumwatch_problem{code=~"quorum_at_risk|sentinels_unreachable"} == 2
+            unless on (instance, system, target) quorumwatch_redis_shard_replicas == 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: Cluster would not survive the loss of one host.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }} would not survive the loss of
+              {{- $hosts := printf "quorumwatch_single_point_of_failure{system=%q,target=%q,instance=%q}"
+              $labels.system $labels.target $labels.instance | query | sortByLabel "host" }}
+              {{- range $i, $host := $hosts }}{{ if $i }} or{{ end }} {{ $host.Labels.host }}{{ else }} one host{{ end }}.
+              {{- with $hosts }} Without {{ . | first | label "host" }}: {{ . | first | label "reason" }}.{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -2212,6 +2233,7 @@ spec:
           expr: >-
             quorumwatch_rtt_slow{part!="self"} == 1
             unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
+            unless on (instance, system, target, member) quorumwatch_member_up == 0
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
           for: 5m
           labels: {severity: warning}
@@ -2241,7 +2263,7 @@ spec:
             rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
             and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
             and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
-            unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable"}
+            unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable|monitor_isolated"}
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -2387,7 +2409,7 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted {{ $value }} times within 20 minutes.
               {{- with printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[20m:15s]))) / 60)" | query }}
-              The latest restart was within the last {{ . | first | value }} min.{{ end }}
+              The latest restart was within the last {{ . | first | value }}m.{{ end }}
               Its log shows why it stopped.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
@@ -2419,3 +2441,19 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
               $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
+
+        # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
+        - alert: QuorumwatchHeadroomLow
+          expr: >-
+            min without (instance, node, pod) (last_over_time(quorumwatch_headroom_ratio[3m])) < 0.1
+            unless on (system, target) quorumwatch_problem{code=~"alarm_active|shard_alarm_active|writes_failing|reads_failing"} == 2
+            unless on (system, target, member) quorumwatch_problem{code=~"member_writes_failing|member_reads_failing"} == 2
+            unless on (member) label_replace(quorumwatch_problem{code=~"disk_fault|leader_disk_fault"} == 2, "member", "$1", "host", "(.+)")
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: A member is close to a hard limit.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
+              {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
