@@ -30,10 +30,12 @@ Severity severity_of(const Labels& labels) {
   return word == "info" ? Severity::info : Severity::warning;
 }
 
-std::uint64_t hash_of(const Labels& labels) {
+std::uint64_t hash_of(const Labels& labels, std::string_view ignored = {}) {
   constexpr std::hash<std::string_view> kText;
   std::uint64_t hash = 0;
-  for (const auto& [name, value] : labels) hash = (((hash * 31) + kText(name)) * 1009) + kText(value);
+  for (const auto& [name, value] : labels) {
+    if (name != ignored) hash = (((hash * 31) + kText(name)) * 1009) + kText(value);
+  }
   return hash;
 }
 
@@ -93,7 +95,17 @@ class Tell {
   void repeat_firing(const rules::AlertStates& states) {
     for (const auto& entry : states.all()) {
       if (entry.alert->state == AlertState::firing && updates_.size() < AlertWatch::kMostEvents)
-        add_update(*entry.alert, "restored");
+        updates_.push_back(update_of(*entry.alert, "restored"));
+    }
+  }
+  /// Alerts that differ only in severity share one entry, which must stay open while either of them fires.
+  void keep_open(const rules::AlertStates& states) {
+    if (!resolved_names_.contains(states.rule().name)) return;
+    for (const auto& entry : states.all()) {
+      const auto& alert = *entry.alert;
+      if (alert.state != AlertState::firing) continue;
+      const auto end = resolved_.find(hash_of(alert.labels, "severity"));
+      if (end != resolved_.end()) events_[end->second] = update_of(alert, kOtherSeverityResolved);
     }
   }
   bool has_deferred_update() const { return has_deferred_update_; }
@@ -146,6 +158,10 @@ class Tell {
       ++left_out_;
       return;
     }
+    if (what == kFiring && change == Change::ended) {
+      resolved_[hash_of(alert.labels, "severity")] = events_.size();
+      resolved_names_.emplace(alert.labels.get("alertname"));
+    }
     events_.push_back(event_of(alert, what, change, severity, std::move(text)));
   }
 
@@ -169,13 +185,13 @@ class Tell {
     }
     now.is_left_out = last.is_left_out;
     last = now;
-    add_update(alert, has_new_step ? "advice" : "grown");
+    updates_.push_back(update_of(alert, has_new_step ? "advice" : "grown"));
   }
 
-  void add_update(const ActiveAlert& alert, std::string_view reason) {
-    updates_.push_back(as_update(
+  Event update_of(const ActiveAlert& alert, std::string_view reason) const {
+    return as_update(
         event_of(alert, kFiring, Change::happened, severity_of(alert.labels), "firing" + summary_of(alert)),
-        reason));
+        reason);
   }
 
   Event event_of(const ActiveAlert& alert, std::string_view what, Change change, Severity severity,
@@ -199,6 +215,8 @@ class Tell {
   AlertWatch::JournaledAlerts& journaled_;
   bool has_deferred_update_ = false;
   std::vector<Event> events_, updates_;
+  std::map<std::uint64_t, std::size_t> resolved_;  ///< positions in `events_`
+  std::set<std::string> resolved_names_;
 };
 
 }  // namespace
@@ -246,6 +264,7 @@ std::vector<Event> AlertWatch::on_cycle(const rules::RuleEngine& engine, WallTim
     if (!known_.contains(key)) tell.compare(nullptr, states.get());
   }
   known_ = std::move(now);
+  for (const auto& [key, states] : known_) tell.keep_open(*states);
   if (has_deferred_update_) {
     for (const auto& [key, states] : known_) tell.follow_values(*states);
   }

@@ -8,6 +8,9 @@
 /// Keeps the figures of a lasting problem current in the journal.
 namespace qw::journal {
 
+/// The reason of an update that replaces the end of an alert which still fires with another severity.
+inline constexpr std::string_view kOtherSeverityResolved = "other_severity_resolved";
+
 /// True if a figure has grown by a quarter since it was journaled `elapsed` ago, and that was at least 15
 /// seconds. The number of updates is therefore logarithmic in the figure.
 bool needs_update(double journaled, double now, Nanoseconds elapsed);

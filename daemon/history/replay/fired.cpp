@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/updates.hpp"
 
 namespace qw::replay {
 namespace {
@@ -21,7 +22,8 @@ bool is_about_the_same(const Fired& a, const Fired& b) {
 }  // namespace
 
 void FiredBook::observe(const journal::Event& event) {
-  if (event.kind != journal::Kind::alert || event.what != "firing" || journal::is_update(event)) return;
+  if (event.kind != journal::Kind::alert || event.what != "firing") return;
+  if (is_update(event) && evidence_named(event, journal::kUpdate) != journal::kOtherSeverityResolved) return;
   if (event.change == journal::Change::began) {
     all_.push_back({.alert = event.subject.substr(0, event.subject.find(' ')),
                     .target = event.target,

@@ -94,6 +94,16 @@ TEST_F(AlertWatchTest, AnAlertIsPendingFiresAndEnds) {
   EXPECT_THAT(watch.open(), IsEmpty());
 }
 
+TEST_F(AlertWatchTest, AWarningThatResolvesDoesNotEndThePageOfTheSameName) {
+  const auto both = std::string(kRules) + "  - {alert: Slow, expr: lag < 20, labels: {severity: warning}}\n";
+  engine.replace(rules::read_rule_file(both, "r.yml").groups, settings(), kStart);
+  look(0, {{"b", 19}});
+  look(11, {{"b", 19}});
+  const auto events = look(12, {{"b", 20}});
+  ASSERT_THAT(words(events), ElementsAre("happened firing Slow member=b"));
+  EXPECT_EQ(events[0].severity, Severity::critical);
+}
+
 TEST_F(AlertWatchTest, AnAlertWhoseTargetIsSilentIsUnknown) {
   look(0, {{"b", 9}});
   look(11, {{"b", 9}});
