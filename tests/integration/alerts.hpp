@@ -23,6 +23,7 @@ struct Allowed {
 /// Other tests share the CPU, so replies really are late, compared with the lab's short election timeouts.
 inline constexpr Allowed kAlwaysAllowed[] = {{"QuorumwatchElectionMarginLow", "busy machine"},
                                              {"QuorumwatchHeartbeatMarginLow", "busy machine"},
+                                             {"QuorumwatchHeadroomLow", "the machine's own disk"},
                                              {"QuorumwatchRoundTripSlow", "busy machine"}};
 
 /// For a test that removes one leader after the other, which is an intermittent outage.
