@@ -1,8 +1,10 @@
 """Random set-ups of the systems that elect their leaders by majority."""
 
+import json
+
 from support.conformance.column import wait
 from support.lab.qwlab import mongodb
-from support.multi_host.campaign import clusters
+from support.multi_host.campaign import clusters, connections
 from support.multi_host.stops.cluster import RandomCluster
 
 
@@ -87,7 +89,22 @@ class Mongodb(RandomCluster, clusters.Mongodb):
         return mongodb.run(primary, {"replSetReconfig": config | {"version": config["version"] + 1}})
 
 
+class _JetStreamConnection(connections.Nats):
+    """A stream accepts messages without the meta group, but no application could declare a stream or a consumer."""
+
+    _writes = 0
+
+    def write(self, number):
+        if self._writes % 10 == 0:
+            config = self._call("$JS.API.STREAM.INFO.jobs", "")["config"]
+            self._call("$JS.API.STREAM.UPDATE.jobs", json.dumps(config))
+        self._writes += 1
+        super().write(number)
+
+
 class Nats(RandomCluster, clusters.Nats):
+    connection_type, notice_seconds = _JetStreamConnection, 5
+
     @staticmethod
     def draw(chance):
         members, copies = chance.choice(((3, 3), (3, 3), (3, 2), (3, 1), (4, 3), (5, 3), (5, 5)))
