@@ -96,6 +96,7 @@ class Postgres(RandomCluster, clusters.Postgres):
     """Nothing promotes a standby."""
 
     outage_seconds, own_damage = 20, ("pause_replay",)
+    secret = "orders.password"  # Patroni may be using postgres.password.
 
     @staticmethod
     def draw(chance):
