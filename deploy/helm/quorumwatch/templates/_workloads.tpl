@@ -115,10 +115,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 {{- $config := omit $values.config "targets" "target_files" "reflector" "metrics" -}}
 {{- $placement := omit ($config.placement | default dict) "peers" "self" -}}
-{{- if $values.mesh.enabled -}}
 {{- $nodes := printf "_http-metrics._tcp.%s.svc.%s" (include "quorumwatch.nodesService" .root) $values.mesh.clusterDomain -}}
 {{- $_ := set $placement "node_daemons" (list $nodes) -}}
-{{- end -}}
 {{- $label := dict "alerting" (dict "external_labels" (dict "daemon" "env:QUORUMWATCH_POD")) -}}
 {{- $_ := set $values "config" (mustMergeOverwrite (set $config "placement" $placement) $label $own.config) -}}
 {{- end -}}

@@ -44,7 +44,7 @@ spec:
     {{- $labels := include "quorumwatch.clustersSelectorLabels" .root | fromYaml }}
     {{- $replicas = append $replicas (dict "podSelector" (dict "matchLabels" $labels)) }}
     {{- end }}
-    {{- if and $replicas (include "quorumwatch.hasReflector" .) }}
+    {{- if and $replicas (not .isClusters) }}
     - ports:
         - {port: http-metrics, protocol: TCP}
         - {port: stamp, protocol: UDP}

@@ -18,6 +18,8 @@ spec:
   replicas: {{ .Values.clusters.replicas | default 2 }}
   # A replica on a failed node must not keep the others from starting.
   podManagementPolicy: Parallel
+  # Before the next replica stops, the new one must be in DNS and have a copy of its alert state.
+  minReadySeconds: 75
   {{- if $hasClaim }}
   volumeClaimTemplates:
     # Without apiVersion and kind, Argo CD reports a difference to the stored object.

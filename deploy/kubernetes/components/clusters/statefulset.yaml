@@ -8,6 +8,8 @@ spec:
   replicas: 2
   # A replica on a failed node must not keep the others from starting.
   podManagementPolicy: Parallel
+  # Before the next replica stops, the new one must be in DNS and have a copy of its alert state.
+  minReadySeconds: 75
   template:
     metadata:
       labels: {app.kubernetes.io/name: quorumwatch-clusters}

@@ -854,6 +854,7 @@ metadata:
   name: quorumwatch-clusters
   namespace: watch
 spec:
+  minReadySeconds: 75
   podManagementPolicy: Parallel
   replicas: 3
   selector:

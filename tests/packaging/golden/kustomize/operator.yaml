@@ -474,6 +474,7 @@ metadata:
   name: quorumwatch-clusters
   namespace: quorumwatch
 spec:
+  minReadySeconds: 75
   podManagementPolicy: Parallel
   replicas: 2
   selector:
