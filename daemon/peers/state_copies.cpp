@@ -91,9 +91,14 @@ Task<void> StateCopies::recover() {
   parts_.rules->inherit(std::move(*state));
 }
 
-/// The daemons on the nodes may have probed this daemon's targets until now.
+/// A replica that has moved to another node finds no copy, but the other replicas probe the same targets.
+/// Before the first replica started, the daemons on the nodes may have probed them.
 Task<void> StateCopies::inherit_from_node_daemons() {
-  const auto daemons = co_await parts_.peers->node_daemons(kStateKeepers);
+  if (parts_.peers->mesh_api() == parts_.peers->api()) co_return;
+  auto daemons = co_await parts_.peers->ring();
+  daemons.resize(std::min(daemons.size(), kStateKeepers));
+  const auto on_nodes = co_await parts_.peers->node_daemons(kStateKeepers);
+  daemons.insert(daemons.end(), on_nodes.begin(), on_nodes.end());
   for (const auto& daemon : daemons) {
     auto state = co_await alerts_of_peer(daemon);
     if (!state) continue;
