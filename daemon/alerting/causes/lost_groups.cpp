@@ -87,6 +87,26 @@ std::map<std::string, SteadyTime> find_lost_group(const std::vector<Finding>& fi
   return group;
 }
 
+/// One witness is too few to name a host by itself, but enough to add it to a group.
+void add_unnamed_hosts(std::map<std::string, SteadyTime>& group, std::vector<Finding>& findings,
+                       std::span<const Observation* const> observations, const Site& site) {
+  const auto responding = responding_hosts(observations, site);
+  for (const auto* seen : observations) {
+    const bool is_lost = seen->outcome == Outcome::timed_out || seen->outcome == Outcome::no_route;
+    if (!is_lost || seen->step != Step::echo || !seen->origin.empty() || responding.contains(seen->host))
+      continue;
+    const auto names_it = [seen](const Finding& finding) { return finding.cause.host == seen->host; };
+    const auto coincides = [seen](const auto& lost) {
+      return std::chrono::abs(lost.second - seen->since) <= kLostTogether;
+    };
+    if (std::ranges::any_of(findings, names_it) || std::ranges::none_of(group, coincides)) continue;
+    group.emplace(seen->host, seen->since);
+    findings.push_back({.cause = {.kind = Kind::host_unreachable, .host = seen->host},
+                        .failures = {seen},
+                        .suspects = {{.type = Resource::Type::host, .first = seen->host}}});
+  }
+}
+
 }  // namespace
 
 std::size_t probed_mesh_size(const Round& round) {
@@ -116,8 +136,9 @@ void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation
   if (site.has_lost_most_peers && std::ranges::none_of(findings, is_isolation))
     blame_own_side(findings, observations, site);
 
-  const auto group = find_lost_group(findings, before);
+  auto group = find_lost_group(findings, before);
   if (group.size() < 2) return;
+  add_unnamed_hosts(group, findings, observations, site);
   Finding joined{.cause = {.kind = Kind::host_unreachable, .host = {}, .may_be_reboots = true},
                  .failures = {},
                  .suspects = {}};

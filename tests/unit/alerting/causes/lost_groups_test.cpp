@@ -56,6 +56,16 @@ TEST_F(LostGroups, ARackIsOneCauseBesideAHostThatDiedEarlier) {
   EXPECT_EQ(all[1].host, "h2");
 }
 
+TEST_F(LostGroups, AHostWithOneWitnessJoinsAGroupThatWasLostAtTheSameTime) {
+  add("", "h5", Outcome::timed_out, 1min);
+  add("", "h6", Outcome::timed_out, 1h);
+  EXPECT_THAT(found(), testing::IsEmpty());
+  lose(2, 4, 1min);
+  const auto all = found();
+  ASSERT_EQ(all.size(), 1U);
+  EXPECT_THAT(all[0].hosts, testing::ElementsAre("h2", "h3", "h4", "h5"));
+}
+
 TEST_F(LostGroups, TwoHostsAreAGroupOnlyAsTheRestOfOne) {
   lose(2, 4, 1min);
   const auto three = found();
