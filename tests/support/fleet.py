@@ -32,6 +32,7 @@ server:
   database: ""
   username: ""
   rrl-ratelimit: 0
+  tcp-count: 500
 remote-control:
   control-enable: no
 zone:
