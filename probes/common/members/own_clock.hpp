@@ -10,9 +10,11 @@ namespace qw::probes {
 inline ClockReading read_own_clock(std::string member, const Clock& clock) {
   const SteadyTime steady = clock.steady();
   const WallTime wall = clock.wall();
+  // The thread may be preempted between the two readings, which would otherwise look like a clock step.
+  const SteadyTime after = clock.steady();
   return {.member = std::move(member),
           .source = "own",
-          .asked = {steady, steady},
+          .asked = {steady, after},
           .local_sent = wall,
           .local_received = wall,
           .remote = wall,
