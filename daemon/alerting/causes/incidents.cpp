@@ -39,6 +39,14 @@ std::string subject_of(const Cause& cause) {
   return fmt::format("{} {} {} {}", is_network ? "network" : name(cause.kind), first, second, cause.member);
 }
 
+/// Whether a larger fault keeps the daemon from naming this unreachable host.
+bool is_obscured(const Cause& lost, const Causes& causes) {
+  return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
+           return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
+                  std::ranges::binary_search(cause.hosts, lost.host);
+         });
+}
+
 /// The cause that stands for all episodes.
 Cause as_intermittent(Cause cause) {
   cause.intermittent = true;
@@ -128,6 +136,10 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
   has_intermittent_ = false;
   for (auto& [subject, incident] : incidents_) {
     incident.is_present = present.contains(subject);
+    const bool may_continue = !incident.is_present && incident.episodes < kEpisodesOfFlapping &&
+                              now - incident.last_seen < kShortestGap;
+    if (may_continue && incident.last && is_obscured(*incident.last, causes))
+      incident.last_seen = now + kEvidenceReturns;
     if (!incident.last || !is_intermittent(incident, now)) continue;
     has_intermittent_ = true;
     auto standing = as_intermittent(*incident.last);

@@ -146,8 +146,10 @@ void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation
     joined.cause.hosts.push_back(host);
     if (site.now - since >= kRebootTakes) joined.cause.may_be_reboots = false;
   }
+  auto names = joined.cause.hosts;
+  std::ranges::sort(names, {}, [](std::string_view host) { return std::pair(host.size(), host); });
   joined.cause.summary = fmt::format("{} hosts became unreachable together: {}.", group.size(),
-                                     name_some(joined.cause.hosts, kHostsInSummary));
+                                     name_some(names, kHostsInSummary));
 
   const auto is_part = [&group](const Finding& finding) {
     return finding.cause.kind == Kind::host_unreachable && group.contains(finding.cause.host);
