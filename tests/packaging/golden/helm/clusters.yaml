@@ -257,6 +257,7 @@ metadata:
   name: quorumwatch
   namespace: watch
 spec:
+  minReadySeconds: 60
   selector:
     matchLabels:
       app.kubernetes.io/instance: quorumwatch

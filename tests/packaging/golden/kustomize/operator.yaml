@@ -100,6 +100,7 @@ metadata:
   name: quorumwatch
   namespace: quorumwatch
 spec:
+  minReadySeconds: 60
   selector:
     matchLabels:
       app.kubernetes.io/name: quorumwatch
