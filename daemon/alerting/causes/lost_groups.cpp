@@ -59,7 +59,10 @@ void blame_own_side(std::vector<Finding>& findings, std::span<const Observation*
   // A daemon may list only a part of a large mesh, and then learns of more hosts than it lists.
   const bool is_minority = site.mesh_size > kSmallMesh && 2 * lost.size() > site.mesh_size &&
                            lost.size() + responding.size() <= site.mesh_size;
-  if (isolated.failures.empty() || (!site.has_lost_target && !is_minority)) return;
+  // Failed lookups alone are a fault of the resolver.
+  const bool only_lookups_fail = std::ranges::count(isolated.failures, Step::resolve, &Observation::step) ==
+                                 std::ssize(isolated.failures);
+  if (only_lookups_fail || (!site.has_lost_target && !is_minority)) return;
 
   std::erase_if(findings,
                 [&](const Finding& finding) { return std::ranges::all_of(finding.failures, is_beyond); });
