@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 
 #include "daemon/core/model/hidden_consumers.hpp"
@@ -267,13 +268,15 @@ bool AlertStates::is_too_new(const ActiveAlert& alert, std::optional<Millis> wat
   return at - *watched_since < (is_about_settings(*selectors_) ? std::min(needed, kSettingsWatched) : needed);
 }
 
-/// A duration such as "nobody leads since" begins anew with our first look. One that has lasted nearly as
-/// long as that is ago may be older, and beyond what the rule allows.
+/// A duration that the daemon counts itself restarts with the first probe, so the true one may exceed the
+/// threshold. A duration that clearly began before the first probe has not restarted.
 bool AlertStates::may_last_longer(const ActiveAlert& alert, const TargetHealth& target, Millis at,
                                   const Lasted& lasted) const {
   if (threshold_ == 0 || !lasted || !target.watched_since) return false;
   const auto watched = at - *target.watched_since;
-  return watched < threshold_ + kLeastWatched && lasted(alert) > std::max<Millis>(watched - kLeastWatched, 0);
+  if (watched >= threshold_ + kLeastWatched) return false;
+  const auto duration = lasted(alert);
+  return duration > 0 && std::abs(duration - watched) < kLeastWatched;
 }
 
 bool AlertStates::may_come_from(std::string_view system, std::string_view name,

@@ -366,6 +366,15 @@ TEST(AlertStates, ADurationThatBeganLaterSaysThatItHadEnded) {
   EXPECT_EQ(story.lasts(20).gone(1100).state(), AlertState::inactive);
 }
 
+TEST(AlertStates, ARestartWithAHigherThresholdResolvesALagThatTheServerMeasures) {
+  Story story(rule("lag_seconds > lag_limit_seconds"));
+  story.answers(true);
+  story.health().targets[0].watched_since = 1000 * kSecond;
+  story.states().restore({from_before()});
+  EXPECT_EQ(story.lasts(18'059).gone(1059).state(), AlertState::firing);
+  EXPECT_EQ(story.lasts(18'060).gone(1060).state(), AlertState::inactive);
+}
+
 TEST(AlertStates, ARuleThatLooksAtNoSeriesNeedsNoTime) {
   Story story(rule("vector(time()) < 7"));
   story.answers(true);
