@@ -171,7 +171,8 @@ void RuleRunner::on_round(const Round& round, bool news) {
   const auto found = targets_.find(round.target);
   if (found == targets_.end()) return;
   auto& target = found->second;
-  const auto heard = target.observe(round, now());
+  // An evaluation that began after the round finished can read it, and its alerts must not seem older.
+  const auto heard = target.observe(round, at(round.finished));
   if (heard.changed) health_ = nullptr;
   if (heard.names) target.groups = engine_.groups_of(round.target, *heard.names);
   if (news || heard.reachability_changed) hurry(target.groups);

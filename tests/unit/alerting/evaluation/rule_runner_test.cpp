@@ -102,5 +102,34 @@ TEST_F(RuleRunnerRestart, KeepsTheAlertsOfATargetTakenAfterTheStateIsRead) {
   expect_still_firing();
 }
 
+TEST_F(RuleRunnerRestart, ATargetIsWatchedFromTheEndOfItsFirstRoundHoweverLateThatArrives) {
+  static constexpr MetricFamily kLag{
+      .name = "lag_seconds", .type = MetricType::gauge, .help = "", .labels = ""};
+  auto file = rules::read_rule_file(
+      "groups: [{name: lag, interval: 10ms, rules: [{alert: Lag, expr: lag_seconds > 9}]}]", "r.yml");
+  runner_.configure(std::move(file.groups), {}, {target_}, {}, {});
+  run_until_restored();
+  Samples samples(target_.system, target_.name);
+  const auto evaluate = [&](std::uint64_t number, double lag) {
+    const auto round = std::make_shared<Round>();
+    round->target = target_;
+    round->number = number;
+    round->started = round->finished = clock_.steady();
+    round->success = true;
+    samples.add(kLag, lag);
+    round->samples = samples.take();
+    store_.publish(round);
+    const auto& iterations = metrics_.groups.at("r.yml;lag").iterations;
+    const auto enough = iterations + 3;
+    while (iterations < enough) io_.run_one();
+    runner_.on_round(*round, false);
+  };
+
+  evaluate(1, 10);
+  EXPECT_EQ(alerts().size(), 1U);
+  evaluate(2, 5);
+  EXPECT_TRUE(alerts().empty());
+}
+
 }  // namespace
 }  // namespace qw
