@@ -45,6 +45,8 @@ constexpr std::size_t kMaxProblemText = 2000;
 std::string current_text(const Episode& episode, const Problem& problem) {
   auto text = shorten(problem.text, kMaxProblemText);
   const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
+  // Otherwise a page for several short failures would show only the age of the last.
+  if (problem.impact == Impact::outage && episode.longest_gap > 0) text += " This is a repeated failure.";
   if (presence == Presence::unknown) text += " This is the last known state.";
   if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
   return text;

@@ -25,6 +25,24 @@ TEST(Verdict, ASteadyOutageEndsSoonerThanAFlappingOne) {
   EXPECT_EQ(cluster.run(10), Alerts());
 }
 
+TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {
+  SimulatedCluster cluster;
+  const auto exported_text = [&cluster] {
+    std::string text;
+    for (const auto& series : cluster.verdict().take_series(cluster.now())) {
+      for (const auto& sample : series->samples) text += sample.series->labels.get("text");
+    }
+    return text;
+  };
+  cluster.run(15, {Symptom::down});
+  EXPECT_THAT(exported_text(), testing::EndsWith("probably fail too."));
+  for (int failure = 0; failure < 3; ++failure) {
+    cluster.run(10);
+    cluster.run(15, {Symptom::down});
+  }
+  EXPECT_THAT(exported_text(), testing::EndsWith("This is a repeated failure."));
+}
+
 TEST(Verdict, WithoutExplainEachSpecificSymptomHasItsAlert) {
   const Symptoms symptoms{Symptom::no_quorum, Symptom::no_leader, Symptom::writes_refused};
   SimulatedCluster cluster(/*explain=*/false);
