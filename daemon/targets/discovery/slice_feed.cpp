@@ -9,16 +9,24 @@
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/node_name.hpp"
 #include "daemon/core/base/random.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw::members {
 namespace {
 
-constexpr Nanoseconds kSlicePollInterval = std::chrono::minutes(1);
-constexpr Nanoseconds kSliceSearchInterval = std::chrono::seconds(15);
+/// DepartedPeers must wait for longer than this.
+constexpr Nanoseconds kSlicePollInterval = std::chrono::seconds(45);
+constexpr Nanoseconds kShortSliceInterval = std::chrono::seconds(15);
 constexpr Nanoseconds kSliceListingInterval = std::chrono::minutes(10);
 constexpr Nanoseconds kSliceTimeout = std::chrono::seconds(5);
-constexpr int kSlicesSearchedPerPoll = 4;
+constexpr int kSlicesSearchedAtStart = 4;
+/// One DNS response can list the Pods of this many slices.
+constexpr std::size_t kSlicesInDns = 9;
 constexpr std::string_view kOnlyMetadata = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+
+std::size_t count_endpoints(const SliceList& list) {
+  return list.ports.empty() ? 0 : list.ports.begin()->second.size();
+}
 
 }  // namespace
 
@@ -32,6 +40,10 @@ SliceFeed::SliceFeed(Tools tools, const std::string& service, bool reads_all)
 std::optional<Result<std::vector<net::Service>>> SliceFeed::answer(std::string_view name) const {
   const auto port_end = name.find("." + service_ + ".svc");
   if (port_end == std::string_view::npos) return std::nullopt;
+  // An upgrade to DNS discovery deletes the Role first, and then replaces all known Pods.
+  const bool has_lost_role =
+      failure_ && failure_->failure.reason == reason::kPermission && !known_.ports.empty();
+  if (has_lost_role && std::max(slices_.size(), known_.names.size()) <= kSlicesInDns) return std::nullopt;
   const auto found = known_.ports.find(name.substr(0, port_end));
   if (found != known_.ports.end() && !found->second.empty()) return found->second;
   return fail(ErrorKind::unreachable,
@@ -40,15 +52,16 @@ std::optional<Result<std::vector<net::Service>>> SliceFeed::answer(std::string_v
 
 Standing SliceFeed::standing() const {
   Standing out{.id = {.system = "nodes", .name = service_}, .failed = failure_.has_value()};
-  if (!known_.ports.empty()) out.found = known_.ports.begin()->second.size();
+  out.found = count_endpoints(known_);
   if (failure_) out.reasons.insert(failure_->failure.reason);
   return out;
 }
 
 Task<void> SliceFeed::run() {
   while (true) {
-    const bool is_searching = known_.ports.empty() || (!failure_ && !candidates_.empty());
-    auto pause = is_searching ? kSliceSearchInterval : kSlicePollInterval;
+    // The few daemons that read all slices poll more often, because the mesh reuses a long list.
+    const bool is_urgent = reads_all_ || known_.ports.empty() || (!failure_ && !has_searched_);
+    auto pause = is_urgent ? kShortSliceInterval : kSlicePollInterval;
     // Daemons that started together must not keep polling together.
     pause -= std::chrono::milliseconds(random_number() % 5000);
     if (failure_) pause = std::max(pause, failure_->retry_after);
@@ -66,7 +79,7 @@ Task<void> SliceFeed::poll() {
     co_return;
   }
   if (!failure_ || failure_->failure != list.error().failure)
-    log::warning("peer discovery failed; keeping the known peers", {{"reason", list.error().failure.text}});
+    log::warning("peer discovery through the Kubernetes API failed", {{"reason", list.error().failure.text}});
   failure_ = list.error();
 }
 
@@ -77,7 +90,8 @@ Task<ApiResult<SliceList>> SliceFeed::read() {
   ApiClient api(executor, tools_, source_, *login, "list on endpointslices");
   auto reading = reads_all_ ? fetch(api, "") : read_own_slice(api);
   auto list = co_await std::move(reading);
-  if (!list || slices_.size() < 2) co_return list;
+  // During the search, a candidate takes the place of the second request.
+  if (!list || slices_.size() < 2 || !candidates_.empty()) co_return list;
 
   const auto after = slices_.upper_bound(own_slice_);
   const std::string next_slice = after != slices_.end() ? *after : *slices_.begin();
@@ -88,26 +102,31 @@ Task<ApiResult<SliceList>> SliceFeed::read() {
   co_return list;
 }
 
-/// The API cannot select a slice by its endpoints, but a new Pod is in a slice that has changed recently.
+/// The API cannot select a slice by its endpoints. A new Pod is usually in a slice that has changed recently;
+/// otherwise each later poll tries one more slice.
 Task<ApiResult<SliceList>> SliceFeed::read_own_slice(ApiClient& api) {
   // A search in the first poll would miss this Pod, whose address the kubelet has not published yet.
   const bool is_first = own_slice_.empty();
   if (tools_.clock.steady() >= next_listing_) {
     auto listed = co_await fetch(api, std::string(), /*only_names=*/true);
     if (!listed || listed->names.empty()) co_return listed;
-    candidates_ = std::move(listed->names);
-    slices_ = std::set<std::string>(candidates_.begin(), candidates_.end());
-    if (!slices_.contains(own_slice_)) own_slice_ = candidates_.back();
+    const auto& names = listed->names;
+    slices_ = std::set<std::string>(names.begin(), names.end());
+    // The hash spreads the searching daemons over all slices, so that all nodes are still probed.
+    if (!slices_.contains(own_slice_)) own_slice_ = names[stable_hash(node_name()) % names.size()];
+    if (!is_first && candidates_.empty()) candidates_ = names;
     if (!is_first) next_listing_ = tools_.clock.steady() + kSliceListingInterval;
   }
 
   auto own = co_await fetch(api, own_slice_);
   if (!own || is_first) co_return own;
   if (own->names.empty()) next_listing_ = SteadyTime::min();
-  for (int i = 0; i < kSlicesSearchedPerPoll && !candidates_.empty() && !own->has_node(node_name()); ++i) {
+  const int attempts = std::exchange(has_searched_, true) ? 1 : kSlicesSearchedAtStart;
+  for (int i = 0; i < attempts && !candidates_.empty() && !own->has_node(node_name()); ++i) {
     auto candidate = co_await fetch(api, candidates_.back());
     if (!candidate) co_return candidate;
-    if (candidate->has_node(node_name())) {
+    // A nearly empty slice has too few peers.
+    if (candidate->has_node(node_name()) || count_endpoints(*candidate) > 10 * count_endpoints(*own)) {
       own_slice_ = candidates_.back();
       own = std::move(candidate);
     }

@@ -43,6 +43,7 @@ class SliceFeed {
   SteadyTime next_listing_ = SteadyTime::min();
   std::string own_slice_;                ///< a guess until the search has found this node
   std::vector<std::string> candidates_;  ///< the slices that the search has yet to read
+  bool has_searched_ = false;
 };
 
 }  // namespace qw::members
