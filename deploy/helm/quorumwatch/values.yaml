@@ -79,8 +79,9 @@ mesh:
   enabled: true
   # UDP port of the reflector. Ports above 1023 need no capability.
   port: 10862
-  # dns or api. One DNS response lists only several hundred Pods. With api, each Pod reads two EndpointSlices a minute instead, and
+  # dns or api. One DNS response lists only several hundred Pods. With api, each Pod polls two EndpointSlices instead, and
   # the mesh uses only the first of ipFamilies. Peers then have no DNS names, so TLS needs config.placement.tls.server_name.
+  # The DaemonSet cannot use `placement: one_node` with api.
   discovery: dns
   clusterDomain: cluster.local
   # Additional keys for the target; see `system: nodes` in the configuration reference.

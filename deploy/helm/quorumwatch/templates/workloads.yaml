@@ -34,10 +34,6 @@ spec:
         {{- end }}
   {{- end }}
   {{- else }}
-  {{- if and .Values.mesh.enabled (or (include "quorumwatch.hasClusters" .) (include "quorumwatch.readsSlices" .) .Values.networkPolicy.replicasFrom) }}
-  # Peer lists can be a minute old. A faster rollout could leave a daemon with only the addresses of deleted Pods.
-  minReadySeconds: 60
-  {{- end }}
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: {{ .Values.maxUnavailable }}}

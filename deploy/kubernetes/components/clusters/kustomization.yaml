@@ -4,10 +4,6 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [statefulset.yaml, access.yaml]
 patches:
-  # Peer lists can be a minute old. A faster rollout could leave a daemon with only the addresses of deleted Pods.
-  - target: {kind: DaemonSet, name: quorumwatch}
-    patch: |
-      - {op: add, path: /spec/minReadySeconds, value: 60}
   - target: {kind: Service, name: quorumwatch-web}
     patch: |
       - {op: replace, path: /spec/selector, value: {app.kubernetes.io/name: quorumwatch-clusters}}

@@ -257,7 +257,6 @@ metadata:
   name: quorumwatch
   namespace: watch
 spec:
-  minReadySeconds: 60
   selector:
     matchLabels:
       app.kubernetes.io/instance: quorumwatch
