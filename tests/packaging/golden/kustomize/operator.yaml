@@ -25,8 +25,13 @@ data:
     rules:
       files: ["/etc/quorumwatch/rules/*.rules.yml"]
       external_url: http://127.0.0.1:10979
-      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts. An override would have to be patched into the
-      # PrometheusRules too.
+      # Network faults only warn, because a cluster that they harm raises its own critical alert. kustomization.yaml must make
+      # the same changes to the PrometheusRules.
+      overrides:
+        QuorumwatchHostPartitioned: {labels: {severity: warning}}
+        QuorumwatchLinkFault: {labels: {severity: warning}}
+        QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
+      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts.
       scrape_labels:
         job: quorumwatch
         namespace: quorumwatch
@@ -61,8 +66,13 @@ data:
     rules:
       files: ["/etc/quorumwatch/rules/*.rules.yml"]
       external_url: http://127.0.0.1:10979
-      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts. An override would have to be patched into the
-      # PrometheusRules too.
+      # Network faults only warn, because a cluster that they harm raises its own critical alert. kustomization.yaml must make
+      # the same changes to the PrometheusRules.
+      overrides:
+        QuorumwatchHostPartitioned: {labels: {severity: warning}}
+        QuorumwatchLinkFault: {labels: {severity: warning}}
+        QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
+      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts.
       scrape_labels:
         job: quorumwatch
         namespace: quorumwatch
@@ -100,7 +110,6 @@ metadata:
   name: quorumwatch
   namespace: quorumwatch
 spec:
-  minReadySeconds: 60
   selector:
     matchLabels:
       app.kubernetes.io/name: quorumwatch
