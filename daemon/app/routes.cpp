@@ -187,7 +187,7 @@ constexpr Route kRoutes[] = {
     {"/api/v1/ok-to-stop", kGet,
      "Whether the clusters would survive if each `host` stopped: 200 for yes, 409 for no and 503 for "
      "unknown. Waits up to 90 seconds for fresh probes. `accept` names a permanent risk to ignore. Both can "
-     "be repeated. Daemons query each other with `local=1`, which leaves out the targets of other daemons.",
+     "be repeated. Daemons query each other with `local=1`, which omits the targets of other daemons.",
      ok_to_stop_reply},
     {"/api/v1/incidents", kGet, "The latest 200 incidents in the journal as JSON, newest first.",
      [](Responders& by, ServerRequest) {

@@ -105,7 +105,7 @@ constexpr MetricFamily kSideInfo{
     "1 for each of two unfenced leaders, until 15 minutes after their overlap. state is keep or stop if the "
     "evidence agrees, and otherwise undecided or unreachable. It is save for a side that no longer accepts "
     "writes, and rejoined or kept after the repair. reason is the evidence. In a cluster without leaders, "
-    "one member stands for each side.",
+    "one member represents each side.",
     "member scope state reason"};
 constexpr MetricFamily kMemberLeftBehind{
     "quorumwatch_member_of_another_cluster", gauge,
