@@ -9,7 +9,7 @@ from support.paths import ROOT
 AREAS = ("Coordination", "Databases", "Queues", "Applications", "Infrastructure", "Machines")
 HARMLESS_TESTS = ("frozen", "http_login", "retry_after")
 
-# Signal: its heading in docs/concepts.md, and the alerts that a system with this signal can raise.
+# Signal: its heading in docs/metrics.md, and the alerts that a system with this signal can raise.
 SIGNALS = {
     "leader": ("Leader", {"NoLeader", "ElectionStorm", "SplitBrain", "LeaderViewsDisagree", "HostPartitioned"}),
     "quorum": ("Quorum", {"QuorumLost", "QuorumAtRisk", "HostPartitioned"}),
