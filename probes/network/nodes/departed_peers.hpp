@@ -18,6 +18,7 @@ class DepartedPeers {
 
  private:
   std::map<std::string, SteadyTime> since_;
+  SteadyTime may_be_empty_until_ = SteadyTime::min();
 };
 
 }  // namespace qw::probes

@@ -55,5 +55,30 @@ TEST(DepartedPeers, APeerThatStaysListedAndUnreachableIsReported) {
   EXPECT_TRUE(facts.unanswered.empty()) << "it answered in between";
 }
 
+bool is_reported(DepartedPeers& peers, const Peer& listed, int second) {
+  auto facts = unreachable({listed.name});
+  peers.leave_out_gone(facts, std::span(&listed, 1), SteadyTime(seconds(second)));
+  return !facts.unanswered.empty();
+}
+
+TEST(DepartedPeers, WaitsForTheNextPollOfTheEndpointSlices) {
+  DepartedPeers peers;
+  auto pod = peer("node-1", true);
+  pod.node = "node-1";
+  EXPECT_FALSE(is_reported(peers, pod, 1000));
+  EXPECT_FALSE(is_reported(peers, pod, 1050));
+  EXPECT_TRUE(is_reported(peers, pod, 1055));
+}
+
+TEST(DepartedPeers, AServiceThatHadPodsMayBeEmptyForFiveMinutes) {
+  DepartedPeers peers;
+  auto service = peer("_stamp._udp.nodes.example", false);
+  service.error = Error(ErrorKind::unreachable, "no such service");
+  EXPECT_TRUE(is_reported(peers, service, 995)) << "the name may be wrong";
+  EXPECT_FALSE(is_reported(peers, peer("a", true), 1000));
+  EXPECT_FALSE(is_reported(peers, service, 1295));
+  EXPECT_TRUE(is_reported(peers, service, 1300));
+}
+
 }  // namespace
 }  // namespace qw::probes
