@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
+#include <map>
 #include <optional>
 #include <utility>
 
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 
 namespace qw::exporting {
@@ -74,6 +76,13 @@ rules::Millis hold_of(const JsonValue& rule) {
   return std::clamp<std::int64_t>(seconds->get_int64(), 0, kLongestHoldSeconds) * 1000;
 }
 
+/// A saved problem has its code in place of the name of its alert, and no severity.
+Labels as_problem(Labels labels) {
+  if (const auto* code = health::find_code(labels.get("alertname"))) labels.set("alertname", code->alert);
+  labels.set("severity", "");
+  return labels;
+}
+
 }  // namespace
 
 Result<rules::SavedState> read_alerts_of_rules(std::string_view body, WallTime now) {
@@ -100,6 +109,24 @@ Result<rules::SavedState> read_alerts_of_rules(std::string_view body, WallTime n
     }
   }
   return out;
+}
+
+rules::SavedState only_older_than(const rules::SavedState& own, rules::SavedState others) {
+  std::map<Labels, rules::Millis> active_at;
+  for (const auto& rule : own.rules) {
+    for (const auto& alert : rule.alerts) {
+      if (alert.state == rules::AlertState::inactive) continue;
+      active_at.emplace(rule.group.empty() ? as_problem(alert.labels) : alert.labels, alert.active_at);
+    }
+  }
+  for (auto& rule : others.rules) {
+    std::erase_if(rule.alerts, [&active_at](const auto& alert) {
+      auto found = active_at.find(alert.labels);
+      if (found == active_at.end()) found = active_at.find(as_problem(alert.labels));
+      return found == active_at.end() || found->second <= alert.active_at;
+    });
+  }
+  return others;
 }
 
 }  // namespace qw::exporting

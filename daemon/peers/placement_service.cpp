@@ -25,6 +25,8 @@ constexpr std::size_t kMostAlerts = 4U << 20U;
 constexpr Nanoseconds kStaysOurs = std::chrono::minutes(1);
 /// A copy that is older says too little about now.
 constexpr Nanoseconds kCopyKeeps = std::chrono::minutes(15);
+/// Longer than a page or a warning usually waits.
+constexpr Nanoseconds kLongestCatchUp = std::chrono::minutes(6);
 
 std::string alerts_path(const TargetId& target) {
   return fmt::format("{}?system={}&target={}", placement::kAlertsPath, target.system, target.name);
@@ -228,16 +230,23 @@ Task<void> PlacementService::carry_out(placement::Move move) {
 void PlacementService::on_round(const Round& round) {
   const auto found = rounds_.find(round.target);
   if (found == rounds_.end()) return;
-  ++found->second.count;
-  found->second.last = parts_.clock.steady();
+  auto& rounds = found->second;
+  ++rounds.count;
+  const auto now = parts_.clock.steady();
+  const auto elapsed = now - std::exchange(rounds.last, now);
 
   std::set<std::string_view> responding, failing;
   for (const auto& fact : round.facts->responded) responding.insert(fact.member);
   for (const auto& fact : round.facts->unanswered) {
     if (fact.error.kind() != ErrorKind::refused) failing.insert(fact.member);
   }
-  found->second.is_blind = failing.size() >= responding.size();
-  placement_.set_impaired(round.target, found->second.is_blind || is_delivery_failing_);
+  rounds.is_blind = failing.size() >= responding.size();
+
+  // The other daemon's alerts end when it leaves, so it stays until this one has had time to raise them.
+  rounds.behind += is_relieved(round.target) ? elapsed : -elapsed;
+  rounds.behind = std::clamp(rounds.behind, Nanoseconds{}, kLongestCatchUp);
+  placement_.set_impaired(round.target,
+                          rounds.is_blind || rounds.behind > Nanoseconds{} || is_delivery_failing_);
 }
 
 bool PlacementService::is_relieved(const TargetId& target) const {

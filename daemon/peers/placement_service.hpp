@@ -66,6 +66,7 @@ class PlacementService {
     SteadyTime taken;
     SteadyTime last;
     bool is_blind = false;  ///< the last round failed, or missed half of the members that may be running
+    Nanoseconds behind{};   ///< how much longer the daemon that joined this one has seen the target
   };
   struct Copy {
     std::string asker;

@@ -47,23 +47,6 @@ bool is_same_on_all_daemons(const rules::ActiveAlert& alert) {
   return alert.system != "host" && alert.system != "nodes";
 }
 
-/// Keeps the alerts that this daemon raises too, but for a shorter time. It would at once resolve any other.
-rules::SavedState only_older_than(const rules::SavedState& own, rules::SavedState others) {
-  std::map<Labels, rules::Millis> active_at;
-  for (const auto& rule : own.rules) {
-    for (const auto& alert : rule.alerts) {
-      if (alert.state != rules::AlertState::inactive) active_at.emplace(alert.labels, alert.active_at);
-    }
-  }
-  for (auto& rule : others.rules) {
-    std::erase_if(rule.alerts, [&active_at](const auto& alert) {
-      const auto found = active_at.find(alert.labels);
-      return found == active_at.end() || found->second <= alert.active_at;
-    });
-  }
-  return others;
-}
-
 }  // namespace
 
 Task<void> StateCopies::run() {
@@ -156,7 +139,7 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_
   const auto& runner = parts_.rules->runner();
   auto filtering =
       async::run(parts_.pool, [all = std::move(*alerts), view = runner.engine().view(), at = runner.now()] {
-        return only_older_than(view.save(at), all);
+        return exporting::only_older_than(view.save(at), all);
       });
   auto common = co_await std::move(filtering);
   if (!common) co_return std::nullopt;

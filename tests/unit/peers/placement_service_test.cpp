@@ -6,6 +6,9 @@
 #include <boost/asio/io_context.hpp>
 
 #include "daemon/alerting/evaluation/state_store.hpp"
+#include "daemon/peers/api_rules_reader.hpp"
+#include "tests/unit/ahead_clock.hpp"
+#include "tests/unit/alerting/health/simulated_cluster.hpp"
 
 namespace qw {
 namespace {
@@ -99,7 +102,7 @@ class PlacementServiceTest : public testing::Test {
   }
 
   asio::io_context io{1};
-  SystemClock clock;
+  test::AheadClock clock;
   net::Resolver resolver{io.get_executor(), {}};
   net::Net net{io.get_executor(), resolver};
   OtherDaemon other{io};
@@ -219,6 +222,45 @@ TEST_F(PlacementServiceTest, ItsOwnPagesTellWhatItAsks) {
   EXPECT_TRUE(claims->claims.at(kShop).is_impaired);
   EXPECT_EQ(service.alerts_of(kShop), alerts());
   EXPECT_FALSE(service.alerts_of({.system = "redis", .name = "another"}));
+}
+
+TEST_F(PlacementServiceTest, AnOwnerThatWasBlindKeepsItsReliefUntilItHasCaughtUp) {
+  for (int own = 1; placement::weight(kShop, self) < placement::weight(kShop, other.name()); ++own)
+    self = fmt::format("127.0.0.{}:{}", 9 + (own / 60'000), 1 + (own % 60'000));
+  other.asks(5);
+  start();
+  ASSERT_TRUE(turn([&] { return !moves.empty(); }));
+  Round round;
+  round.target = kShop;
+  const auto is_impaired_after = [&](Nanoseconds time) {
+    clock.ahead += time;
+    service.on_round(round);
+    return service.placement().standings().at(kShop).is_impaired;
+  };
+  EXPECT_TRUE(is_impaired_after(0s));
+  ASSERT_TRUE(turn([&] { return service.is_relieved(kShop); }));
+  EXPECT_TRUE(is_impaired_after(1h));
+
+  round.facts->responded.emplace_back().member = "a";
+  EXPECT_TRUE(is_impaired_after(5min));
+  EXPECT_FALSE(service.is_relieved(kShop)) << "it judges the cluster again";
+  EXPECT_FALSE(is_impaired_after(1min));
+}
+
+TEST(AlertsOfAPeer, AreKeptForAProblemThatStillWaits) {
+  health::SimulatedCluster cluster;
+  ASSERT_EQ(cluster.run(10, {health::Symptom::down}), health::Alerts());
+  rules::SavedState peer;
+  peer.rules.emplace_back();
+  for (const auto* target : {"control", "other"}) {
+    peer.rules[0].alerts.emplace_back().labels = {{"alertname", "QuorumwatchTargetDown"},
+                                                  {"severity", "critical"},
+                                                  {"system", "etcd"},
+                                                  {"target", target}};
+  }
+  const auto kept = exporting::only_older_than(cluster.engine().save(60'000), peer).rules.at(0).alerts;
+  ASSERT_EQ(kept.size(), 1U);
+  EXPECT_EQ(kept[0].labels.get("target"), "control");
 }
 
 }  // namespace
