@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/core/model/tuning.hpp"
+#include "probes/common/members/own_clock.hpp"
 
 namespace qw::probes {
 namespace {
@@ -31,6 +32,22 @@ TEST(OwnHost, IsAPodOnTheDaemonsNode) {
   facts.traits.pods = {{.member = "db-0:1", .node = ""}, {.member = "db-1:1", .node = "node2"}};
   EXPECT_EQ(find_own_host(facts, {.addresses = {}, .host_name = "pod", .node = "node2"}, nullptr), "db-1");
   EXPECT_EQ(find_own_host(facts, {.addresses = {}, .host_name = "pod"}, nullptr), "");
+}
+
+/// The thread loses 50 ms before each reading.
+class PreemptedClock final : public Clock {
+ public:
+  SteadyTime steady() const override { return SteadyTime(now_ += std::chrono::milliseconds(50)); }
+  WallTime wall() const override { return WallTime(steady().time_since_epoch()); }
+
+ private:
+  mutable Nanoseconds now_{};
+};
+
+TEST(OwnHost, ItsClockReadingIncludesAPreemption) {
+  const auto reading = read_own_clock("db-2", PreemptedClock());
+  EXPECT_LT(reading.asked.sent.time_since_epoch(), reading.remote.time_since_epoch());
+  EXPECT_GT(reading.asked.received.time_since_epoch(), reading.remote.time_since_epoch());
 }
 
 }  // namespace

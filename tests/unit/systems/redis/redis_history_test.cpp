@@ -110,5 +110,14 @@ TEST(RedisHistory, KeepsTheTenureWhenOnlyTheBacklogWasGivenUp) {
   EXPECT_EQ(amended(history, {leader("m", "e", 0, 0, "again")}).tenure, "e");
 }
 
+TEST(RedisHistory, ForgetsOnlyDepartedMembersWhenItIsFull) {
+  RedisHistory history;
+  amended(history, {leader("stays", "a", 100, 7), leader("departs", "b", 100, 7)});
+  for (int member = 0; member < 3000; ++member)
+    amended(history, {leader("stays", "c", 100, 7), leader(std::to_string(member), "d", 100, 7)});
+  EXPECT_EQ(amended(history, {leader("stays", "c", 100, 7)}).tenure, "a");
+  EXPECT_EQ(amended(history, {leader("departs", "e", 100, 7)}).tenure, "e");
+}
+
 }  // namespace
 }  // namespace qw::probes
