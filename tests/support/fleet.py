@@ -21,6 +21,13 @@ GATEWAY = "10.244.0.1"
 ZONE = "watch.svc.cluster.local"
 MESH = {"system": "nodes", "name": "mesh", "members": [f"_stamp._udp.nodes.{ZONE}"]}
 COMMON = {"causes": {"explain": True}, "rules": {"builtin": True}, "alertmanagers": [f"http://{GATEWAY}:9093"]}
+# All daemons share the alert of a dead host, so that one which finds the host late does not repeat the ticket.
+SHARED = {
+    "source_labels": ["alertname", "severity"],
+    "regex": "QuorumwatchHostUnreachable;warning",
+    "target_label": "daemon",
+    "replacement": "",
+}
 NSD = """\
 server:
   ip-address: {address}
@@ -158,7 +165,9 @@ class Fleet(contextlib.ExitStack):
         ip(f"link set {pod.name} down")
 
     def _start_daemon(self, pod: Pod, config: dict[str, Any]) -> None:
-        file = self._write(f"{pod.name}.yml", json.dumps(COMMON | config))
+        name = pod.name if pod in self.services["replicas"] else f"node-{pod.node}"
+        alerting = {"external_labels": {"daemon": name}, "relabel": [SHARED]}
+        file = self._write(f"{pod.name}.yml", json.dumps(COMMON | {"alerting": alerting} | config))
         storage = self.directory / pod.name
         storage.mkdir()
         # Probe rounds follow the monotonic clock, which differs between real nodes.
@@ -187,8 +196,7 @@ class Fleet(contextlib.ExitStack):
         self.publish()
         placement = {"peers": [f"_http._tcp.replicas.{ZONE}"], "node_daemons": [f"_http._tcp.nodes.{ZONE}"]}
         for pod in pods:
-            labels = {"external_labels": {"daemon": pod.name}}
-            self._start_daemon(pod, {"placement": placement, "alerting": labels, "targets": targets})
+            self._start_daemon(pod, {"placement": placement, "targets": targets})
         return wait_until_ready(pods)
 
     def start_redis(self, pods: list[Pod]) -> dict[str, Any]:
@@ -198,6 +206,10 @@ class Fleet(contextlib.ExitStack):
             role = [] if pod is pods[0] else ["--replicaof", pods[0].address, "6379"]
             self._run(f"redis-{pod.name}", pod.command("redis-server", *flags, *role))
         return {"system": "redis", "name": "cache", "members": [pod.address for pod in pods]}
+
+    def silence(self, host: str) -> None:
+        url = f"--alertmanager.url=http://{GATEWAY}:9093"
+        subprocess.run(["amtool", url, "silence", "add", "--comment=maintenance", f"host={host}"], check=True)
 
     def notifications(self) -> list[dict[str, Any]]:
         """The pages and tickets that have a firing alert which the previous one of their group did not have."""
