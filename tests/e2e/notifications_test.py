@@ -137,6 +137,13 @@ GROUPS = {
         [alert("QuorumLost control", team="payments"), alert("NoLeader control")],
         [("payments-pager", "QuorumLost control"), ("pager", "NoLeader control")],
     ),
+    "a lost rack beside a dead host": (
+        [
+            *alerts("HostUnreachable node-1", "HostUnreachable node-2", kind="lost_together"),
+            alert("HostUnreachable node-3"),
+        ],
+        [("tickets", "HostUnreachable node-1", "HostUnreachable node-2"), ("tickets", "HostUnreachable node-3")],
+    ),
     "a warning absorbs no page": (
         [
             *alerts("QuorumLost shop", "SplitBrain shop", severity="warning"),
@@ -225,6 +232,9 @@ TEXTS = {
     "confirmed": alerts("SplitBrain sessions@node-1", "IsolatedLeader sessions@node-3"),
     "long summary": [alert("NoLeader orders", {"summary": "replication " * 20})],
     "copies": [alert("NoLeader orders", {"description": f"Seen by {name}."}, daemon=name) for name in ("a", "b")],
+    "rack": [
+        alert(f"HostUnreachable node-{n}", kind="lost_together", daemon=name) for n in range(40) for name in ("a", "b")
+    ],
     "site": [alert("NoLeader orders", cluster="east")],
     "link": [alert("LinkFault node-1/node-2")],
     "foreign": [{"labels": {"alertname": "BackupMissing", "severity": "page"}, "annotations": {}}],
@@ -492,6 +502,12 @@ class Notifications(unittest.TestCase):
         text = self.message("copies").text
         self.assertEqual(text.count("Problem: "), 1, text)
         self.assertRegex(text, "Reported by: (a, b|b, a)")
+
+    def test_a_lost_rack_lists_each_host_once(self):
+        message = self.message("rack")
+        self.assertEqual(message.title, "Warning: several hosts: " + summary("HostUnreachable"))
+        hosts = re.search(r"(?m)^Hosts: (.*)", message.text)[1].split(", ")
+        self.assertCountEqual(hosts, [f"node-{n}" for n in range(40)])
 
     def test_text_from_servers_stays_text(self):
         self.assertEqual(

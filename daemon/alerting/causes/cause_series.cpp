@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -209,8 +210,11 @@ RoundPtr CauseSeries::update(const Input& input) {
   });
   std::erase_if(explained_, [&](const auto& entry) { return !input.explain || entry.second.until < now; });
   if (input.explain) add(kExplainFamily, {}, now);
+  const auto tuning_of = [&input](const TargetId& id) { return input.targets->at(id).tuning.get(); };
   for (const auto& cause : *input.causes) {
-    for (const auto& affected : cause.affected) add_cause(cause, affected, input);
+    for (const auto& part : split_by_host(cause, tuning_of)) {
+      for (const auto& affected : part.affected) add_cause(part, affected, input);
+    }
   }
   add_ended_causes(input);
   for (const auto& [target, scope, member, observer] : input.rivals) {

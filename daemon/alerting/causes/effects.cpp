@@ -48,8 +48,9 @@ class Reach {
         out.members.push_back(member.name);
       } else if (degraded_hosts_.contains(member.host)) {
         out.delayed.push_back(member.name);
-      } else if (cause_->kind == Kind::host_unreachable && member.down_hosts.size() == 1 &&
-                 member.down_hosts.contains(cause_->host)) {
+      } else if (cause_->kind == Kind::host_unreachable && !member.down_hosts.empty() &&
+                 std::ranges::all_of(member.down_hosts,
+                                     [this](const auto& host) { return includes(host); })) {
         out.dependents.push_back(member.name);
       }
     }
@@ -73,6 +74,10 @@ class Reach {
   }
 
  private:
+  bool includes(const std::string& host) const {
+    return !host.empty() && (host == cause_->host || std::ranges::binary_search(cause_->hosts, host));
+  }
+
   bool is_about_ports() const {
     return std::ranges::all_of(finding_->suspects,
                                [](const auto& resource) { return resource.type == Resource::Type::port; });
@@ -108,9 +113,7 @@ class Reach {
     if (cause_->kind == Kind::clock_skewed) return shows_same_skew(member);
     if (cause_->kind == Kind::monitor_isolated)
       return member.unreachable && (own_.empty() || member.host != own_);
-    const bool is_on_host =
-        member.host == cause_->host || std::ranges::binary_search(cause_->hosts, member.host);
-    if (member.host.empty() || !is_on_host) return false;
+    if (!includes(member.host)) return false;
     if (cause_->kind == Kind::host_unreachable) return static_cast<bool>(member.unreachable);
     // The other clusters on the host are hit too, although some take a minute to notice.
     return member.standing.clustered && !member.failure;

@@ -54,9 +54,9 @@ struct Survey {
 
   void note_reach() {
     for (const auto* target : targets) {
-      if (target->without_most_peers.rounds < 2) continue;
-      site.has_lost_most_peers = true;
-      site.mesh_size = target->mesh_peers + 1;
+      if (target->id.system != "nodes" || target->own_host.empty() || site.single_round) continue;
+      site.has_lost_most_peers = site.has_lost_most_peers || target->without_most_peers.rounds > 1;
+      site.mesh_size = std::max(site.mesh_size, target->mesh_peers + 1);
     }
     site.has_lost_target = std::ranges::any_of(targets, [this](const TargetState* target) {
       const auto size = std::ssize(target->members);

@@ -9,17 +9,19 @@
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::causes {
 namespace {
 
-/// Two hosts may fail together by chance, or be in maintenance with a silence each.
+/// Two hosts may fail together by chance.
 constexpr std::size_t kSmallestGroup = 3;
 /// The mesh reports a peer from DNS 40 s later than a cluster's probe does.
 constexpr Nanoseconds kLostTogether = std::chrono::seconds(60);
-constexpr Nanoseconds kRebootTakes = std::chrono::minutes(5);
 constexpr Nanoseconds kShowsLifeFor = std::chrono::seconds(15);
 constexpr std::size_t kHostsInSummary = 5;
+/// On the larger side of a partition, the average daemon has lost fewer than half of its ten peers.
+constexpr std::size_t kLostPerResponding = 5;
 
 using HostViews = std::set<std::string_view>;
 
@@ -33,8 +35,33 @@ HostViews responding_hosts(std::span<const Observation* const> observations, con
   return hosts;
 }
 
-/// A daemon's few peers may be in the lost part by chance, so this also takes a lost target or a count of
-/// the whole mesh.
+/// A daemon's few peers may be on either side by chance, so a count of the whole mesh overrules them.
+bool is_on_smaller_side(std::span<const Observation* const> failures,
+                        std::span<const Observation* const> observations, const Site& site) {
+  HostViews lost, recently_lost;
+  bool has_lost_peer = false;
+  for (const auto* failure : failures) {
+    if (failure->step != Step::echo) continue;
+    lost.insert(failure->host);
+    if (site.now - failure->at <= kShowsLifeFor) recently_lost.insert(failure->host);
+    has_lost_peer = has_lost_peer || failure->origin.empty();
+  }
+  std::vector<const Observation*> of_mesh;
+  std::ranges::copy_if(observations, std::back_inserter(of_mesh),
+                       [](const Observation* seen) { return seen->system == "nodes"; });
+  const auto responding = responding_hosts(of_mesh, site).size();
+
+  const bool is_large = site.mesh_size > kSmallMesh;
+  // A daemon may list only a part of a large mesh, and then learns of more hosts than it lists.
+  if (is_large && lost.size() + responding <= site.mesh_size) {
+    if (2 * responding > site.mesh_size) return false;
+    if (2 * lost.size() > site.mesh_size && has_lost_peer) return true;
+  }
+  // One rack of a large mesh probes too few hosts to count a majority.
+  const bool is_outnumbered = is_large && recently_lost.size() > kLostPerResponding * responding;
+  return site.has_lost_most_peers && (site.has_lost_target || is_outnumbered);
+}
+
 void blame_own_side(std::vector<Finding>& findings, std::span<const Observation* const> observations,
                     const Site& site) {
   const auto responding = responding_hosts(observations, site);
@@ -52,17 +79,10 @@ void blame_own_side(std::vector<Finding>& findings, std::span<const Observation*
                    .suspects = {{.type = Resource::Type::monitor}}};
   std::ranges::copy_if(observations, std::back_inserter(isolated.failures), is_beyond);
 
-  HostViews lost;
-  for (const auto* failure : isolated.failures) {
-    if (failure->step == Step::echo) lost.insert(failure->host);
-  }
-  // A daemon may list only a part of a large mesh, and then learns of more hosts than it lists.
-  const bool is_minority = site.mesh_size > kSmallMesh && 2 * lost.size() > site.mesh_size &&
-                           lost.size() + responding.size() <= site.mesh_size;
   // Failed lookups alone are a fault of the resolver.
   const bool only_lookups_fail = std::ranges::count(isolated.failures, Step::resolve, &Observation::step) ==
                                  std::ssize(isolated.failures);
-  if (only_lookups_fail || (!site.has_lost_target && !is_minority)) return;
+  if (only_lookups_fail || !is_on_smaller_side(isolated.failures, observations, site)) return;
 
   std::erase_if(findings,
                 [&](const Finding& finding) { return std::ranges::all_of(finding.failures, is_beyond); });
@@ -136,19 +156,14 @@ void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation
   const auto is_isolation = [](const Finding& finding) {
     return finding.cause.kind == Kind::monitor_isolated;
   };
-  if (site.has_lost_most_peers && std::ranges::none_of(findings, is_isolation))
+  if (site.mesh_size > 0 && std::ranges::none_of(findings, is_isolation))
     blame_own_side(findings, observations, site);
 
   auto group = find_lost_group(findings, before);
   if (group.size() < 2) return;
   add_unnamed_hosts(group, findings, observations, site);
-  Finding joined{.cause = {.kind = Kind::host_unreachable, .host = {}, .may_be_reboots = true},
-                 .failures = {},
-                 .suspects = {}};
-  for (const auto& [host, since] : group) {
-    joined.cause.hosts.push_back(host);
-    if (site.now - since >= kRebootTakes) joined.cause.may_be_reboots = false;
-  }
+  Finding joined{.cause = {.kind = Kind::host_unreachable, .host = {}}, .failures = {}, .suspects = {}};
+  for (const auto& [host, since] : group) joined.cause.hosts.push_back(host);
   auto names = joined.cause.hosts;
   std::ranges::sort(names, {}, [](std::string_view host) { return std::pair(host.size(), host); });
   joined.cause.summary = fmt::format("{} hosts became unreachable together: {}.", group.size(),
@@ -162,6 +177,36 @@ void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation
   }
   std::erase_if(findings, is_part);
   findings.push_back(std::move(joined));
+}
+
+Causes split_by_host(const Cause& cause, const std::function<const Tuning*(const TargetId&)>& tuning_of) {
+  if (cause.hosts.empty()) return {cause};
+  std::map<std::string, std::vector<Affected>> by_host;
+  for (const auto& all : cause.affected) {
+    const auto* const tuning = tuning_of(all.target);
+    const auto part_on = [&](std::string_view host) -> Affected& {
+      auto& parts = by_host[std::string(host)];
+      if (parts.empty() || parts.back().target != all.target)
+        parts.push_back(
+            {.target = all.target, .members = {}, .whole = all.whole, .can_damage = all.can_damage});
+      return parts.back();
+    };
+    for (const auto& member : all.members) part_on(machine_of(tuning, member)).members.push_back(member);
+    for (const auto& member : all.obstructed)
+      part_on(machine_of(tuning, member)).obstructed.push_back(member);
+    // The alert of any one host folds the symptoms of the dependents.
+    part_on(all.members.empty() ? cause.hosts.front() : machine_of(tuning, all.members.front())).dependents =
+        all.dependents;
+  }
+
+  Causes out;
+  for (auto& [host, affected] : by_host)
+    out.push_back({.kind = cause.kind,
+                   .host = host,
+                   .summary = cause.summary,
+                   .affected = std::move(affected),
+                   .hosts = {host}});
+  return out;
 }
 
 }  // namespace qw::causes

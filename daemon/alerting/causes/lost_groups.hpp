@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -19,5 +20,9 @@ bool has_lost_most_peers(const Round& round);
 /// is the daemon's own isolation.
 void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation* const> observations,
                      const Site& site, const Causes& before);
+
+/// A lost group alerts once for each of its hosts that this daemon probes, so that silences for those hosts
+/// apply. Each part has its host in both `host` and `hosts`. Any other cause is its own only part.
+Causes split_by_host(const Cause& cause, const std::function<const Tuning*(const TargetId&)>& tuning_of);
 
 }  // namespace qw::causes

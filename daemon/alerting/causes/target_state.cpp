@@ -164,7 +164,7 @@ void read_backends(TargetState& target, const Round& round) {
         backend.expect == BackendExpectation::one_up || backend.expect == BackendExpectation::ignore;
     if (member == nullptr || may_be_down) continue;
     for (const auto& server : backend.servers) {
-      if (server.health == ServerHealth::down && member->down_hosts.size() < 2)
+      if (server.health == ServerHealth::down)
         member->down_hosts.emplace(machine_of(round.tuning.get(), server.address));
     }
   }

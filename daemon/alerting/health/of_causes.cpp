@@ -41,7 +41,7 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical) {
                           ? "password or certificate that quorumwatch uses, update it and reload the daemon"
                           : "DNS servers that the quorumwatch host uses")};
     case host_unreachable:
-      if (host.empty())
+      if (!cause.hosts.empty())
         return {"host_unreachable", "",
                 "Check what these hosts share, such as a switch, a power supply or a zone. The status page "
                 "lists them all."};
@@ -91,6 +91,7 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
                      name(cause.kind == causes::Kind::bad_path ? causes::Kind::link_fault : cause.kind));
   if (!host.empty()) problem.labels.set("host", host);
   if (!peer.empty()) problem.labels.set("peer", peer);
+  if (!cause.hosts.empty()) problem.labels.set("kind", "lost_together");
 
   std::vector<std::string> targets;
   for (const auto& affected : cause.affected) {
@@ -104,8 +105,6 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   // If the other hosts are really down, the members on this one have an outage.
   if (cause.kind == causes::Kind::monitor_isolated && !host.empty())
     problem.wait = find_code("quorum_lost")->wait;
-  // A rolling reboot of a large fleet always has several hosts down, but none for long.
-  if (cause.may_be_reboots) problem.wait = seconds(std::chrono::days(1));
   problem.impact = problem.code->impact;
   return problem;
 }

@@ -93,6 +93,7 @@ bool reports_cause(const Event& alert, const Event& cause) {
   const auto host = label_of_alert(alert, "host");
   if (kind.empty()) return false;
   if (host.empty()) return kind == cause.what;
+  if (label_of_alert(alert, "kind") == "lost_together") return kind == cause.what && cause.subject.empty();
   const auto is_end = [&cause](std::string_view end) {
     return end == evidence_named(cause, "host") || end == evidence_named(cause, "peer");
   };

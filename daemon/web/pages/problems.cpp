@@ -31,7 +31,8 @@ const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertVie
     // Two causes share QuorumwatchProbingBlocked.
     const bool is_same_kind = !cause.host.empty() || cause.kind == causes::Kind::bad_path ||
                               causes::name(cause.kind) == alert.labels.get("cause");
-    if (causes::alert_of(cause.kind) == alert.name && cause.ends() == ends && is_same_kind) return &cause;
+    const bool is_same_place = cause.ends() == ends || std::ranges::count(cause.hosts, ends.first) > 0;
+    if (causes::alert_of(cause.kind) == alert.name && is_same_place && is_same_kind) return &cause;
   }
   return nullptr;
 }

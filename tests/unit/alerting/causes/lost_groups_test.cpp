@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "daemon/alerting/causes/incidents.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -40,6 +41,7 @@ class LostGroups : public testing::Test {
     for (const auto& finding : diagnose(all, site_, before)) out.push_back(finding.cause);
     return out;
   }
+  static auto only(Kind kind) { return testing::ElementsAre(testing::Field(&Cause::kind, kind)); }
 
   Site site_{.own = "h0", .cluster_hosts = {}, .now = SteadyTime(24h)};
   Observations seen_;
@@ -52,7 +54,6 @@ TEST_F(LostGroups, ARackIsOneCauseBesideAHostThatDiedEarlier) {
   ASSERT_EQ(all.size(), 2U);
   EXPECT_EQ(all[0].host, "");
   EXPECT_EQ(all[0].hosts.size(), 200U);
-  EXPECT_FALSE(all[0].may_be_reboots);
   EXPECT_EQ(all[1].host, "h2");
 }
 
@@ -71,7 +72,6 @@ TEST_F(LostGroups, TwoHostsAreAGroupOnlyAsTheRestOfOne) {
   const auto three = found();
   ASSERT_EQ(three.size(), 1U);
   EXPECT_EQ(three[0].summary, "3 hosts became unreachable together: h2, h3, h4.");
-  EXPECT_TRUE(three[0].may_be_reboots);
   seen_.resize(seen_.size() - 2);
   EXPECT_EQ(found(three).size(), 1U);
   EXPECT_EQ(found().size(), 2U);
@@ -80,7 +80,6 @@ TEST_F(LostGroups, TwoHostsAreAGroupOnlyAsTheRestOfOne) {
 TEST_F(LostGroups, IsolationTakesMostOfTheMeshOrALostTarget) {
   lose(2, 7, 1min);
   site_.has_lost_most_peers = true;
-  const auto only = [](Kind kind) { return testing::ElementsAre(testing::Field(&Cause::kind, kind)); };
   site_.mesh_size = 8;
   EXPECT_THAT(found(), only(Kind::monitor_isolated));
   site_.mesh_size = 100;
@@ -105,6 +104,63 @@ TEST_F(LostGroups, AMinorityIsSmallerThanTheRestAndHasLostThreePeers) {
   EXPECT_TRUE(is_minority(4, 10));
   EXPECT_FALSE(is_minority(0, 2));
   EXPECT_FALSE(is_minority(4, 9));
+}
+
+TEST_F(LostGroups, ACountOfTheMeshOverrulesTheDaemonsOwnPeers) {
+  site_.mesh_size = 100;
+  lose(2, 60, 1min);
+  EXPECT_THAT(found(), only(Kind::monitor_isolated));
+
+  seen_.resize(1);
+  lose(2, 34, 1min);
+  for (int host = 35; host < 90; ++host) add("h1", fmt::format("h{}", host), Outcome::succeeded, 1h);
+  site_.has_lost_most_peers = site_.has_lost_target = true;
+  EXPECT_THAT(found(), only(Kind::host_unreachable));
+}
+
+TEST_F(LostGroups, ASmallRackOfALargeMeshIsIsolated) {
+  site_.mesh_size = 5000;
+  site_.has_lost_most_peers = true;
+  lose(2, 19, 1min);
+  EXPECT_THAT(found(), only(Kind::monitor_isolated));
+}
+
+TEST_F(LostGroups, AGroupHasOnePartForEachProbedHost) {
+  const TargetId cache{.system = "redis", .name = "cache"}, mesh{.system = "nodes", .name = "mesh"};
+  const Cause group{.host = {},
+                    .affected = {{.target = mesh, .members = {"h3"}},
+                                 {.target = cache,
+                                  .members = {"h2:1", "h3:1"},
+                                  .dependents = {"h1:1"},
+                                  .whole = true,
+                                  .obstructed = {"h3:1"}}},
+                    .hosts = {"h2", "h3", "h4"}};
+  const auto parts = split_by_host(group, [](const TargetId&) { return nullptr; });
+  ASSERT_EQ(parts.size(), 2U);
+  EXPECT_EQ(parts[0].host, "h2");
+  EXPECT_EQ(
+      parts[0].affected,
+      (std::vector<Affected>{{.target = cache, .members = {"h2:1"}, .dependents = {"h1:1"}, .whole = true}}));
+  EXPECT_EQ(parts[1].host, "h3");
+  EXPECT_EQ(
+      parts[1].affected,
+      (std::vector<Affected>{{.target = mesh, .members = {"h3"}},
+                             {.target = cache, .members = {"h3:1"}, .whole = true, .obstructed = {"h3:1"}}}));
+}
+
+TEST_F(LostGroups, ADeadHostIsNotIntermittentBecauseALargerFaultHidIt) {
+  const auto is_intermittent_after = [this](const Causes& between) {
+    Incidents incidents;
+    Causes current;
+    for (auto time = 0s; time < 25min; time += 5s) {
+      current = time % 10min < 5min ? Causes{{.host = "h2"}} : between;
+      incidents.update(current, site_.now + time, WallTime(time));
+    }
+    return std::ranges::any_of(current, &Cause::intermittent);
+  };
+  EXPECT_FALSE(is_intermittent_after({{.kind = Kind::monitor_isolated, .host = {}}}));
+  EXPECT_FALSE(is_intermittent_after({{.host = {}, .hosts = {"h2", "h3", "h4"}}}));
+  EXPECT_TRUE(is_intermittent_after({{.host = {}, .hosts = {"h3", "h4", "h5"}}}));
 }
 
 }  // namespace

@@ -276,5 +276,14 @@ TEST_F(IncidentsInJournal, TheLinkOfAnAlertFromAnEarlierPodLeadsToItsContinuatio
   EXPECT_EQ(details(earlier("other")).record.id, "") << "this alert fired anew";
 }
 
+TEST_F(IncidentsInJournal, TheAlertsOfALostGroupLeadToItsCause) {
+  diagnose(10, 5, "");
+  for (const std::string host : {"a", "b"}) {
+    const auto link = fire(310, "HostUnreachable", "", host);
+    events.back().subject += " kind=lost_together";
+    EXPECT_EQ(latest().size(), 1U) << link;
+  }
+}
+
 }  // namespace
 }  // namespace qw::journal
