@@ -40,8 +40,8 @@ struct State {
 Result<State> parse_state(std::string_view body);
 
 inline constexpr std::string_view kNodePath =
-    "/_nodes/_local/stats/jvm,thread_pool,fs?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp,"
-    "nodes.*.jvm.uptime_in_millis,nodes.*.thread_pool.write,nodes.*.thread_pool.search,nodes.*.fs.total";
+    "/_nodes/_local/stats/jvm,thread_pool?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp,"
+    "nodes.*.jvm.uptime_in_millis,nodes.*.thread_pool.write,nodes.*.thread_pool.search";
 
 struct ThreadPool {
   std::uint64_t queued = 0;
