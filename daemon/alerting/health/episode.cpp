@@ -61,6 +61,7 @@ void continue_problem(Problem& known, Problem found) {
   if (found.lasted == 0) found.lasted = is_unbroken ? known.lasted : kJitter;
   // Losing sight of a confirmed outage does not make it doubtful.
   if (is_reported(known)) found.impact = std::max(found.impact, known.impact);
+  if (is_reported(known) && known.target.name.empty()) found.labels = known.labels;
   found.since = known.since;
   found.stage = known.stage;
   found.is_headline = known.is_headline;
@@ -194,8 +195,13 @@ bool can_be_part_of_outage(const Problem& problem) {
 }  // namespace
 
 Labels identity_of(const Problem& problem) {
-  if (problem.target.name.empty()) return problem.labels;
   Labels out;
+  if (problem.target.name.empty()) {
+    // A host keeps its clock when it joins or leaves a lost group.
+    out = problem.labels;
+    out.set("kind", "");
+    return out;
+  }
   for (const auto* name : {"alarm", "backend", "consumer_group", "map", "member", "name", "part", "reason",
                            "scope", "slot", "topic"}) {
     if (const auto value = problem.labels.get(name); !value.empty()) out.set(name, value);
@@ -205,7 +211,7 @@ Labels identity_of(const Problem& problem) {
 
 Episodes::key_type episode_key(const Problem& problem) {
   const auto group = problem.code->group;
-  if (group == Group::cause) return {group, problem.labels};
+  if (group == Group::cause) return {group, identity_of(problem)};
   if (group != Group::none) return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
   auto labels = identity_of(problem);
   labels.set("code", problem.code->name);

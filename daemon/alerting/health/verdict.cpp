@@ -28,6 +28,7 @@ constexpr Nanoseconds kCauseInterval = 1s;
 /// Only needed while there are causes.
 struct Members {
   std::map<std::string, bool> responds;
+  std::set<std::string> lost;                ///< their probes time out or have no route
   std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
 };
 
@@ -41,6 +42,7 @@ struct Reach {
 struct Subject {
   std::shared_ptr<const Episodes> episodes = std::make_shared<const Episodes>();
   std::optional<Labels> labels;  ///< configured for the target; nothing before its first round
+  TuningPtr tuning;
   std::optional<SteadyTime> updated;
   SteadyTime watched_since, published;
   SteadyTime blind_until = SteadyTime::min();
@@ -77,8 +79,15 @@ std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes
   return out;
 }
 
+bool has_no_reply(const Unanswered& failure) {
+  return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
+}
+
 Members members_in(Survey& survey) {
   Members out;
+  for (const auto& failure : survey.round().facts->unanswered) {
+    if (has_no_reply(failure)) out.lost.insert(failure.member);
+  }
   for (const auto* sample : survey.select(metric::kMemberUp))
     out.responds.emplace(label(sample, "member"), sample->value > 0);
   if (survey.has_completed("write")) return out;
@@ -96,10 +105,8 @@ Reach reach_in(const Survey& survey, std::string_view own_host) {
   }
   for (const auto& failure : survey.round().facts->unanswered) {
     const auto host = machine_of(survey.round().tuning.get(), failure.member);
-    const auto kind = failure.error.kind();
     if (!is_other(host)) continue;
-    if (kind != ErrorKind::timeout && kind != ErrorKind::unreachable)
-      return {.reaches_other_host = true, .lost_hosts = {}};
+    if (!has_no_reply(failure)) return {.reaches_other_host = true, .lost_hosts = {}};
     if (out.lost_hosts.size() < 2) out.lost_hosts.emplace(host);
   }
   return out;
@@ -206,10 +213,7 @@ bool Verdict::Impl::seems_isolated() const {
 
 /// The same for a daemon on the smaller side of a partition.
 bool Verdict::Impl::seems_in_minority(const Round& round) const {
-  const auto is_lost = [](const Unanswered& failure) {
-    return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
-  };
-  return std::ranges::any_of(round.facts->unanswered, is_lost) &&
+  return std::ranges::any_of(round.facts->unanswered, has_no_reply) &&
          std::ranges::any_of(subjects, [&round](const auto& entry) {
            return entry.second.lost_mesh_size > (round.success ? causes::kSmallMesh : 0);
          });
@@ -266,17 +270,24 @@ bool Verdict::Impl::needs_disk_page(const causes::Cause& cause) const {
 
 bool Verdict::Impl::has_cause_ended(const Problem& problem) const {
   std::set<std::string_view> responding;
+  std::size_t probed = 0, lost = 0;
   for (const auto& [id, target] : subjects) {
     if (target.blinded_by == problem.labels && now < target.blind_until &&
         find_problem(*target.episodes, is_doubted) != nullptr)
       return false;
     for (const auto& [member, responds] : target.members.responds) {
       if (!problem.witnesses.contains(member)) continue;
+      ++probed;
+      lost += target.members.lost.count(member);
       if (responds) responding.insert(member);
       // Servers exit when their disk is full, and then no longer report it.
       if (!responds && problem.impact == Impact::outage) return false;
     }
   }
+  // A daemon that loses its peers can no longer name a dead host, which is no recovery.
+  if (problem.code->name == "host_unreachable" && problem.is_headline && probed > 0 && lost == probed &&
+      std::ranges::count(causes, problem.labels.get("host"), &causes::Cause::host) == 0)
+    return false;
   if (!problem.is_restored || now - subjects.at(TargetId()).watched_since >= kCausesWarmUp) return true;
   return problem.code->proof == Proof::any_response && !responding.empty() &&
          responding.size() == problem.witnesses.size();
@@ -287,8 +298,15 @@ bool Verdict::Impl::update_causes() {
   if (!updated) of_causes().watched_since = now;
   if (!std::exchange(causes_changed, false) && updated && now - *updated < kCauseInterval) return false;
 
+  const auto tuning_of = [this](const TargetId& id) {
+    return subjects.contains(id) ? subjects.at(id).tuning.get() : nullptr;
+  };
+  causes::Causes parts;
+  for (const auto& cause : causes)
+    std::ranges::move(split_by_host(cause, tuning_of), std::back_inserter(parts));
+
   Step step;
-  for (const auto& cause : causes) {
+  for (const auto& cause : parts) {
     const bool is_covered =
         policy.explain && cause.kind == causes::Kind::disk_fault && !needs_disk_page(cause);
     const auto problem = problem_of(cause, cause.critical && !is_covered);
@@ -324,6 +342,7 @@ bool Verdict::on_round(const Round& round) {
   self.wall = round.at + (round.finished - round.started);
   auto& target = self.subjects[round.target];
   if (!target.updated || round.number == 1) Impl::begin_watching(target, round.finished);
+  target.tuning = round.tuning;
   const auto labels = round.tuning ? round.tuning->labels : Labels();
   if (std::exchange(target.labels, labels) != labels || self.now - target.published >= kRenewGauges)
     self.unpublished.insert(round.target);

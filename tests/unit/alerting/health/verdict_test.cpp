@@ -154,5 +154,28 @@ TEST(Verdict, ADiskIsOnlyAWarningIfItsClusterPages) {
   EXPECT_EQ(cluster.verdict().problems_of({}).at(0).severity, Severity::warning);
 }
 
+TEST(Verdict, EachHostOfALostGroupHasItsOwnAlertUntilItResponds) {
+  SimulatedCluster cluster;
+  const auto reported_after = [&cluster](int seconds, Symptom symptom) {
+    cluster.run(seconds, {symptom});
+    std::vector<std::string> hosts;
+    for (const auto& problem : cluster.verdict().problems_of({})) {
+      if (problem.stage == Stage::reported) hosts.emplace_back(problem.labels.get("host"));
+    }
+    return hosts;
+  };
+  cluster.verdict().on_causes(
+      {{.host = {},
+        .affected = {{.target = SimulatedCluster::id(), .members = {"10.0.0.1:1", "10.0.0.2:1"}}},
+        .hosts = {"10.0.0.1", "10.0.0.2", "10.0.0.3"}}});
+  EXPECT_THAT(reported_after(280, Symptom::down), testing::IsEmpty());
+  EXPECT_THAT(reported_after(30, Symptom::down), testing::ElementsAre("10.0.0.1", "10.0.0.2"));
+  cluster.diagnose(causes::Kind::host_unreachable);
+  EXPECT_THAT(reported_after(30, Symptom::leader_unseen), testing::ElementsAre("10.0.0.1"));
+  EXPECT_EQ(cluster.verdict().problems_of({}).at(0).labels.get("kind"), "lost_together");
+  cluster.verdict().on_causes({});
+  EXPECT_THAT(reported_after(600, Symptom::leader_unseen), testing::ElementsAre("10.0.0.1"));
+}
+
 }  // namespace
 }  // namespace qw::health
