@@ -60,8 +60,8 @@ class Layout(unittest.TestCase):
     def test_the_nodes_cannot_feed_the_replicas_dead_mans_switch(self):
         self.assertEqual([False, None], [config["alerting"].get("watchdog") for config in configs(render())])
         nodes, replicas = configs(render("config.alerting.watchdog=true"))
-        self.assertNotIn("relabel", replicas["alerting"])
-        (mark,) = nodes["alerting"]["relabel"]
+        mark, host_warning = nodes["alerting"]["relabel"]
+        self.assertEqual([host_warning], replicas["alerting"]["relabel"])
         route = [
             "amtool",
             "config",

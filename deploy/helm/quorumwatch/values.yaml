@@ -90,7 +90,8 @@ mesh:
 # Loads the shipped rules in every daemon. Put other `rules` keys in `config`. With podMonitor and prometheusRule, Prometheus
 # evaluates the rules too. The chart then sets rules.scrape_labels to the PodMonitor's labels (job, namespace, pod, container,
 # endpoint, instance, node), so that Alertmanager deduplicates the alerts. Also add the external labels of Prometheus, for example
-# config.alerting.external_labels: {prometheus: NAMESPACE/NAME}.
+# config.alerting.external_labels: {prometheus: NAMESPACE/NAME}. With `clusters`, copy alerting.relabel from the replicas' ConfigMap
+# to Prometheus's additionalAlertRelabelConfigs.
 rules:
   # If false, the daemons evaluate neither the shipped files nor their built-in copy.
   enabled: true

@@ -70,6 +70,12 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 {{- end -}}
 
+{{/* All daemons share one warning about a dead host, because each late copy would repeat its notification. Call with `alerting`. */}}
+{{- define "quorumwatch.shareHostWarning" -}}
+{{- $rule := dict "source_labels" (list "alertname" "severity") "regex" "QuorumwatchHostUnreachable;warning" "target_label" "daemon" "replacement" "" -}}
+{{- $_ := set . "relabel" (prepend (.relabel | default list) $rule) -}}
+{{- end -}}
+
 {{- define "quorumwatch.fillNodesContext" -}}
 {{- include "quorumwatch.fillContext" . -}}
 {{- range .Values.config.targets -}}
@@ -81,6 +87,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- /* The DaemonSet must not feed the replicas' dead man's switch. If its watchdog is enabled, a label tells the two apart. */ -}}
 {{- $alerting := dict "watchdog" false "external_labels" (dict "daemon" "env:QUORUMWATCH_NODE") -}}
 {{- $config := mustMergeOverwrite (dict "metrics" "essential" "alerting" $alerting) .Values.config -}}
+{{- include "quorumwatch.shareHostWarning" $config.alerting -}}
 {{- if $config.alerting.watchdog -}}
 {{- $mark := dict "source_labels" (list "alertname") "regex" "QuorumwatchWatchdog" "target_label" "workload" "replacement" "nodes" -}}
 {{- $_ := set $config.alerting "relabel" (prepend ($config.alerting.relabel | default list) $mark) -}}
@@ -124,4 +131,5 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $_ := set $placement "node_daemons" (list $nodes) -}}
 {{- $label := dict "alerting" (dict "external_labels" (dict "daemon" "env:QUORUMWATCH_POD")) -}}
 {{- $_ := set $values "config" (mustMergeOverwrite (set $config "placement" $placement) $label $own.config) -}}
+{{- include "quorumwatch.shareHostWarning" $values.config.alerting -}}
 {{- end -}}

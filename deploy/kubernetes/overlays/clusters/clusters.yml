@@ -6,6 +6,9 @@ placement:
   node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
 alerting:
   external_labels: {daemon: "env:QUORUMWATCH_POD"}
+  # All daemons share one warning about a dead host, because each late copy would repeat its notification.
+  relabel:
+    - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
 causes: {explain: true}
 rules:
   files: ["/etc/quorumwatch/rules/*.rules.yml"]

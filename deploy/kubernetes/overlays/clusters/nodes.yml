@@ -9,6 +9,9 @@ alerting:
   # Only the replicas feed the dead man's switch.
   watchdog: false
   external_labels: {daemon: "env:QUORUMWATCH_NODE"}
+  # All daemons share one warning about a dead host, because each late copy would repeat its notification.
+  relabel:
+    - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
 causes: {explain: true}
 rules:
   files: ["/etc/quorumwatch/rules/*.rules.yml"]

@@ -10,6 +10,10 @@ alerting:
   watchdog: false
   # The operator adds the label `prometheus` to the alerts of Prometheus.
   external_labels: {daemon: "env:QUORUMWATCH_NODE", prometheus: monitoring/kube-prometheus-stack-prometheus}
+  # All daemons share one warning about a dead host, because each late copy would repeat its notification.
+  # Add the same rule to Prometheus's additionalAlertRelabelConfigs.
+  relabel:
+    - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
 causes: {explain: true}
 rules:
   files: ["/etc/quorumwatch/rules/*.rules.yml"]

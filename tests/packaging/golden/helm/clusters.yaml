@@ -10,6 +10,12 @@ data:
         source_labels:
         - alertname
         target_label: workload
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
       watchdog: true
     causes:
       explain: true
@@ -76,6 +82,12 @@ data:
         source_labels:
         - alertname
         target_label: workload
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
       watchdog: true
     causes:
       explain: true
@@ -155,6 +167,13 @@ data:
     alerting:
       external_labels:
         daemon: env:QUORUMWATCH_POD
+      relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
       watchdog: true
     causes:
       explain: true
