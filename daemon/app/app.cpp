@@ -18,6 +18,7 @@
 #include "daemon/app/backlog_checks.hpp"
 #include "daemon/app/configuration.hpp"
 #include "daemon/app/heartbeat.hpp"
+#include "daemon/app/node_alerts.hpp"
 #include "daemon/app/reflecting.hpp"
 #include "daemon/app/reloads.hpp"
 #include "daemon/app/routes.hpp"
@@ -137,6 +138,7 @@ struct App::Impl {
   WatchedTargets targets;
   StateCopies state_copies{
       {.clock = &clock, .pool = &workers.http, .peers = &targets.placing().daemons(), .rules = &rules}};
+  NodeAlerts node_alerts;
   exporting::Site site;
   WeekKeeper week;
   net::HttpServer http;
@@ -307,6 +309,7 @@ bool App::Impl::start() {
   tasks.spawn("shared targets", warn_of_shared_targets(clock, configuration, targets.placing().daemons()));
   tasks.spawn("placement", targets.run_placement());
   tasks.spawn("state copies", state_copies.run());
+  tasks.spawn("node alerts", node_alerts.run(clock, workers.http, targets.placing().daemons()));
   tasks.spawn("members", targets.run_members([this] { return configuration.update_targets(); }));
   tasks.spawn("recording", recorder.run());
   tasks.spawn("status page", site.keep_page_live());
@@ -489,6 +492,7 @@ Progress App::Impl::progress() const {
 status::View App::Impl::view() const {
   status::View out;
   out.alerts = alert_handlers.alerts();
+  node_alerts.add_to(out.alerts);
   out.conditions = chronicle.watch().conditions();
   out.events = chronicle.journal().recent();
   out.incidents = chronicle.journal().open_incidents();

@@ -20,12 +20,15 @@ bool is_cluster_of_every_daemon(const config::TargetConfig& target) {
 Task<void> warn_of_shared_targets(const Clock& clock, const Configuration& configuration,
                                   PeerDaemons& peers) {
   while (true) {
+    // The first Pods of an installation start before DNS lists the others.
+    Nanoseconds pause = std::chrono::minutes(1);
     const auto& targets = configuration.config().targets;
     if (const auto shared = std::ranges::find_if(targets, is_cluster_of_every_daemon);
         shared != targets.end()) {
       const std::string name = shared->common.name;
       const auto directory = co_await peers.directory();
       if (directory->peers.size() > kMaxDaemonsPerCluster) {
+        pause = std::chrono::hours(1);
         log::warning(
             "every daemon with this configuration connects to the same cluster, which can exhaust its "
             "connections; "
@@ -33,7 +36,7 @@ Task<void> warn_of_shared_targets(const Clock& clock, const Configuration& confi
             {{"target", name}, {"peers", std::to_string(directory->peers.size())}});
       }
     }
-    const bool slept = co_await async::sleep_until(clock.steady() + std::chrono::hours(1));
+    const bool slept = co_await async::sleep_until(clock.steady() + pause);
     if (!slept) co_return;
   }
 }

@@ -115,6 +115,7 @@ deep_long() {
   check "build the comparison of the views" build release unit_app
   check "the views of every recording" tests/deep/views
   might "shared targets" tests/deep/shared_targets
+  might "node daemons" tests/deep/node_daemons
   might "a fleet of ten daemons" tests/bench/fleet
   might "rare faults" tests/deep/rare_faults
   might "a quiet mesh" tests/deep/quiet_mesh
