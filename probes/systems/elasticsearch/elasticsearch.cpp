@@ -148,6 +148,11 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
       return std::bind_front(&check_http_connection, client_of(name).clone(), "/");
     };
     co_await connection_check_.run(prepare, into, deadline);
+
+    // Last, because it hangs with the master.
+    if (clusters.size() != 1) co_return;
+    co_await disks_.poll(find_data_nodes(answers, *clusters.begin()), clock().steady(), half_way(deadline));
+    disks_.add_facts(into);
   }
 
   /// A node without a master still reports its shards in their old roles.
@@ -175,6 +180,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   Nodes nodes_;
   ShardHealth health_;
   ShardPositions positions_;
+  ShardDisks disks_;
   ReadCheck read_check_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;

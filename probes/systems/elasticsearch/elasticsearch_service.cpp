@@ -1,7 +1,5 @@
 #include "probes/systems/elasticsearch/elasticsearch_service.hpp"
 
-#include "probes/common/readings.hpp"
-
 namespace qw::probes::elasticsearch {
 namespace {
 
@@ -45,7 +43,6 @@ CheckResult result_of_write(const HttpMember& node, Result<net::HttpReply> reply
 
 void add_node_evidence(const Answer<Status>& answer, Facts& into) {
   const auto& node = answer.state.node;
-  add_headroom(into, answer.member, "disk", node.disk_used, node.disk_size);
   if (node.uptime)
     into.processes.push_back({.member = answer.member, .asked = answer.times, .uptime = node.uptime});
   const auto add = [&](Operation operation, std::string what, const wire::elasticsearch::ThreadPool& pool) {

@@ -40,6 +40,7 @@ using wire::elasticsearch::Shards;
 
 /// Each rejected request is a line in the server's audit log.
 constexpr auto kRejectedPause = std::chrono::seconds(15);
+constexpr auto kDiskInterval = std::chrono::minutes(1), kDiskDeniedPause = std::chrono::minutes(60);
 /// The default of cluster.max_shards_per_node.
 constexpr std::size_t kMaxBehind = 1000;
 
@@ -152,6 +153,32 @@ void ShardPositions::add_facts(const std::vector<HttpMember*>& data_nodes, Facts
   for (const auto& warning : gaps_) {
     if (is_present(warning.member)) facts.warnings.push_back(warning);
   }
+}
+
+Task<void> ShardDisks::poll(std::vector<HttpMember*> data_nodes, SteadyTime now, SteadyTime deadline) {
+  namespace es = wire::elasticsearch;
+  if (now < next_poll_) co_return;
+  std::vector<Task<Result<Reply<es::Node>>>> tasks;
+  tasks.reserve(data_nodes.size());
+  for (auto* const member : data_nodes)
+    tasks.push_back(request(*member, es::kDiskPath, &es::parse_node, deadline));
+  const auto replies = co_await async::all(std::move(tasks));
+
+  nodes_.clear();
+  bool is_denied = false;
+  for (std::size_t i = 0; i < replies.size(); ++i) {
+    if (replies[i]) {
+      nodes_.emplace_back(data_nodes[i]->name(), replies[i]->value);
+    } else if (gap_reason(replies[i].error()) == GapReason::permission) {
+      is_denied = true;
+    }
+  }
+  next_poll_ = now + (is_denied && nodes_.empty() ? kDiskDeniedPause : kDiskInterval);
+}
+
+void ShardDisks::add_facts(Facts& facts) const {
+  for (const auto& [member, node] : nodes_)
+    add_headroom(facts, member, "disk", node.disk_used, node.disk_size);
 }
 
 }  // namespace qw::probes::elasticsearch

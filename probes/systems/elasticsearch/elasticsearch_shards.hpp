@@ -49,4 +49,17 @@ class ShardPositions {
   std::vector<Warning> gaps_;
 };
 
+/// The space that is left for shards. Elasticsearch involves the master in this request, and requires a
+/// privilege that older accounts lack, so a failure only leaves the figure unknown.
+class ShardDisks {
+ public:
+  Task<void> poll(std::vector<HttpMember*> data_nodes, SteadyTime now, SteadyTime deadline);
+  /// Of the last poll().
+  void add_facts(Facts& facts) const;
+
+ private:
+  SteadyTime next_poll_ = SteadyTime::min();
+  std::vector<std::pair<std::string, wire::elasticsearch::Node>> nodes_;
+};
+
 }  // namespace qw::probes::elasticsearch

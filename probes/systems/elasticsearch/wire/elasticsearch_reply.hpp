@@ -42,6 +42,8 @@ Result<State> parse_state(std::string_view body);
 inline constexpr std::string_view kNodePath =
     "/_nodes/_local/stats/jvm,thread_pool?filter_path=nodes.*.name,nodes.*.roles,nodes.*.timestamp,"
     "nodes.*.jvm.uptime_in_millis,nodes.*.thread_pool.write,nodes.*.thread_pool.search";
+inline constexpr std::string_view kDiskPath =
+    "/_nodes/_local/stats/fs?filter_path=nodes.*.roles,nodes.*.fs.total";
 
 struct ThreadPool {
   std::uint64_t queued = 0;

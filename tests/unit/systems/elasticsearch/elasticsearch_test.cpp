@@ -60,13 +60,16 @@ Words node(const Server& server) {
       R"("voting_config_exclusions":[{}]}}}}}})",
       server.uuid, server.version, server.master == 0 ? "null" : fmt::format(R"("{}")", server.master),
       server.global_blocks, nodes, server.term, voters, server.exclusions);
-  return {{get(es::kStatePath), http(state)},
-          {get(es::kNodePath),
-           http(fmt::format(R"({{"nodes":{{"{}":{{"timestamp":1798291615300,"roles":[{}]}}}}}})", server.id,
-                            server.roles))},
-          {get(es::kHealthPath),
-           http(fmt::format(R"({{"status":"green","number_of_data_nodes":{}}})", server.data_nodes))},
-          {get(es::kShardsPath), http("{}")}};
+  return {
+      {get(es::kStatePath), http(state)},
+      {get(es::kNodePath),
+       http(fmt::format(R"({{"nodes":{{"{}":{{"timestamp":1798291615300,"roles":[{}]}}}}}})", server.id,
+                        server.roles))},
+      {get(es::kHealthPath),
+       http(fmt::format(R"({{"status":"green","number_of_data_nodes":{}}})", server.data_nodes))},
+      {get(es::kShardsPath), http("{}")},
+      {get(es::kDiskPath),
+       http(R"({"nodes":{"a":{"roles":[],"fs":{"total":{"total_in_bytes":8,"available_in_bytes":2}}}}})")}};
 }
 
 std::vector<Words> healthy() {
@@ -115,6 +118,18 @@ TEST(Elasticsearch, AHealthyCluster) {
   EXPECT_EQ(cluster.value("quorumwatch_leader_absent_limit_seconds"), 80);
   EXPECT_EQ(cluster.round().facts->clocks.at(0).remote.time_since_epoch(),
             std::chrono::milliseconds(1798291615300));
+  EXPECT_EQ(cluster.warnings(), "");
+}
+
+TEST(Elasticsearch, ARoleThatMayNotReadTheDiskSpaceLosesOnlyThatFigure) {
+  auto members = healthy();
+  members[0][get(es::kDiskPath)] =
+      http("action [cluster:monitor/allocation/stats] is unauthorized", "403 Forbidden");
+  TextCluster cluster(kElasticsearch, members);
+  cluster.run_round();
+  EXPECT_EQ(of_member(cluster, kClaim, 0), 1);
+  EXPECT_EQ(of_member(cluster, "quorumwatch_headroom_ratio", 0), std::nullopt);
+  EXPECT_EQ(of_member(cluster, "quorumwatch_headroom_ratio", 1), 0.25);
   EXPECT_EQ(cluster.warnings(), "");
 }
 
