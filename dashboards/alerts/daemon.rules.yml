@@ -248,7 +248,7 @@ groups:
             {{- else if eq $reason "unavailable" }}The Kubernetes API server is unavailable.
             {{- else if eq $reason "tls" }}The TLS handshake with the Kubernetes API server fails.
             {{- else if eq $reason "authentication" }}The Kubernetes API server rejects the credentials.
-            {{- else if eq $reason "permission" }}The account lacks permission to list and watch Pods.
+            {{- else if eq $reason "permission" }}The account lacks permission to read Pods or EndpointSlices.
             {{- else if eq $reason "unreadable" }}The reply of the Kubernetes API server is invalid.
             {{- else if eq $reason "limit" }}The selector matches too much.
             {{- else if eq $reason "no_pods" }}No Pod matches the selector.

@@ -84,7 +84,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: discovery is failing. A DNS name does not resolve. The account lacks permission to list and watch Pods. Known members are still probed, but new members are not discovered. The log shows the error."
+              description: "etcd broken: discovery is failing. A DNS name does not resolve. The account lacks permission to read Pods or EndpointSlices. Known members are still probed, but new members are not discovered. The log shows the error."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound"
               summary: "Service discovery for a target's members is failing."
   - name: QuorumwatchTaskFailed
