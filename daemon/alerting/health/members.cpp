@@ -21,7 +21,10 @@ bool is_zero_for(Survey& survey, std::string_view name, const Sample* sample) {
 
 void find_unanswered_members(Survey& survey, Memory& memory) {
   memory.failed_rounds = survey.round().success ? 0 : memory.failed_rounds + 1;
-  if (memory.failed_rounds > kBriefFailureRounds) return;
+  // A target that has failed since the daemon started may have been down for long. Its first round only
+  // names the members, for the journal and `once`.
+  const bool has_responded = memory.failed_rounds != survey.round().number;
+  if (memory.failed_rounds > (has_responded ? kBriefFailureRounds : 1)) return;
   std::map<std::string_view, const Error*> latest;
   for (const auto& failure : survey.round().facts->unanswered)
     latest.try_emplace(failure.member, &failure.error);
