@@ -4,12 +4,14 @@
 
 namespace qw::probes {
 
-// Patroni passes cluster_name on the command line, and CloudNativePG sets cnpg.config_sha256. A managed
-// service has an administrative role of its own, and may have a standby that its customers cannot see.
+// Patroni always passes these three settings on the command line, whereas containers often pass only some.
+// CloudNativePG sets cnpg.config_sha256. A managed service has an administrative role of its own, and may
+// have a standby that its customers cannot see.
 const std::string_view PostgresFailover::kStatement =
     "SELECT pg_has_role('pg_read_all_settings', 'usage')::int,"
-    " (EXISTS (SELECT FROM pg_settings WHERE name = 'cluster_name' AND source = 'command line'"
-    "   OR name = 'shared_preload_libraries' AND setting ~ 'repmgr|pgautofailover')"
+    " ((SELECT count(*) FILTER (WHERE source = 'command line'"
+    "    AND name IN ('cluster_name', 'hot_standby', 'wal_log_hints')) = 3"
+    "   OR bool_or(name = 'shared_preload_libraries' AND setting ~ 'repmgr|pgautofailover') FROM pg_settings)"
     "  OR current_setting('cnpg.config_sha256', true) IS NOT NULL"
     "  OR EXISTS (SELECT FROM pg_stat_activity WHERE application_name ~* '^(patroni|repmgr|pgautofailover)')"
     "  OR EXISTS (SELECT FROM pg_replication_slots WHERE slot_name ~ "
