@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "probes/network/nodes/packet_lane.hpp"
 
@@ -159,7 +160,8 @@ std::vector<Due> PacketPinger::Impl::schedule(std::span<const TrainOrder> orders
       dues.push_back(bearer);
     }
   }
-  std::ranges::sort(dues, {}, [](const Due& due) { return std::pair(due.at, due.bearer); });
+  // The orders of a peer are adjacent. Packets that arrive together wake its reflector less often.
+  std::ranges::sort(dues, {}, [](const Due& due) { return std::tie(due.at, due.order, due.bearer); });
   return dues;
 }
 
@@ -182,24 +184,21 @@ Task<bool> PacketPinger::Impl::depart(std::span<const Due> dues, std::span<Packe
   co_return on_time;
 }
 
-/// Packets of the same lane in one call.
+/// Consecutive packets of the same lane in one call.
 void PacketPinger::Impl::send_together(std::span<const Due> dues) {
-  std::vector<const Due*> rest;
-  for (const auto& due : dues) rest.push_back(&due);
   std::vector<PacketLane::Departure> batch;
   const auto began = std::chrono::steady_clock::now();
-  while (!rest.empty()) {
+  while (!dues.empty()) {
     // The time spent on the other lanes is no sign of a starved host.
     const auto spent = std::chrono::steady_clock::now() - began;
-    auto* const lane = rest.front()->lane;
+    auto* const lane = dues.front().lane;
     batch.clear();
-    std::erase_if(rest, [&](const Due* due) {
-      if (due->lane != lane || batch.size() == PacketLane::kBatch) return false;
-      batch.push_back(
-          {.way = due->way, .to = due->order->to, .planned = due->at + spent, .bearer = due->bearer});
-      return true;
-    });
+    for (const auto& due : dues) {
+      if (due.lane != lane || batch.size() == PacketLane::kBatch) break;
+      batch.push_back({.way = due.way, .to = due.order->to, .planned = due.at + spent, .bearer = due.bearer});
+    }
     lane->send(batch);
+    dues = dues.subspan(batch.size());
   }
 }
 
