@@ -196,6 +196,16 @@ Task<Result<std::size_t>> Connection::read_some(std::span<char> into, SteadyTime
 
 Task<Result<void>> Connection::write(std::string_view bytes, SteadyTime deadline) {
   if (limited_) limited_->limit->forget_closed();
+  // Most requests fit into the socket buffer, and need neither a timer nor a turn of the event loop.
+  if (!tls_ && socket_.is_open() && std::chrono::steady_clock::now() < deadline) {
+    step_ = ErrorStep::request;
+    const auto sent =
+        ::send(socket_.native_handle(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent < 0 && errno != EAGAIN && errno != EINTR)
+      co_return std::unexpected(failed(error_code(errno, boost::system::system_category())));
+    if (sent > 0) bytes.remove_prefix(static_cast<std::size_t>(sent));
+    if (bytes.empty()) co_return Result<void>();
+  }
   if (!arm(deadline, ErrorStep::request, "writing")) co_return std::unexpected(timed_out());
   error_code error;
   std::size_t count = 0;
