@@ -1,7 +1,9 @@
 #include "probes/common/connections/descriptor_wait.hpp"
 
 #include <boost/asio/as_tuple.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <memory>
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/net/socket_error.hpp"
 
@@ -10,16 +12,15 @@ namespace {
 
 using asio::posix::stream_descriptor;
 
-Task<Result<void>> become_ready(asio::any_io_executor executor, int descriptor,
-                                stream_descriptor::wait_type what) {
-  stream_descriptor borrowed(executor, descriptor);
-  const std::unique_ptr<stream_descriptor, void (*)(stream_descriptor*)> given_back(
-      &borrowed, [](stream_descriptor* wrapper) { wrapper->release(); });
-  const auto done = co_await borrowed.async_wait(what, asio::as_tuple(asio::use_awaitable));
-  const auto& [error] = done;
-  if (error) co_return std::unexpected(net::socket_error(error));
-  co_return Result<void>();
-}
+struct BorrowedDescriptor {
+  BorrowedDescriptor(const asio::any_io_executor& executor, int number) : descriptor(executor, number) {}
+  BorrowedDescriptor(const BorrowedDescriptor&) = delete;
+  BorrowedDescriptor& operator=(const BorrowedDescriptor&) = delete;
+  ~BorrowedDescriptor() { descriptor.release(); }
+
+  stream_descriptor descriptor;
+  bool expired = false;
+};
 
 }  // namespace
 
@@ -28,11 +29,23 @@ Task<Result<void>> wait_for_descriptor(net::Net& net, int descriptor, stream_des
   if (descriptor < 0)
     co_return fail_at(ErrorStep::request,
                       Error(ErrorKind::refused, std::string(net::kClosedByPeer), codes::kEndOfStream));
-  auto awaited = become_ready(net.executor(), descriptor, what);
-  auto done = co_await async::with_deadline(std::move(awaited), deadline);
-  if (done) co_return done;
+  if (std::chrono::steady_clock::now() >= deadline)
+    co_return fail_at(ErrorStep::request, net::deadline_error(doing));
+
+  // A probe waits once for each statement, and with_deadline() would start a task each time.
+  const auto borrowed = std::make_shared<BorrowedDescriptor>(net.executor(), descriptor);
+  asio::steady_timer timer(net.executor(), deadline);
+  timer.async_wait([weak = std::weak_ptr(borrowed)](boost::system::error_code result) {
+    const auto waiting = weak.lock();
+    if (result || !waiting) return;
+    waiting->expired = true;
+    waiting->descriptor.cancel(result);
+  });
+  const auto done = co_await borrowed->descriptor.async_wait(what, asio::as_tuple(asio::use_awaitable));
+  const auto& [error] = done;
+  if (!error) co_return Result<void>();
   co_return fail_at(ErrorStep::request,
-                    done.error().kind() == ErrorKind::timeout ? net::deadline_error(doing) : done.error());
+                    borrowed->expired ? net::deadline_error(doing) : net::socket_error(error));
 }
 
 }  // namespace qw::probes
