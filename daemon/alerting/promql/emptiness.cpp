@@ -84,7 +84,7 @@ class ResultSpread {
         call.function->result != ValueType::vector)
       return kAnyResult;
     const auto inner = of(**series);
-    if (!inner.any || id == min_over_time || id == max_over_time) return inner;
+    if (!inner.any || id == min_over_time || id == max_over_time || id == last_over_time) return inner;
     return !inner.moves && (id == rate || id == increase || id == delta || id == changes) ? kZeros
                                                                                           : kAnyResult;
   }

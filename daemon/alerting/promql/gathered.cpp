@@ -1,17 +1,21 @@
 #include "daemon/alerting/promql/gathered.hpp"
 
-#include <fmt/format.h>
-
 #include <unordered_map>
 
 namespace qw::promql {
 
 /// Lengths stand before the texts, so that no two selections have the same key.
 std::string key_of(std::span<const store::Matcher> matchers, Millis from, Millis to, Source::Need need) {
-  auto key = fmt::format("{} {} {}", from, to, static_cast<int>(need));
+  constexpr std::size_t kUsualSize = 160;
+  std::string key;
+  key.reserve(kUsualSize);
+  const auto append_bytes = [&key](auto... numbers) {
+    (key.append(reinterpret_cast<const char*>(&numbers), sizeof numbers), ...);
+  };
+  append_bytes(from, to, need);
   for (const auto& matcher : matchers) {
-    fmt::format_to(std::back_inserter(key), " {} {}:{} {}:{}", static_cast<int>(matcher.type),
-                   matcher.label.size(), matcher.label, matcher.value.size(), matcher.value);
+    append_bytes(matcher.type, matcher.label.size(), matcher.value.size());
+    key.append(matcher.label).append(matcher.value);
   }
   return key;
 }

@@ -17,7 +17,9 @@ constexpr std::int64_t kNanosPerMilli = 1'000'000;
 
 /// Different for different matchers.
 std::string key_of(std::span<const store::Matcher> matchers) {
+  constexpr std::size_t kUsualSize = 128;
   std::string key;
+  key.reserve(kUsualSize);
   for (const auto& matcher : matchers) {
     key += matcher.label;
     key += '\0';

@@ -48,7 +48,7 @@ class Emptiness : public testing::Test {
       case 1:
         return fmt::format("{}({}{})",
                            one_of({"rate", "increase", "delta", "changes", "max_over_time", "min_over_time",
-                                   "count_over_time", "absent_over_time"}),
+                                   "last_over_time", "count_over_time", "absent_over_time"}),
                            series, one_of({"[5001ms]", "[15s]", "[15s] offset 20s", "[20s:5s]"}));
       case 2:
         return fmt::format("{}({})",
@@ -73,7 +73,8 @@ class Emptiness : public testing::Test {
 };
 
 TEST_F(Emptiness, TheUsualRulesAreProvedUntilTheFirstValueThatCounts) {
-  const auto rules = {"max(a) > 30", "sum(increase(b[1m])) / sum(a) > 0.25", "a > b or none == 1"};
+  const auto rules = {"max(a) > 30", "sum(increase(b[1m])) / sum(a) > 0.25", "a > b or none == 1",
+                      "last_over_time(a[1m]) > 30"};
   publish({1, 2, 7, 9});
   publish({2, 1, 7, 9});
   for (const auto* rule : rules) EXPECT_TRUE(is_proved(rule)) << rule;
