@@ -5,6 +5,14 @@
 #include <functional>
 
 namespace qw {
+namespace {
+
+/// The most common names have the same length, so the first character saves most calls of memcmp.
+bool is_same_label_name(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && (a.empty() || a.front() == b.front()) && a == b;
+}
+
+}  // namespace
 
 Labels::Labels(std::initializer_list<Pair> pairs) : Labels(std::vector<Pair>(pairs)) {}
 
@@ -99,14 +107,14 @@ PackedLabels::Pair PackedLabels::at(std::uint32_t index) const {
 
 std::string_view PackedLabels::get(std::string_view name) const {
   for (const auto& [label, value] : *this) {
-    if (label == name) return value;
+    if (is_same_label_name(label, name)) return value;
   }
   return {};
 }
 
 bool PackedLabels::has(std::string_view name, std::string_view value) const {
   for (const auto& [label, text] : *this) {
-    if (label == name) return text == value;
+    if (is_same_label_name(label, name)) return text == value;
   }
   return false;
 }
