@@ -126,9 +126,18 @@ TEST_P(StampInteropTimed, ScapyReflectsOurPackets) {
                    .packets = 20,
                    .first = std::chrono::steady_clock::now(),
                    .every = milliseconds(5)};
+  // Packets request follow-ups only after two round trips: one plain, and one that tries the extension.
+  // From then on, each train has one more packet, which fetches the last follow-up.
+  auto single = order;
+  single.packets = 1;
+  const auto is_negotiated = [&] {
+    return loop_.run(pinger.send({single}, in(milliseconds(5000)))).at(0).train.received == 2;
+  };
+  for (int trains = 1; !is_negotiated(); ++trains) ASSERT_LT(trains, 20) << "scapy sends no follow-ups";
+  order.first = std::chrono::steady_clock::now();
   const auto outcomes = loop_.run(pinger.send({order}, in(milliseconds(5000))));
   const auto& [train, trips, clocks, state, error] = outcomes.at(0);
-  EXPECT_EQ(train.received, 20U);
+  EXPECT_EQ(train.received, 21U);
   EXPECT_EQ(train.lost_forward, 0U);
   EXPECT_EQ(train.lost_backward, 0U);
   for (const auto& trip : trips) EXPECT_GT(*trip.held, Nanoseconds(0));
