@@ -281,7 +281,7 @@ Observations observe(std::span<const TargetState* const> targets, const Observat
   add_implicated_hosts(out, from.own, hosts);
   add_implicated_hosts(shared, from.own, hosts);
   for (const auto* target : targets) {
-    const bool is_mesh = !target->members.empty() && target->members.front().pinged;
+    const bool is_mesh = std::ranges::any_of(target->members, &MemberState::pinged);
     if (is_mesh || !hosts.empty()) TargetObserver(*target, from, out).add_successes(hosts);
   }
   return out;

@@ -347,6 +347,18 @@ TEST_F(Estate, HostsJoinsTheAddressesOfOneMachine) {
   EXPECT_THAT(found(), ElementsAre("host_unreachable db-3"));
 }
 
+TEST_F(Estate, TheFirstNodeOfAMeshSharesItsHealthyPaths) {
+  own_host_ = "a";
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    if (member != "b:2") return;
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = train.received = 10;
+  };
+  run(3);
+  EXPECT_THAT(finder_.shared(), Contains(testing::Field(&Observation::step, Step::echo)));
+}
+
 TEST_F(Estate, APartitionNeedsTwoClusters) {
   links_down_ = {"c:1"};
   run(3);
