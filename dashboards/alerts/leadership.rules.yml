@@ -248,7 +248,7 @@ groups:
 
       - alert: QuorumwatchQuorumAtRisk
         expr: >-
-          max without (code) (quorumwatch_problem{code="quorum_at_risk"}
+          max without (code) (quorumwatch_problem{code="quorum_at_risk"} unless on (instance, system, target, scope) quorumwatch:folded:warning:link
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
         for: 30s
         labels: {severity: warning}

@@ -4,6 +4,12 @@
 groups:
   - name: quorumwatch-replication
     rules:
+      # A member that is cut off from its peers is reported by the next alert, which folds its lag and the reduced failure tolerance.
+      # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
+      - record: quorumwatch:folded:warning:link
+        expr: >-
+          group without (text, first_step) (quorumwatch_problem_info{code="link_down", severity!=""})
+          and on (instance, system, target) quorumwatch_cause_info{cause="member_isolated"} and on (instance) quorumwatch_causes_explain
       - alert: QuorumwatchReplicationLinkDown
         expr: >-
           max without (code, instance, node, pod) (quorumwatch_problem{code="link_down"}
@@ -28,6 +34,7 @@ groups:
         expr: >-
           max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
           or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
+          unless on (instance, system, target, scope, member) quorumwatch:folded:warning:link
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"})
         for: 1m
         labels: {severity: warning}

@@ -249,6 +249,25 @@ tests:
         exp_samples:
           - {labels: '{member="g:1"}', value: 1}
           - {labels: '{member="h:1"}', value: 1}
+  - name: an isolated member raises one warning, for as long as that warning is sent
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_causes_explain', values: "1x40"}
+      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="member_isolated",host="h"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "2x28 stale"}
+      - {series: 'quorumwatch_problem_info{code="link_down",severity="warning",system="etcd",target="a",member="h:1"}', values: "1x28 stale"}
+      - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="a"}', values: "1x17 2x22"}
+      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0+15x40"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchReplicationLinkDown"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchQuorumAtRisk"}', value: 1}
+          - {labels: '{alertname="QuorumwatchReplicationLag"}', value: 1}
   - name: a lost replication link carries its cause
     interval: 15s
     input_series:

@@ -235,7 +235,7 @@ FAULTS = {
     "port-blocked": _light(
         lambda estate: estate.drop(["node-3"], ["node-1"], "tcp dport 5432"),
         160,
-        single=["ReplicationLinkDown orders", "ReplicationLag orders"],
+        single=["ReplicationLinkDown orders"],
         every_node=["LinkFault node-1/node-3"],
         summary="although other traffic passes between node-1 and node-3",
         seen_by_once=False,
