@@ -277,9 +277,10 @@ void extend_other_streaks(MemberState& member, const RoundFlags& flags, bool own
   const bool loses_few =
       static_cast<double>(path.received) >= static_cast<double>(path.sent) * (1 - kHarmfulLoss / 2);
   member.clean_path.note(path.sent > 0 && loses_few && !path.slow && !path.lossy, round);
-  // A server that exits because its disk is full cannot report that any more.
-  const bool has_exited = member.down && !member.unreachable;
-  if (has_exited && member.disk.outcome == Outcome::disk_full) member.disk.at = round.started;
+  // A server that has exited, or a replica that receives nothing, has no writes that could fail.
+  const bool has_no_writes =
+      member.failure ? member.down && !member.unreachable : member.standing.link_up == false;
+  if (has_no_writes && member.disk.outcome == Outcome::disk_full) member.disk.at = round.started;
   for (auto* const report : {&member.large_packets, &member.disk}) {
     if (report->streak && round.started - report->at > kReportKept) *report = {};
   }

@@ -359,6 +359,25 @@ TEST_F(Estate, TheFirstNodeOfAMeshSharesItsHealthyPaths) {
   EXPECT_THAT(finder_.shared(), Contains(testing::Field(&Observation::step, Step::echo)));
 }
 
+TEST_F(Estate, AFullDiskLastsUntilTheReplicaThatReportedItReplicatesAgain) {
+  static constexpr auto kDiskFault = gauge(metric::kMemberDiskFault);
+  run(2);
+  bool reports = true;
+  more_ = [&reports](const std::string& member, Round& round, Samples&) {
+    if (reports && member == "c:1")
+      round.facts->readings.push_back({&kDiskFault, {{"member", member}, {"kind", "full"}}, 1});
+  };
+  links_down_ = {"c:1"};
+  run(12);
+  ASSERT_THAT(found(), Contains("disk_fault c"));
+  reports = false;
+  run(30);
+  EXPECT_THAT(found(), Contains("disk_fault c"));
+  links_down_.clear();
+  run(3);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
 TEST_F(Estate, APartitionNeedsTwoClusters) {
   links_down_ = {"c:1"};
   run(3);
