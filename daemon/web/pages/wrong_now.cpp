@@ -152,8 +152,10 @@ void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, W
   if (minor.empty()) return;
   std::vector<std::string> names;
   names.reserve(minor.size());
-  for (const auto& one : minor)
-    names.push_back(one.target.name.empty() ? "quorumwatch" : one.target.system + " " + one.target.name);
+  for (const auto& one : minor) {
+    const auto without_target = one.host.empty() ? "quorumwatch" : "host " + one.host;
+    names.push_back(one.target.name.empty() ? without_target : one.target.system + " " + one.target.name);
+  }
   const auto line = "Other warnings: " + name_some(names, kMostTargetsNamed);
   const auto details = html.in("details", {{"id", "other-warnings"}});
   html.leaf("summary", {{"class", "behind part"}}, line);
@@ -249,8 +251,11 @@ std::string headline(const View& view) {
   if (unhealthy.empty())
     return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
   const auto critical = std::ranges::count(unhealthy, Severity::critical, &Problem::severity);
-  return fmt::format("{} {} unhealthy{}.", count(unhealthy.size(), "target"),
-                     unhealthy.size() == 1 ? "is" : "are",
+  const auto targets = static_cast<std::size_t>(std::ranges::count(unhealthy, std::string(), &Problem::host));
+  auto subjects = targets > 0 ? count(targets, "target") : "";
+  if (targets < unhealthy.size())
+    subjects += (targets > 0 ? " and " : "") + count(unhealthy.size() - targets, "host");
+  return fmt::format("{} {} unhealthy{}.", subjects, unhealthy.size() == 1 ? "is" : "are",
                      critical > 0 ? fmt::format(" ({} critical)", critical) : "");
 }
 
