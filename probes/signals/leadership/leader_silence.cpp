@@ -46,13 +46,18 @@ bool is_voter_in_contact(const LeadershipClaim& claim) {
 
 std::uint64_t LeaderSilence::advance_replicas(const Facts& facts) {
   auto before = std::exchange(positions_, own_replica_positions(facts));
+  // Only a replica that was receiving the writes can show that they have ended.
+  std::erase_if(advancing_, [this](const auto& member) { return !positions_.contains(member); });
+  if (advancing_.empty()) busy_rounds_ = 0;
+  if (std::ranges::count(facts.claims, Claim::leader, &LeadershipClaim::claim) > 0) advancing_.clear();
+
   std::uint64_t furthest = 0;
   for (const auto& [member, position] : positions_) {
     const auto last = before.extract(member);
-    if (last && position > last.mapped()) furthest = std::max(furthest, position - last.mapped());
+    if (!last || position <= last.mapped()) continue;
+    furthest = std::max(furthest, position - last.mapped());
+    advancing_.insert(member);
   }
-  // A replica that no longer reports its position may be the one that advances.
-  if (!before.empty()) busy_rounds_ = 0;
   return furthest;
 }
 

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "daemon/core/model/facts.hpp"
@@ -28,6 +29,7 @@ class LeaderSilence {
   bool is_first_poll_ = true;
   std::string leader_;
   std::map<std::string, std::uint64_t> positions_;  ///< of the replicas, in the last round
+  std::set<std::string> advancing_;                 ///< at or since the leader's last response
   unsigned busy_rounds_ = 0;                        ///< consecutive ones with replicated writes of clients
   SteadyTime polled_;                               ///< when the last round probed the leader
   std::optional<SteadyTime> last_work_;

@@ -16,6 +16,12 @@ class SilentLeader : public ::testing::Test {
       replica.member = replica.reported_by = replica.lineage = "b";
       replica.role = Role::replica;
       replica.position = position_ += bytes;
+      if (!failure && lost_replica_bytes_ > 0) {
+        auto lost = replica;
+        lost.member = lost.reported_by = "c";
+        lost.position = lost_position_ += lost_replica_bytes_;
+        facts.positions.push_back(lost);
+      }
       if (failure) {
         facts.unanswered.push_back({.member = "a", .asked = {now_, now_}, .error = {*failure, ""}});
       } else {
@@ -32,7 +38,8 @@ class SilentLeader : public ::testing::Test {
   }
 
   SteadyTime now_{std::chrono::hours(1)};
-  std::uint64_t position_ = 0;
+  std::uint64_t position_ = 0, lost_position_ = 0;
+  std::uint64_t lost_replica_bytes_ = 0;  ///< in each round, on a second replica that fails with the leader
   LeaderSilence silence_;
 };
 
@@ -46,6 +53,21 @@ TEST_F(SilentLeader, HasStoppedWhenItsWritesEndWithItsResponses) {
   EXPECT_EQ(silence_.last_work(), last_response);
   run_rounds(13, 0, ErrorKind::timeout);
   EXPECT_FALSE(silence_.has_stopped()) << "by now, the state of the link decides";
+}
+
+TEST_F(SilentLeader, HasStoppedAlthoughAnotherReplicaIsLostWithIt) {
+  lost_replica_bytes_ = 1000;
+  run_rounds(4, 1000);
+  run_rounds(2, 0, ErrorKind::timeout);
+  EXPECT_TRUE(silence_.has_stopped());
+}
+
+TEST_F(SilentLeader, IsNotJudgedByAReplicaThatWasAlreadyPaused) {
+  lost_replica_bytes_ = 1000;
+  run_rounds(4, 1000);
+  run_rounds(1, 0);
+  run_rounds(2, 0, ErrorKind::timeout);
+  EXPECT_FALSE(silence_.has_stopped());
 }
 
 TEST_F(SilentLeader, MayPauseAfterWritesHaveContinued) {
