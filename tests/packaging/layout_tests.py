@@ -110,12 +110,6 @@ class Layout(unittest.TestCase):
         (role,) = r.of_kind(documents, "Role")
         self.assertEqual(("nodes", ["endpointslices"]), (role["metadata"]["namespace"], role["rules"][0]["resources"]))
 
-    def test_one_node_needs_the_whole_list_of_peers(self):
-        target = TARGET.replace("clusters.", "") + ",config.targets[0].placement=one_node"
-        self.assertEqual(0, r.helm("default", "--set", target).returncode)
-        refused = r.helm("default", "--set", target + ",mesh.discovery=api")
-        self.assertIn("move cache to clusters.config.targets", refused.stderr)
-
     def test_renders_with_the_reused_values_of_an_older_chart(self):
         defaults = yaml.safe_load(Path(r.CHART, "values.yaml").read_text())["clusters"]
         absent = [f"clusters.{key}=null" for key in defaults if key != "config"]

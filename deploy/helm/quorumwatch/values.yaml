@@ -81,7 +81,7 @@ mesh:
   port: 10862
   # dns or api. One DNS response lists only several hundred Pods. With api, each Pod polls two EndpointSlices instead, and
   # the mesh uses only the first of ipFamilies. Peers then have no DNS names, so TLS needs config.placement.tls.server_name.
-  # The DaemonSet cannot use `placement: one_node` with api.
+  # With api, `placement: one_node` can choose an owner for each EndpointSlice (100 Pods), so put such targets in `clusters`.
   discovery: dns
   clusterDomain: cluster.local
   # Additional keys for the target; see `system: nodes` in the configuration reference.

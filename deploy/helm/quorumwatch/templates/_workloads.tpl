@@ -78,11 +78,6 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 
 {{- define "quorumwatch.fillNodesContext" -}}
 {{- include "quorumwatch.fillContext" . -}}
-{{- range .Values.config.targets -}}
-{{- if and (include "quorumwatch.readsSlices" $) (eq (.placement | default "") "one_node") -}}
-{{- fail (printf "with mesh.discovery=api, a Pod knows only some of its peers, so placement: one_node cannot choose one owner; move %s to clusters.config.targets" .name) -}}
-{{- end -}}
-{{- end -}}
 {{- if include "quorumwatch.hasClusters" .root -}}
 {{- /* The DaemonSet must not feed the replicas' dead man's switch. If its watchdog is enabled, a label tells the two apart. */ -}}
 {{- $alerting := dict "watchdog" false "external_labels" (dict "daemon" "env:QUORUMWATCH_NODE") -}}
