@@ -685,7 +685,7 @@ spec:
               {{- else if eq $reason "unavailable" }}The Kubernetes API server is unavailable.
               {{- else if eq $reason "tls" }}The TLS handshake with the Kubernetes API server fails.
               {{- else if eq $reason "authentication" }}The Kubernetes API server rejects the credentials.
-              {{- else if eq $reason "permission" }}The account lacks permission to list and watch Pods.
+              {{- else if eq $reason "permission" }}The account lacks permission to read Pods or EndpointSlices.
               {{- else if eq $reason "unreadable" }}The reply of the Kubernetes API server is invalid.
               {{- else if eq $reason "limit" }}The selector matches too much.
               {{- else if eq $reason "no_pods" }}No Pod matches the selector.
@@ -1639,7 +1639,7 @@ spec:
 
         - alert: QuorumwatchQuorumAtRisk
           expr: >-
-            max without (code) (quorumwatch_problem{code="quorum_at_risk"}
+            max without (code) (quorumwatch_problem{code="quorum_at_risk"} unless on (instance, system, target, scope) quorumwatch:folded:warning:link
             unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
           for: 30s
           labels: {severity: warning}
@@ -1975,6 +1975,12 @@ spec:
   groups:
     - name: quorumwatch-replication
       rules:
+        # A member that is cut off from its peers is reported by the next alert, which folds its lag and the reduced failure tolerance.
+        # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
+        - record: quorumwatch:folded:warning:link
+          expr: >-
+            group by (instance, system, target, scope, member) (quorumwatch_problem_info{code="link_down", severity!=""})
+            and on (instance, system, target) quorumwatch_cause_info{cause="member_isolated"} and on (instance) quorumwatch_causes_explain
         - alert: QuorumwatchReplicationLinkDown
           expr: >-
             max without (code, instance, node, pod) (quorumwatch_problem{code="link_down"}
@@ -1999,6 +2005,7 @@ spec:
           expr: >-
             max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
             or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
+            unless on (instance, system, target, scope, member) quorumwatch:folded:warning:link
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"})
           for: 1m
           labels: {severity: warning}
