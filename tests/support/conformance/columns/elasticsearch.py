@@ -43,6 +43,9 @@ class Opensearch(Column):
 
     def prepare(self):
         self.variables = {"ES_URL": f"http://{self.members()[0]}"}
+        # At the default level, a recovery that is retried or abandoned leaves nothing in the log.
+        loggers = {f"logger.org.opensearch.indices.{name}": "TRACE" for name in ("recovery", "cluster")}
+        self.request("PUT", "/_cluster/settings", {"persistent": loggers})
         self.request("PUT", "/load", {"settings": {"number_of_shards": 3, "number_of_replicas": 1}})
 
     def prepare_write_check(self):
@@ -56,8 +59,12 @@ class Opensearch(Column):
         super().settle()
         wait(
             lambda: self.request("GET", "/_cluster/health")["status"] == "green",
-            lambda: f"the replicas to recover: {self.request('GET', '/_cluster/state/routing_nodes')['routing_nodes']}",
+            lambda: f"the replicas to recover:\n{self.describe_recoveries()}",
         )
+
+    def describe_recoveries(self) -> str:
+        paths = ("/_cluster/state/routing_nodes", "/_recovery?active_only=true", "/_tasks?detailed=true")
+        return "\n".join(f"{path}: {self.request('GET', path)}" for path in paths)
 
     def replace(self, name):
         self.stop_member(name)
