@@ -28,6 +28,14 @@ SHARED = {
     "target_label": "daemon",
     "replacement": "",
 }
+# As `unshare --time --monotonic`, but in milliseconds. 0x80 is CLONE_NEWTIME.
+SHIFT_CLOCK = """\
+import ctypes, os, sys
+assert ctypes.CDLL(None).unshare(0x80) == 0
+with open("/proc/self/timens_offsets", "w") as file:
+    file.write("monotonic %d %d" % divmod(int(sys.argv[1]) * 10**6, 10**9))
+os.execv(sys.argv[2], sys.argv[2:])
+"""
 NSD = """\
 server:
   ip-address: {address}
@@ -170,8 +178,9 @@ class Fleet(contextlib.ExitStack):
         file = self._write(f"{pod.name}.yml", json.dumps(COMMON | {"alerting": alerting} | config))
         storage = self.directory / pod.name
         storage.mkdir()
-        # Probe rounds follow the monotonic clock, which differs between real nodes.
-        clock = ["unshare", "--time", f"--monotonic={pod.node}"]
+        # Probe rounds follow the monotonic clock, which differs between real nodes. With offsets of whole seconds,
+        # a fifth of the daemons would probe at the same instant and delay each other.
+        clock = [sys.executable, "-Sc", SHIFT_CLOCK, str(pod.node * 1913)]
         flags = [f"--config.file={file}", f"--storage.path={storage}", "--web.listen-address=0.0.0.0:10979"]
         pod.program = self._run(
             pod.name, pod.command(*clock, DAEMON, "run", *flags), QUORUMWATCH_NODE=f"node-{pod.node}"
