@@ -66,7 +66,6 @@ struct Cause {
   bool intermittent = false;  ///< the fault comes and goes, so the cause also lasts between its episodes
   /// Sorted: the hosts that became unreachable together. `host` is then empty.
   std::vector<std::string> hosts = {};
-  bool may_be_reboots = false;  ///< none of `hosts` has been unreachable for longer than a reboot takes
 
   /// Null if the cause does not affect the target.
   const Affected* find(const TargetId& target) const;

@@ -20,7 +20,7 @@ struct Site {
   SteadyTime now;
   bool single_round = false;  ///< all observations are from one instant
   bool has_lost_most_peers = false;
-  std::size_t mesh_size = 0;     ///< of that mesh, including this daemon
+  std::size_t mesh_size = 0;     ///< of the largest mesh that includes this daemon
   bool has_lost_target = false;  ///< most members of another target are unreachable
 };
 

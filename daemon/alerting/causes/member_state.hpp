@@ -117,7 +117,7 @@ struct MemberState {
   Streak bad_path, clean_path;
   Reported large_packets, disk;
   Streak failing_writes;
-  /// Of a load balancer: the hosts of its servers that are down, or two of them if there are more.
+  /// Of a load balancer: the hosts of its servers that are down.
   std::set<std::string> down_hosts;
 
   bool has_problem() const { return failure || upstream.broken || without_peers || standing.lacks_leader; }
