@@ -136,8 +136,9 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
   has_intermittent_ = false;
   for (auto& [subject, incident] : incidents_) {
     incident.is_present = present.contains(subject);
+    // A daemon loses its witnesses up to a minute before it finds that it is cut off.
     const bool may_continue = !incident.is_present && incident.episodes < kEpisodesOfFlapping &&
-                              now - incident.last_seen < kShortestGap;
+                              now - incident.last_seen < kEvidenceReturns;
     if (may_continue && incident.last && is_obscured(*incident.last, causes))
       incident.last_seen = now + kEvidenceReturns;
     if (!incident.last || !is_intermittent(incident, now)) continue;
