@@ -43,6 +43,8 @@ struct Affected {
   bool can_damage = false;
   /// Other members that the daemon probes across a lossy or slow path.
   std::vector<std::string> delayed = {};
+  /// The obstructed members that another daemon still probes successfully for the same target.
+  std::vector<std::string> reached_by_peers = {};
   bool operator==(const Affected&) const = default;
 };
 

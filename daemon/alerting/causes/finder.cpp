@@ -93,7 +93,7 @@ struct Survey {
   }
 
   Causes with_effects(std::vector<Finding> findings, WallTime wall) const {
-    add_effects(findings, targets, from);
+    add_effects(findings, targets, shared, from);
     Causes found;
     for (auto& [cause, failures, suspects] : findings) {
       const auto is_forwarded = [&](const TargetState* target) {

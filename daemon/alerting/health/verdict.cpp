@@ -127,6 +127,17 @@ bool is_disproved(const Problem& problem, Survey& survey) {
          survey.select(metric::kLeaderClaim, "scope", problem.labels.get("scope"), is_positive).size() == 1;
 }
 
+/// A daemon that still reaches the last leader can tell whether it leads, and pages if it does not.
+bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes) {
+  if (problem.code->name != "no_leader") return false;
+  const auto leader = memory.last_leaders.find(problem.labels.get("scope"));
+  return leader != memory.last_leaders.end() && std::ranges::any_of(causes, [&](const causes::Cause& cause) {
+           const auto* const affected = cause.find(problem.target);
+           return affected != nullptr &&
+                  std::ranges::binary_search(affected->reached_by_peers, leader->second);
+         });
+}
+
 void add_restored(Episodes& into, Episode episode, const Policy& policy) {
   for (auto& problem : episode.problems) {
     auto& known = into[episode_key(problem)];
@@ -352,8 +363,9 @@ bool Verdict::on_round(const Round& round) {
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
-  if (is_relieved)
-    std::erase_if(survey.found(), [](const Problem& problem) { return problem.code->inferred; });
+  std::erase_if(survey.found(), [&](const Problem& problem) {
+    return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
+  });
   target.lost_mesh_size = causes::has_lost_most_peers(round) ? causes::probed_mesh_size(round) : 0;
   if (const auto& own = round.facts->traits.own_host; !own.empty() && survey.system() != "host")
     self.own_host = machine_of(round.tuning.get(), own);

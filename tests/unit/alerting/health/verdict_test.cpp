@@ -64,6 +64,21 @@ TEST(Verdict, ASplitBrainPagesBesideAnOutage) {
   EXPECT_EQ(cluster.run(5, {Symptom::no_quorum, Symptom::split}), (Alerts{"QuorumLost", "SplitBrain"}));
 }
 
+TEST(Verdict, ALeaderThatAnotherDaemonReachesIsNotReportedAsMissing) {
+  SimulatedCluster cluster;
+  const auto peers_reach = [&cluster](std::string_view member) {
+    const causes::Affected affected{
+        .target = SimulatedCluster::id(), .members = {}, .reached_by_peers = {std::string(member)}};
+    cluster.verdict().on_causes(
+        {{.kind = causes::Kind::link_fault, .host = "10.0.0.1", .affected = {affected}}});
+  };
+  cluster.run(10);
+  peers_reach(SimulatedCluster::kLeader);
+  EXPECT_FALSE(cluster.run(120, {Symptom::no_leader}).contains("NoLeader"));
+  peers_reach(SimulatedCluster::kFollower);
+  EXPECT_TRUE(cluster.run(5, {Symptom::no_leader}).contains("NoLeader"));
+}
+
 TEST(Verdict, ARejectedLoginIsBlindness) {
   SimulatedCluster cluster;
   EXPECT_EQ(cluster.run(60, {Symptom::login_rejected}), Alerts());
