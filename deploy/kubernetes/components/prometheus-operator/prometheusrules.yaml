@@ -1979,7 +1979,7 @@ spec:
         # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
         - record: quorumwatch:folded:warning:link
           expr: >-
-            group by (instance, system, target, scope, member) (quorumwatch_problem_info{code="link_down", severity!=""})
+            group without (text, first_step) (quorumwatch_problem_info{code="link_down", severity!=""})
             and on (instance, system, target) quorumwatch_cause_info{cause="member_isolated"} and on (instance) quorumwatch_causes_explain
         - alert: QuorumwatchReplicationLinkDown
           expr: >-
