@@ -1,6 +1,7 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """Repair drills for Redis, with and without Sentinel."""
 
+import contextlib
 import subprocess
 
 from support import drills, watching
@@ -214,6 +215,51 @@ class WithSentinel(RedisDrill):
         self.lab("heal")
         staying.stop()
         self.assert_repaired(new, [old], self.saved_rows(), **drills.LOSS)
+
+    def start_for_switch(self):
+        """The Sentinel keeps its default periods, with which it is slow to demote a primary."""
+        servers = self.start(2, 1, "--down-after", "600000")
+        self.open_runbook("UnplannedElections", "export SENTINELS")
+        return servers
+
+    def test_planned_failover_keeps_every_acknowledged_write(self):
+        old, *replicas = self.start_for_switch()
+
+        def write_regardless():
+            with contextlib.suppress(AssertionError):  # A replica rejects the write.
+                self.write(old)
+
+        application = drills.Application(write_regardless)
+        self.addCleanup(application.stop)
+        self.take("UnplannedElections", "switch")
+        application.stop()
+        role, new, *_ = redis(old, "ROLE")
+        self.assertEqual(role, "slave")
+        self.assert_repaired(new, [old, *replicas])
+        self.daemon.expect_quiet()
+
+    def test_planned_failover_is_refused_without_harm(self):
+        primary, *replicas = self.start_for_switch()
+        application = self.application(primary)
+        self.lab("stop", replicas[0])
+        self.write(primary)
+        self.expect_refusal("UnplannedElections", "switch", "down or lagging")
+        self.lab("cont", replicas[0])
+        sentinel(self.sentinels[0], "DEBUG", "info-period", 500)
+        for replica in replicas:
+            redis(replica, "CONFIG", "SET", "replica-priority", 0)
+        until(
+            lambda: all(
+                row[row.index("slave-priority") + 1] == "0"
+                for row in sentinel(self.sentinels[0], "REPLICAS", "mymaster")
+            ),
+            PATIENCE,
+            "the Sentinel to have no eligible replica",
+        )
+        self.expect_refusal("UnplannedElections", "switch", "the Sentinel refused the failover")
+        application.stop()
+        self.write(primary)
+        self.replicated(primary, *replicas)
 
     def test_dead_primary_without_a_quorum(self):
         primary, *replicas = self.start(2, 1, "--fast", "--quorum", "2", "--down-after", "5000")

@@ -1,3 +1,4 @@
+from support import runbook_pages
 from support.conformance.column import Column, QueueColumn, wait
 from support.lab.qwlab import ask
 
@@ -82,8 +83,13 @@ class Redis(_Redis, QueueColumn):
 
     def switch_over(self):
         """The planned failover of the manual. The new primary becomes the first of `names`."""
-        self.command(self.leader(), "CLIENT", "PAUSE", 15000, "WRITE")
-        self.fail_over()
+        blocks = runbook_pages.pages()["QuorumwatchUnplannedElections"].blocks
+        self.variables = {
+            "REDIS_CLI": "redis-cli",
+            "SENTINELS": " ".join(self.keys()["sentinels"]),
+            "SENTINEL_MASTER": "mymaster",
+        }
+        self.shell(next(block.text for block in blocks if block.drill == "switch"))
         self.names = sorted(self.names, key=lambda name: self.command(name, "ROLE")[0] != "master")
 
     def replace(self, name):
