@@ -84,7 +84,7 @@ void add_split_brain(Survey& survey, const Sample* sample) {
   for (const auto* side : sides_in(survey, scope, {"undecided", "unreachable", "keep", "stop", "save"}))
     text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
   if (leaders.size() < 2) text += describe_partitions(survey);
-  text += " Clients see different data on each side, and the writes accepted by one of them will be lost.";
+  text += " If both sides take writes, their data will differ, and the writes of one side will be lost.";
   auto& problem = survey.add("split_brain", sample, std::move(text));
   problem.first_step = step_for_split(survey, scope);
   problem.entry = {.kind = journal::Kind::split_brain,
