@@ -1,5 +1,9 @@
-from support.conformance.column import Column, wait
+import contextlib
+
+from support.conformance.column import Column, repeating, wait
 from support.lab.qwlab import cassandra
+
+WRITE = "BEGIN UNLOGGED BATCH " + "INSERT INTO quorumwatch.load (id) VALUES (uuid()); " * 5 + "APPLY BATCH"
 
 
 class Cassandra(Column):
@@ -11,6 +15,7 @@ class Cassandra(Column):
     }
     write_check, failover_seconds = True, 20
     rebuilt_after = ("replaced",)
+    load_period = 1
 
     def prepare(self):
         self.variables = {"CQLSH": "cat"}
@@ -43,13 +48,15 @@ class Cassandra(Column):
     def keys(self):
         return {"members": self.members(), "username": "quorumwatch", "password_file": self.secret, "staleness": {}}
 
-    def write_once(self):
-        cassandra.cql(
-            self.addresses()[0],
-            "BEGIN UNLOGGED BATCH " + "INSERT INTO quorumwatch.load (id) VALUES (uuid()); " * 5 + "APPLY BATCH",
-        )
-
-    load_period = 1  # Each write logs in, which costs a bcrypt hash.
+    @contextlib.contextmanager
+    def load(self):
+        """The client stays connected, because each login costs the server a bcrypt hash."""
+        self.cql(WRITE)
+        with (
+            cassandra.session(self.addresses()[0]) as execute,
+            repeating(lambda: execute(WRITE, cassandra.ONE), self.load_period),
+        ):
+            yield
 
     def replace(self, name):
         self.stop_member(name)

@@ -1,10 +1,12 @@
 """Starts a Cassandra ring from its jars, which mvn fetches once. With --auth the user cassandra, with the password cassandra, may do all."""
 
 import json
+import contextlib
 import os
 import socket
 import struct
 import subprocess
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from . import ask, certificates, conda, jvm
@@ -65,6 +67,13 @@ def prepare(options):
 
 def cql(address, statement, consistency=ONE):
     """Runs one statement, and returns the bytes of its result."""
+    with session(address) as execute:
+        return execute(statement, consistency)
+
+
+@contextlib.contextmanager
+def session(address: str) -> Iterator[Callable[[str, int], bytes]]:
+    """Logs in, and yields a function that runs a statement at a consistency level."""
 
     def exchange(opcode, body):
         connection.sendall(struct.pack(">BBhBi", 4, 0, 0, opcode, len(body)) + body)
@@ -82,7 +91,7 @@ def cql(address, statement, consistency=ONE):
         with socket.create_connection((address, PORT), timeout=30) as connection, connection.makefile("rb") as replies:
             if exchange(startup, b"\0\1\0\x0bCQL_VERSION\0\x053.0.0")[0] == authenticate:
                 exchange(response, sized(b"\0cassandra\0cassandra"))
-            return exchange(query, sized(statement.encode()) + struct.pack(">HB", consistency, 0))[1]
+            yield lambda statement, level: exchange(query, sized(statement.encode()) + struct.pack(">HB", level, 0))[1]
     except (OSError, struct.error) as problem:
         raise ask.NotReady(str(problem)) from None
 
