@@ -150,7 +150,7 @@ void require_sentinels(const RedisReplicaSet& set, const Facts& facts, std::vect
                   .consequence = "too few Sentinels would remain for a failover",
                   .remedy =
                       "run Sentinels on at least three hosts, with a quorum below their number, and remove "
-                      "retired ones with SENTINEL RESET"});
+                      "retired ones with SENTINEL RESET, 30 s apart and only while the primary is up"});
   into.push_back({.members = members,
                   .needed = needed,
                   .if_unmet = IfUnmet::notice,
