@@ -281,7 +281,6 @@ void find_failing_requests(Survey& survey, std::string_view operation, double al
     }
     auto& problem =
         survey.add(is_write ? "writes_failing" : "reads_failing", sample, text + survey.unreachable());
-    if (!failures.empty()) problem.entry.statement += fmt::format(": {}", label(failures.front(), "reason"));
     problem.first_step =
         is_write ? "Check the log, the free disk space and the limits of the failing member. Never delete a "
                    "WAL or transaction log manually, and stop the old primary before any failover."

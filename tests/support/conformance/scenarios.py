@@ -184,6 +184,7 @@ def problems(cell):
     scenario = SCENARIOS[cell.scenario]
     watched = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown)
     found = _false_alerts(cell, watched.alerts) + _disagreements(watched)
+    found += [f"'{row.text}' repeats its reason" for row in watched.problems if re.search(r": (.{12,}): \1", row.text)]
     if scenario.no_alerts:
         pending = replaying.in_simulated_time(cell, cell.watched, scenario.slowdown, replaying.WITHOUT_DELAYS)
         found += [f"{alert} is pending" for alert in pending.firing_at(cell.repaired)]
