@@ -11,6 +11,7 @@ from support.conformance import replaying, scenarios
 from support.conformance.cell import Cell
 from support.conformance.cell_daemon import INTERVAL, CellDaemon
 from support.conformance.column import repeating, wait
+from support.conformance.replaying import Alert
 from support.lab.qwlab import disks
 
 HANG_SECONDS = int(os.environ.get("QW_HANG_SECONDS") or 0)
@@ -21,6 +22,11 @@ MAX_ABANDONED = 50
 FAULT_SECONDS, AFTERMATH_SECONDS = 360, 140
 # Longer than any page waits.
 PAGE_OBSERVED_SECONDS = 140
+
+
+def _gap(alert: Alert) -> str | None:
+    """The part of the target that the alert reports as not monitored."""
+    return re.sub(r" reason=\w+", "", alert.labels) if alert.name == "MonitoringIncomplete" else None
 
 
 class Play:
@@ -156,6 +162,7 @@ class Play:
 
     def connections_exhausted(self):
         """The first daemon keeps its connection until it restarts. The second one gets none."""
+        self.watched.rounds(2)  # To detect a load balancer, the daemon reconnects for each of its first four polls.
         with contextlib.ExitStack() as clients:
             self.column.exhaust_connections(clients)
             wait(self.watched.active, "an alert")
@@ -350,6 +357,9 @@ class Play:
         # A restored alert is kept for its `for:` period, regardless of the data.
         self.watched.rounds(self.rounds_for(seconds))
         after = self.watched.active("firing")
+        # An earlier reason for a gap is kept for a minute, so it can fire with the shortened wait, and then ends.
+        gaps = {_gap(alert) for alert in after if before.get(alert, 0) >= after[alert] - 1} - {None}
+        before = {alert: since for alert, since in before.items() if _gap(alert) not in gaps}
         if not (self.cell.needs_history and after):
             self.problems += [
                 f"{alert} resolved after the restart of the daemon"
