@@ -43,9 +43,6 @@ class Opensearch(Column):
 
     def prepare(self):
         self.variables = {"ES_URL": f"http://{self.members()[0]}"}
-        # At the default level, a recovery that is retried or abandoned leaves nothing in the log.
-        loggers = {f"logger.org.opensearch.indices.{name}": "TRACE" for name in ("recovery", "cluster")}
-        self.request("PUT", "/_cluster/settings", {"persistent": loggers})
         self.request("PUT", "/load", {"settings": {"number_of_shards": 3, "number_of_replicas": 1}})
 
     def prepare_write_check(self):
@@ -59,12 +56,19 @@ class Opensearch(Column):
         super().settle()
         wait(
             lambda: self.request("GET", "/_cluster/health")["status"] == "green",
-            lambda: f"the replicas to recover:\n{self.describe_recoveries()}",
+            lambda: f"the replicas to recover: {self.request('GET', '/_recovery?active_only=true')}",
         )
 
-    def describe_recoveries(self) -> str:
-        paths = ("/_cluster/state/routing_nodes", "/_recovery?active_only=true", "/_tasks?detailed=true")
-        return "\n".join(f"{path}: {self.request('GET', path)}" for path in paths)
+    def heal(self):
+        """After a lost majority, the surviving node is restarted too.
+
+        If the survivor won the election, OpenSearch would promote its replicas without a new primary term. Such a shard
+        never enters primary mode: https://github.com/opensearch-project/OpenSearch/issues/19150"""
+        nodes = self.lab("show")["nodes"]
+        survivors = [name for name in self.names if nodes[name]["state"] != "dead"]
+        if len(survivors) == 1:
+            self.kill(survivors[0])
+        super().heal()
 
     def replace(self, name):
         self.stop_member(name)
