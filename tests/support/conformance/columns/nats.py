@@ -21,7 +21,8 @@ class Nats(QueueColumn):
         self.assertIn('"created"', self.paste("nats-write-check"))
 
     def keys(self):
-        return {"members": self.members(), "streams": {"include": [self.named]}}
+        """A full disk may stop only the stream that the client writes to, so the target must include that stream."""
+        return {"members": self.members(), "streams": {"include": [".*" if self.has_disks else self.named]}}
 
     def request(self, subject):
         with socket.create_connection((self.addresses()[0], 4222), timeout=30) as server:
