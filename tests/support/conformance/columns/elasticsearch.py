@@ -2,6 +2,7 @@ import json
 import os
 import shutil
 import time
+from pathlib import Path
 
 from support.conformance.column import Column, wait
 from support.lab.qwlab import ask, elasticsearch, opensearch
@@ -35,7 +36,13 @@ class Opensearch(Column):
         return self.names
 
     def await_disk_check(self):
-        wait(lambda: not self.leaders(), "the nodes to find their disks unhealthy", pause=5)
+        """A leader that is blocked in a write to its disk keeps its claim, so the logs count too."""
+        logs = [Path(self.path(f"lab/{name}.log")) for name in self.names]
+        wait(
+            lambda: not self.leaders() or any(b"this node is unhealthy" in log.read_bytes() for log in logs),
+            "the nodes to find their disks unhealthy",
+            pause=5,
+        )
         time.sleep(self.failover_seconds + 20)  # until QuorumwatchNoLeader has taken over
 
     def request(self, method, path, body=None):
