@@ -80,7 +80,9 @@ class Play:
             # The daemons keep writing, so the count must be the later reading.
             after = column.footprint()
             succeeded += self.check_count()
-            attempted += sum(self.fleet.round_counts()) + SIZE * len(targets)
+            # A query would return the counter as the daemon last stored it, which is many rounds ago at this rate.
+            rounds = sum(daemon.metric("quorumwatch_probe_rounds_total") for daemon in self.fleet.daemons.values())
+            attempted += rounds + SIZE * len(targets)
             interval *= 2
 
         growth = {name: after[name] - before[name] for name in after}
