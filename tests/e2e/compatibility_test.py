@@ -155,7 +155,8 @@ class Release:
         self.start()
         self.settle()
         rows = self.history("report").partition("## Alerts and delivery")[2].splitlines()
-        fired = [event for event in self.stored_events() if event["what"] == "firing" and "target" in event]
+        events = [event for event in self.stored_events() if not is_update(event)]
+        fired = [event for event in events if event["what"] == "firing" and "target" in event]
         self.assertTrue(fired)
         for event in fired:
             since = event["at"][:19].replace("T", " ")
@@ -268,6 +269,23 @@ class SinceHistory(SinceDiscovery):
         self.assertEqual(self.measured("quorumwatch_cluster_reset"), 1)
 
 
+class SinceVerdict(SinceHistory):
+    """The checks for a2f415b1 and later, which also store problems and incidents, and record a mesh in separate files."""
+
+    targets = 7
+
+    def test_the_mesh_is_replayed_from_its_own_files(self):
+        self.assertTrue(list((self.site.storage / "recording").glob("*.mesh.rec.gz")))
+        self.check_replay()
+
+    def test_the_link_of_every_stored_incident_opens(self):
+        ids = {dict(event.get("evidence", [])).get("incident") for event in self.stored_events()} - {None}
+        self.assertTrue(ids)
+        self.start()
+        for incident in ids:
+            self.assertRegex(self.site.get(f"/incident/{incident}"), r"Host db-1 is unreachable|is not running")
+
+
 class Release955eb63(Release, unittest.TestCase):
     name, version = "955eb63", "0.1.0"
 
@@ -295,6 +313,10 @@ class Release309cf4c2(SinceHistory, unittest.TestCase):
 
 class Release030(SinceHistory, unittest.TestCase):
     name, version = "0.3.0", "0.3.0"
+
+
+class ReleaseA2f415b1(SinceVerdict, unittest.TestCase):
+    name, version = "a2f415b1", "0.3.0"
 
 
 class Fixtures(unittest.TestCase):
