@@ -44,7 +44,8 @@ class _Mysql(Column):
         return mysql.sql(self.address(name), statements)
 
     def write_once(self):
-        self.sql(self.names[0], WRITE * 10)
+        """With TLS, the client loads all system CAs during its login, which can exceed connect_timeout under load."""
+        mysql.sql(self.addresses()[0], WRITE * 10, "--skip-ssl")
 
     def set_privilege(self, statement):
         """A global privilege applies from the next login."""

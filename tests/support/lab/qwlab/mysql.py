@@ -35,10 +35,11 @@ def prepare(options):
     options.binary = conda.program("mysql-server", options.version, "mysqld") if options.version else "mariadbd"
 
 
-def sql(address, statements):
+def sql(address, statements, *flags):
     """What the statements print, without headings."""
+    client = ["mariadb", "--no-defaults", "--connect-timeout=10", *flags]
     done = subprocess.run(
-        ["mariadb", "--no-defaults", "--connect-timeout=10", "-h", address, "-ulab", "-plab", "-NBe", statements],
+        [*client, "-h", address, "-ulab", "-plab", "-NBe", statements],
         capture_output=True,
         text=True,
         check=False,
