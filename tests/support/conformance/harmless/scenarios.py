@@ -199,9 +199,11 @@ class Play:
             time.sleep(5)
 
     def checks_hang(self):
+        """In a sharded cluster, the checks of the other primaries continue."""
         before = self.fleet.checks()
         self.fleet.rounds(2)
-        return self.fleet.checks() == before
+        hanging = 'q_service_failure_info{operation="write",reason="the write check gets no response"}'
+        return self.fleet.checks() == before or all(self.fleet.totals(hanging))
 
     @contextlib.contextmanager
     def silenced(self, name):
