@@ -1,7 +1,7 @@
 """Starts a Cassandra ring from its jars, which mvn fetches once. With --auth the user cassandra, with the password cassandra, may do all."""
 
-import json
 import contextlib
+import json
 import os
 import socket
 import struct
