@@ -45,7 +45,7 @@ groups:
             (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
             {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
             {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
-            Clients on each side see different data. Only one leader's writes will survive the end of the partition.
+            If both sides take writes, their data will differ, and the writes of one side will be lost.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
