@@ -319,6 +319,10 @@ class ReleaseA2f415b1(SinceVerdict, unittest.TestCase):
     name, version = "a2f415b1", "0.3.0"
 
 
+class Release040(SinceVerdict, unittest.TestCase):
+    name, version = "0.4.0", "0.4.0"
+
+
 class Fixtures(unittest.TestCase):
     releases = [
         value for value in globals().values() if isinstance(value, type) and issubclass(value, Release) and value.name
