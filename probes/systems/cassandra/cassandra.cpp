@@ -27,6 +27,33 @@ struct CassandraOptions {
   bool write_check = false;
 };
 
+/// Reads the node's peers and gossip state, or adds a warning. Errors are those of the connection.
+Task<Result<void>> query_ring_view(CassandraConnection& node, CassandraState& into, SteadyTime deadline) {
+  const auto peers = co_await node.query("SELECT peer, peer_port, host_id FROM system.peers_v2", deadline);
+  if (!peers) co_return std::unexpected(peers.error());
+  // The node looks up the host name of each new peer for this table, whichever columns are selected.
+  auto gossip = co_await node.query_without_overlap(
+      "SELECT address, port, generation, heartbeat, status_with_port FROM system_views.gossip_info",
+      deadline);
+  if (!gossip && gossip.error().kind() != ErrorKind::timeout) co_return std::unexpected(gossip.error());
+
+  if (gossip && gossip->rows && peers->rows) {
+    into.peers = *peers->rows;
+    into.gossip = std::move(*gossip->rows);
+    co_return Result<void>();
+  }
+  const auto reason =
+      gossip ? cql_gap_reason((peers->rows ? gossip->rows : peers->rows).error()) : GapReason::timeout;
+  std::string text = "cannot read which peers this node considers down: ";
+  text += gossip ? "this requires Cassandra 4.1 and GRANT SELECT ON system_views.gossip_info"
+                 : "the query of system_views.gossip_info timed out; check the node's reverse DNS lookups";
+  // Older versions have no such table, and nothing can be configured about that.
+  into.other_facts.warnings.push_back(reason == GapReason::missing
+                                          ? hint(text, node.name())
+                                          : gap(GapPart::membership, reason, text, node.name()));
+  co_return Result<void>();
+}
+
 class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> {
  public:
   Cassandra(const ProbeContext& context, std::deque<CassandraConnection> members,
@@ -56,31 +83,14 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
                      "the node reports version 3: Cassandra 3 and managed services such as Amazon Keyspaces "
                      "are not supported because they do not expose each node's view of the cluster");
 
-    const auto peers = co_await node.query("SELECT peer, peer_port, host_id FROM system.peers_v2", deadline);
-    if (!peers) co_return std::unexpected(peers.error());
-    auto gossip = co_await node.query(
-        "SELECT address, port, generation, heartbeat, status_with_port FROM system_views.gossip_info",
-        deadline);
-    if (!gossip) co_return std::unexpected(gossip.error());
-    if (peers->rows && gossip->rows) {
-      state.peers = *peers->rows;
-      state.gossip = std::move(*gossip->rows);
-    } else {
-      const auto reason = cql_gap_reason(peers->rows ? gossip->rows.error() : peers->rows.error());
-      const std::string text =
-          "cannot read which peers this node considers down: this requires Cassandra 4.1 and GRANT SELECT ON "
-          "system_views.gossip_info";
-      // Older versions have no such table, and nothing can be configured about that.
-      state.other_facts.warnings.push_back(reason == GapReason::missing
-                                               ? hint(text, node.name())
-                                               : gap(GapPart::membership, reason, text, node.name()));
-    }
-
     const auto time = co_await node.query(
         "SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'", deadline);
-    if (time && time->rows && !time->rows->empty())
+    if (!time) co_return std::unexpected(time.error());
+    if (time->rows && !time->rows->empty())
       time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
                        std::chrono::milliseconds(1), state.other_facts);
+    const auto view = co_await query_ring_view(node, state, deadline);
+    if (!view) co_return std::unexpected(view.error());
     if (const auto single = balancers_.observe(node, std::string(state.local["host_id"])); !single)
       co_return std::unexpected(single.error());
     co_return answer;

@@ -23,11 +23,26 @@ Task<Result<CqlReply>> exchange_frames(net::Stream& stream, Secret frame, const 
   co_return CqlReply{head->opcode, wire::cql::read_body(*head, *body, password)};
 }
 
+/// How long a statement may remain outstanding before it is sent again.
+constexpr Nanoseconds kBlockedStatementTimeout = std::chrono::minutes(5);
+
+struct BackgroundStatement {
+  CassandraConnection connection;
+  Result<SqlAnswer> answer;
+};
+
+Task<void> run_statement(std::shared_ptr<BackgroundStatement> into, std::string statement,
+                         SteadyTime deadline) {
+  auto answer = co_await into->connection.query(std::move(statement), deadline);
+  into->answer = std::move(answer);
+}
+
 }  // namespace
 
 CassandraConnection::CassandraConnection(const ProbeContext& context, net::HostPort to,
                                          std::shared_ptr<net::TlsContext> tls, Login login)
-    : clock_(context.clock),
+    : executor_(context.net.executor()),
+      clock_(context.clock),
       name_(to.print()),
       connector_(context.net, context.clock, std::move(to), std::move(tls)),
       login_(std::move(login)) {}
@@ -82,6 +97,25 @@ Task<Result<SqlAnswer>> CassandraConnection::query(std::string statement, Steady
   answer.rows = std::move(reply->rows);
   stream_ = std::move(*stream);
   co_return answer;
+}
+
+Task<Result<SqlAnswer>> CassandraConnection::query_without_overlap(std::string statement,
+                                                                   SteadyTime deadline) {
+  // A late result is discarded, because it describes an earlier round.
+  if (!outstanding_ || outstanding_->has_ended()) {
+    const auto background =
+        std::make_shared<BackgroundStatement>(BackgroundStatement{{*this, connector_}, {}});
+    background->connection.stream_ = std::move(stream_);
+    outstanding_ = std::make_unique<BackgroundJob>(
+        executor_, clock_, "Cassandra statement",
+        run_statement(background, std::move(statement), deadline + kBlockedStatementTimeout));
+    co_await outstanding_->wait(deadline);
+    if (outstanding_->has_ended()) {
+      stream_ = std::move(background->connection.stream_);
+      co_return std::move(background->answer);
+    }
+  }
+  co_return fail(ErrorKind::timeout, "the statement is still running");
 }
 
 }  // namespace qw::probes

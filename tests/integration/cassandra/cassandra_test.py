@@ -41,6 +41,25 @@ class Cassandra(Watching):
             daemon.expect_values(query, 0)
         daemon.expect_quiet()
 
+    def test_a_blocked_name_lookup_holds_one_thread_and_leaves_the_node_up(self):
+        (address,) = self.servers("cassandra", "--members", "1")
+        # The JVM opens this file for each lookup, and opening a FIFO blocks until it has a writer.
+        hosts = self.path("lab/data/cassandra-1/hosts")
+        os.remove(hosts)
+        os.mkfifo(hosts)
+        daemon = self.watch(f"  - {{system: cassandra, name: ring, members: [{address}]}}\n")
+        daemon.expect_values("sum(q_probe_rounds_total) > bool 8", 1)
+        running = cassandra.cql(address, "SELECT task FROM system_views.queries")
+        self.assertEqual(running.count(b"gossip_info"), 1)
+        daemon.expect_values("q_member_up", 1)
+        daemon.expect_text("reverse DNS")
+        daemon.expect_values("q_members_down")
+
+        with open(hosts, "w"):
+            os.remove(hosts)
+        daemon.expect_values("q_members_down", 0)
+        daemon.expect_quiet()
+
     @unittest.skipUnless(os.environ.get("QW_DEEP"), "takes minutes of CPU; tests/run deep runs it")
     def test_cut_and_replacement(self):
         first, second, third = self.servers("cassandra")

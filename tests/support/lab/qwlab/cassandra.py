@@ -150,6 +150,8 @@ def _process(keeper, options, name):
         '<configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %level %msg%n'
         '</pattern></encoder></appender><root level="WARN"><appender-ref ref="out"/></root></configuration>'
     )
+    # A lab host reaches no name server, so each lookup would take until its timeout.
+    (directory / "hosts").write_text(f"127.0.0.1 localhost {socket.gethostname()}\n")
     properties = {
         "config": (directory / "cassandra.yaml").as_uri(),
         "storagedir": directory,
@@ -172,6 +174,7 @@ def _process(keeper, options, name):
             for package in packages.split()
         ),
         *(f"-Dcassandra.{key}={value}" for key, value in properties.items()),
+        f"-Djdk.net.hosts.file={directory / 'hosts'}",
         "-Dcassandra-foreground=yes",
         "-cp",
         f"{directory}:{options.jars}/*",
