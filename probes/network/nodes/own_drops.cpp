@@ -10,6 +10,7 @@ void OwnDrops::observe_reflector(std::uint32_t count) {
   const auto increase = static_cast<std::int32_t>(count - reflector_.value_or(count));
   if (increase > 0) add(static_cast<std::uint32_t>(increase));
   reflector_ = count;
+  awaits_count_ = false;
 }
 
 void OwnDrops::discount(PacketTrain& train) {
@@ -28,7 +29,9 @@ void OwnDrops::discount(PacketTrain& train) {
   for (auto* lost : {&train.lost_forward, &train.lost_backward}) {
     if (*lost) **lost -= std::min(**lost, discounted_ + current);
   }
-  if (train.received > 0) unexplained_ = discounted_ = 0;
+  if (train.received > 0) discounted_ = 0;
+  if (train.received > 0 && !awaits_count_) unexplained_ = 0;
+  awaits_count_ = train.received == 0 && reflector_.has_value();
   unexplained_ += train.sent - train.received;
   discounted_ += current;
 }

@@ -21,6 +21,9 @@ class OwnDrops {
   std::optional<std::uint32_t> reflector_;
   std::uint64_t drops_ = 0;                         ///< since the last train
   std::uint64_t unexplained_ = 0, discounted_ = 0;  ///< losses from the last train with a reply onwards
+  /// After a train without replies, packets request the count only once the peer has replied again
+  /// (FollowUpAsk), so the count can arrive one train later.
+  bool awaits_count_ = false;
 };
 
 }  // namespace qw::probes

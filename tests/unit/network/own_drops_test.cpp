@@ -34,6 +34,17 @@ TEST(OwnDrops, WithdrawTheEndOfThePreviousTrainButNoLaterLoss) {
   EXPECT_EQ(discounted(drops, 5, 5).sent, 100U);
 }
 
+TEST(OwnDrops, WithdrawAWholeTrainIfTheCountIsAtMostOneTrainLate) {
+  for (const int without_count : {0, 1, 2}) {
+    OwnDrops drops;
+    drops.observe_reflector(0);
+    discounted(drops, 100, 0);
+    for (int i = 0; i < without_count; ++i) discounted(drops, 0, 0);
+    drops.observe_reflector(500);
+    EXPECT_EQ(discounted(drops, 0, 0).late, without_count <= 1 ? 100U : 0U) << without_count;
+  }
+}
+
 TEST(OwnDrops, IgnoreTheFirstCountAndARestart) {
   OwnDrops drops;
   drops.observe_reflector(500);
