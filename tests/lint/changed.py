@@ -12,7 +12,7 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
 EXEMPT = "955eb6376fd8"
 # The latest release that is known to be published, with or without a tag.
-PUBLISHED = "0.3.0"
+PUBLISHED = "0.4.0"
 # A later state of main that is known to be published. Advance it when clang-tidy takes too long.
 PUBLISHED_COMMIT = "fa1d39d5"
 NOT_HERE = 77
