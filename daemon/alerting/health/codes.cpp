@@ -81,12 +81,14 @@ std::span<const Code> codes() {
      .group = failover, .wait = 60, .inferred = true, .what = "tilt"},
 
     // The signal has confirmed a split brain. Views differ briefly at every change of the membership.
+    // Two minutes outlast a scrape and the default group_wait of Alertmanager.
     {.name = "split_brain", .alert = "QuorumwatchSplitBrain", .impact = data, .severity = critical,
-     .group = split, .wait = 0, .proof = any_response, .needs_history = true, .what = "unfenced"},
+     .group = split, .wait = 0, .shortest = 120, .proof = any_response, .needs_history = true,
+     .what = "unfenced"},
     {.name = "identity_split", .alert = "QuorumwatchClusterIdentitySplit", .impact = data, .severity = critical,
-     .group = split, .wait = 0, .proof = any_response, .what = "identity"},
+     .group = split, .wait = 0, .shortest = 120, .proof = any_response, .what = "identity"},
     {.name = "group_split", .alert = "QuorumwatchGroupSplit", .impact = data, .severity = critical,
-     .group = split, .wait = 30, .what = "components"},
+     .group = split, .wait = 30, .shortest = 120, .what = "components"},
     {.name = "metadata_split", .alert = "QuorumwatchMetadataSplit", .impact = data, .severity = critical,
      .group = split, .wait = 120, .what = "metadata"},
     {.name = "isolated_leader", .alert = "QuorumwatchIsolatedLeader", .impact = data, .severity = critical,

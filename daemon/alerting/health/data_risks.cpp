@@ -95,6 +95,7 @@ void add_split_brain(Survey& survey, const Sample* sample) {
   text += " If both sides take writes, their data will differ, and the writes of one side will be lost.";
   auto& problem = survey.add("split_brain", sample, std::move(text));
   problem.first_step = step_for_split(survey, scope);
+  if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());
   problem.entry = {.kind = journal::Kind::split_brain,
                    .statement = describe_split(row, leaders) + journal::describe_overlap(row),
                    .evidence = journal::evidence_of_split(row),
@@ -212,6 +213,14 @@ void find_lost_data(Survey& survey) {
 }
 
 }  // namespace
+
+void describe_ended_split(Problem& problem) {
+  const std::vector<std::string> leaders(problem.witnesses.begin(), problem.witnesses.end());
+  problem.text = "the split is no longer observed." + sentence("The leaders were", leaders);
+  problem.first_step =
+      "Check whether both sides accepted writes. If one side is stopped or unreachable, copy its data before "
+      "it rejoins.";
+}
 
 void find_data_risks(Survey& survey) {
   find_splits(survey);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/implies.hpp"
 
 namespace qw::health {
@@ -133,6 +134,11 @@ double calm_needed(const Episode& episode, const Problem& headline) {
                   std::min(2 * episode.longest_gap, kMaxCalm));
 }
 
+void mark_recovered(Problem& problem) {
+  problem.presence = Presence::recovered;
+  if (problem.code->shortest > 0) describe_ended_split(problem);
+}
+
 void remove_ended(Episode& episode) {
   const bool is_calm = std::ranges::all_of(episode.problems, has_recovered);
   const bool was_reported = std::ranges::any_of(episode.problems, is_reported);
@@ -144,6 +150,7 @@ void remove_ended(Episode& episode) {
     });
   }
   std::erase_if(episode.problems, [&](const Problem& problem) {
+    if (is_reported(problem) && problem.lasted < problem.code->shortest) return false;
     if (problem.is_headline) return is_calm && episode.calm + kJitter >= calm_needed(episode, problem);
     if (!has_recovered(problem)) return !was_reported && problem.absent > kRemembered;
     return problem.absent + kJitter >= (is_reported(problem) ? problem.code->calm : problem.code->bridge);
@@ -267,7 +274,7 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
       if (problem.presence == Presence::unknown && (!policy.keep_without_data || step.has_ended(problem)))
-        problem.presence = Presence::recovered;
+        mark_recovered(problem);
     }
     remove_ended(episode);
   }

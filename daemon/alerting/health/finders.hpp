@@ -17,6 +17,8 @@ struct Memory {
 
 void find_outages(Survey& survey, Memory& memory);
 void find_data_risks(Survey& survey);
+/// Replaces the texts of a split that is still reported after its end.
+void describe_ended_split(Problem& problem);
 /// Problems that clients survive. Call it after find_outages().
 void find_member_problems(Survey& survey, Memory& memory);
 /// Outages of a single queue, backend, Pacemaker clone or DNS name.

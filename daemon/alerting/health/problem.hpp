@@ -41,10 +41,11 @@ struct Code {
   Impact impact = Impact::degraded;
   Severity severity = Severity::warning;  ///< of the shipped rule
   Group group = Group::none;
-  double wait = 0;    ///< seconds until it is reported, unless the finder sets Problem::wait
-  double calm = 0;    ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
-  double bridge = 0;  ///< a gap of fewer seconds does not restart the wait
-  double period = 0;  ///< seconds for which its signal reports a past event, which a restart forgets
+  double wait = 0;      ///< seconds until it is reported, unless the finder sets Problem::wait
+  double calm = 0;      ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
+  double bridge = 0;    ///< a gap of fewer seconds does not restart the wait
+  double period = 0;    ///< seconds for which its signal reports a past event, which a restart forgets
+  double shortest = 0;  ///< seconds from its start for which it stays reported, even if it has ended
   Proof proof = Proof::nothing_else;
   bool needs_history = false;  ///< the first rounds after a restart cannot show it
   bool inferred = false;       ///< a daemon that cannot reach the members finds it in a healthy cluster too
@@ -95,7 +96,7 @@ struct Problem {
   std::string first_step;
   std::optional<double> value;      ///< a measurement for the description; by default the problem's age
   std::string metric;               ///< the metric that shows it
-  std::set<std::string> witnesses;  ///< of a cause: the members that it has affected
+  std::set<std::string> witnesses;  ///< the members that a cause has affected, or the sides of a split
   double wait = 0;
   double lasted = 0;          ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;  ///< it has come and gone before it was found

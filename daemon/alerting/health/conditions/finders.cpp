@@ -49,6 +49,8 @@ std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const
     const bool is_waiting = problem.stage == health::Stage::waiting;
     // A failed round is one condition of the target, and not one for each member.
     if (is_waiting && !round.success && code.severity != Severity::critical) continue;
+    // The journal records when a split ended, and not when its alert did.
+    if (code.shortest > 0 && problem.presence == health::Presence::recovered) continue;
     auto& presence = held.try_emplace(key, health::Presence::recovered).first->second;
     if (presence == health::Presence::observed) continue;
     presence = std::min(presence, problem.presence);

@@ -287,5 +287,15 @@ TEST(Verdict, ACrashRecoveryIsAnOutageAndNoLoginProblem) {
   EXPECT_THAT(cluster.problems().front().first_step, testing::HasSubstr("Do not restart"));
 }
 
+TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
+  JudgedCluster cluster;
+  ASSERT_THAT(cluster.run(15, "promotion"), testing::Contains("SplitBrain"));
+  EXPECT_THAT(cluster.run(100), testing::Contains("SplitBrain"));
+  EXPECT_THAT(explain_problems(cluster.verdict().state(), "QuorumwatchSplitBrain"),
+              testing::HasSubstr("no longer observed. The leaders were 10.0.0.1:5432, 10.0.0.2:5432."));
+  EXPECT_EQ(std::ranges::count(cluster.watch().conditions(), "unfenced", &journal::Condition::what), 0);
+  EXPECT_FALSE(cluster.run(15).contains("SplitBrain"));
+}
+
 }  // namespace
 }  // namespace qw::health
