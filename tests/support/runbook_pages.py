@@ -120,7 +120,7 @@ def total_wait(code: str, period: str, codes: str) -> str:
     """The verdict's wait for a code in the table `codes`, plus the rule's `for` period in seconds."""
     if code in VARYING_WAITS:
         return "varies"
-    seconds = int(re.search(rf'\.name = "{code}"[^}}]*\.wait = (\d+)', codes)[1]) + int(period.removesuffix("s") or 0)
+    seconds = int(re.search(rf"QW_CODE\({code}\)[^}}]*\.wait = (\d+)", codes)[1]) + int(period.removesuffix("s") or 0)
     if not seconds:
         return ""
     return f"{seconds}s" if seconds % 60 else f"{seconds // 60}m"

@@ -11,148 +11,153 @@ std::span<const Code> codes() {
   using enum Group;
   using enum Proof;
   using enum journal::Severity;
+#define QW_CODE(code) .id = ProblemCode::code, .name = #code
   // clang-format off
   static constexpr Code kCodes[] = {
     // The cluster or a scope does not serve. Finders shorten these waits if the failover time is known.
-    {.name = "alarm_active", .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
+    {QW_CODE(alarm_active), .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
      .group = service, .wait = 0, .calm = 20, .what = "alarm"},
-    {.name = "target_down", .alert = "QuorumwatchTargetDown", .impact = outage, .severity = critical,
+    {QW_CODE(target_down), .alert = "QuorumwatchTargetDown", .impact = outage, .severity = critical,
      .group = service, .wait = 15, .calm = 20, .proof = any_response, .inferred = true,
      .what = "silent"},
-    {.name = "quorum_lost", .alert = "QuorumwatchQuorumLost", .impact = outage, .severity = critical,
+    {QW_CODE(quorum_lost), .alert = "QuorumwatchQuorumLost", .impact = outage, .severity = critical,
      .group = service, .wait = 15, .calm = 20, .proof = leader, .inferred = true,
      .what = "lost"},
-    {.name = "no_majority", .alert = "QuorumwatchNoMajority", .impact = outage, .severity = critical,
+    {QW_CODE(no_majority), .alert = "QuorumwatchNoMajority", .impact = outage, .severity = critical,
      .group = service, .wait = 15, .calm = 20, .proof = leader, .inferred = true,
      .what = "components"},
-    {.name = "no_leader", .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
+    {QW_CODE(no_leader), .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
      .group = service, .wait = 45, .calm = 20, .proof = leader, .inferred = true, .what = "no_leader"},
-    {.name = "commits_hang", .alert = "QuorumwatchCommitsHang", .impact = outage, .severity = critical,
+    {QW_CODE(commits_hang), .alert = "QuorumwatchCommitsHang", .impact = outage, .severity = critical,
      .group = service, .wait = 30, .calm = 20, .proof = leader, .needs_history = true,
      .what = "commits_hang"},
-    {.name = "writes_failing", .alert = "QuorumwatchWritesFailing", .impact = outage, .severity = critical,
+    {QW_CODE(writes_failing), .alert = "QuorumwatchWritesFailing", .impact = outage, .severity = critical,
      .group = service, .wait = 8, .calm = 20, .proof = leader, .needs_history = true, .inferred = true,
      .what = "outage"},
-    {.name = "reads_failing", .alert = "QuorumwatchReadsFailing", .impact = outage, .severity = critical,
+    {QW_CODE(reads_failing), .alert = "QuorumwatchReadsFailing", .impact = outage, .severity = critical,
      .group = service, .wait = 8, .calm = 20, .proof = leader, .needs_history = true, .inferred = true,
      .what = "outage"},
 
     // After 1 minute, every lock with a usual TTL has expired.
-    {.name = "locks_unavailable", .alert = "QuorumwatchLocksUnavailable", .impact = outage, .severity = critical,
+    {QW_CODE(locks_unavailable), .alert = "QuorumwatchLocksUnavailable", .impact = outage, .severity = critical,
      .group = service, .wait = 60, .calm = 20, .proof = any_response, .inferred = true,
      .what = "locks_unavailable"},
-    {.name = "shard_alarm_active", .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
+    {QW_CODE(shard_alarm_active), .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
      .group = shards, .wait = 0, .calm = 20, .what = "alarm"},
-    {.name = "slots_unserved", .alert = "QuorumwatchSlotsUnserved", .impact = outage, .severity = critical,
+    {QW_CODE(slots_unserved), .alert = "QuorumwatchSlotsUnserved", .impact = outage, .severity = critical,
      .group = shards, .wait = 30, .calm = 20, .what = "slots_unserved"},
-    {.name = "partitions_leaderless", .alert = "QuorumwatchPartitionsLeaderless", .impact = outage, .severity = critical,
+    {QW_CODE(partitions_leaderless), .alert = "QuorumwatchPartitionsLeaderless", .impact = outage, .severity = critical,
      .group = shards, .wait = 30, .calm = 20, .what = "partitions_leaderless"},
-    {.name = "shards_leaderless", .alert = "QuorumwatchPartitionsLeaderless", .impact = outage, .severity = critical,
+    {QW_CODE(shards_leaderless), .alert = "QuorumwatchPartitionsLeaderless", .impact = outage, .severity = critical,
      .group = shards, .wait = 30, .calm = 20, .what = "shards_leaderless"},
-    {.name = "under_min_isr", .alert = "QuorumwatchPartitionsUnderMinIsr", .impact = outage, .severity = critical,
+    {QW_CODE(under_min_isr), .alert = "QuorumwatchPartitionsUnderMinIsr", .impact = outage, .severity = critical,
      .group = shards, .wait = 30, .calm = 20, .what = "under_min_isr"},
 
     // CockroachDB also counts the ranges whose lease is moving.
-    {.name = "ranges_unavailable", .alert = "QuorumwatchRangesUnavailable", .impact = outage, .severity = critical,
+    {QW_CODE(ranges_unavailable), .alert = "QuorumwatchRangesUnavailable", .impact = outage, .severity = critical,
      .group = shards, .wait = 120, .calm = 20, .inferred = true, .what = "ranges_unavailable"},
 
     // These waits outlast a broker restart, a server restart, fencing, and one DNS query in 30 s.
-    {.name = "queue_unavailable", .alert = "QuorumwatchQueueUnavailable", .impact = outage,
+    {QW_CODE(queue_unavailable), .alert = "QuorumwatchQueueUnavailable", .impact = outage,
      .severity = critical, .wait = 120, .calm = 15, .inferred = true, .what = "leaderless"},
-    {.name = "backend_down", .alert = "QuorumwatchBackendDown", .impact = outage, .severity = critical,
+    {QW_CODE(backend_down), .alert = "QuorumwatchBackendDown", .impact = outage, .severity = critical,
      .wait = 45, .calm = 15, .needs_history = true, .what = "all_requests_failing"},
-    {.name = "clone_stopped", .alert = "QuorumwatchCloneStopped", .impact = outage, .severity = critical,
+    {QW_CODE(clone_stopped), .alert = "QuorumwatchCloneStopped", .impact = outage, .severity = critical,
      .wait = 120, .calm = 15, .what = "clone_stopped"},
-    {.name = "name_missing", .alert = "QuorumwatchDnsNameMissing", .impact = outage, .severity = critical,
+    {QW_CODE(name_missing), .alert = "QuorumwatchDnsNameMissing", .impact = outage, .severity = critical,
      .wait = 45, .calm = 15, .what = "name_missing"},
 
     // A job may release its lock between runs, so separate absences do not add up.
-    {.name = "lock_not_held", .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
+    {QW_CODE(lock_not_held), .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
      .wait = 45, .what = "no_leader"},
-    {.name = "target_unobserved", .alert = "QuorumwatchTargetDown", .impact = blind, .severity = critical,
+    {QW_CODE(target_unobserved), .alert = "QuorumwatchTargetDown", .impact = blind, .severity = critical,
      .wait = 60, .bridge = 15, .proof = any_response, .inferred = true, .what = "silent"},
 
     // Redis serves without the quorum that authorizes a failover. TILT mode ends by itself after 30 s.
-    {.name = "failover_quorum_lost", .alert = "QuorumwatchQuorumLost", .impact = degraded, .severity = critical,
+    {QW_CODE(failover_quorum_lost), .alert = "QuorumwatchQuorumLost", .impact = degraded, .severity = critical,
      .group = failover, .wait = 30, .calm = 15, .inferred = true, .what = "lost"},
-    {.name = "sentinels_unreachable", .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
+    {QW_CODE(sentinels_unreachable), .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
      .group = failover, .wait = 60, .inferred = true, .what = "sentinels_unreachable"},
-    {.name = "sentinels_in_tilt", .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
+    {QW_CODE(sentinels_in_tilt), .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
      .group = failover, .wait = 60, .inferred = true, .what = "tilt"},
 
     // The signal has confirmed a split brain. Views differ briefly at every change of the membership.
     // Two minutes outlast a scrape and the default group_wait of Alertmanager.
-    {.name = "split_brain", .alert = "QuorumwatchSplitBrain", .impact = data, .severity = critical,
+    {QW_CODE(split_brain), .alert = "QuorumwatchSplitBrain", .impact = data, .severity = critical,
      .group = split, .wait = 0, .shortest = 120, .proof = any_response, .needs_history = true,
      .what = "unfenced"},
-    {.name = "identity_split", .alert = "QuorumwatchClusterIdentitySplit", .impact = data, .severity = critical,
+    {QW_CODE(identity_split), .alert = "QuorumwatchClusterIdentitySplit", .impact = data, .severity = critical,
      .group = split, .wait = 0, .shortest = 120, .proof = any_response, .what = "identity"},
-    {.name = "group_split", .alert = "QuorumwatchGroupSplit", .impact = data, .severity = critical,
+    {QW_CODE(group_split), .alert = "QuorumwatchGroupSplit", .impact = data, .severity = critical,
      .group = split, .wait = 30, .shortest = 120, .what = "components"},
-    {.name = "metadata_split", .alert = "QuorumwatchMetadataSplit", .impact = data, .severity = critical,
+    {QW_CODE(metadata_split), .alert = "QuorumwatchMetadataSplit", .impact = data, .severity = critical,
      .group = split, .wait = 120, .what = "metadata"},
-    {.name = "isolated_leader", .alert = "QuorumwatchIsolatedLeader", .impact = data, .severity = critical,
+    {QW_CODE(isolated_leader), .alert = "QuorumwatchIsolatedLeader", .impact = data, .severity = critical,
      .group = split, .wait = 5, .calm = 15, .proof = leader, .needs_history = true, .what = "isolated"},
 
     // The signals keep these reports of lost data for their periods.
-    {.name = "diverged_writes", .alert = "QuorumwatchDivergedWrites", .impact = data, .severity = critical,
+    {QW_CODE(diverged_writes), .alert = "QuorumwatchDivergedWrites", .impact = data, .severity = critical,
      .wait = 0, .period = 900, .proof = any_response, .needs_history = true},
-    {.name = "cluster_reset", .alert = "QuorumwatchClusterReset", .impact = data, .severity = critical,
+    {QW_CODE(cluster_reset), .alert = "QuorumwatchClusterReset", .impact = data, .severity = critical,
      .wait = 10, .proof = any_response, .needs_history = true, .what = "reset"},
-    {.name = "member_diverged", .alert = "QuorumwatchMemberDiverged", .impact = data, .severity = critical,
+    {QW_CODE(member_diverged), .alert = "QuorumwatchMemberDiverged", .impact = data, .severity = critical,
      .wait = 60, .needs_history = true, .what = "diverged_data"},
 
     // The rules of these warnings wait another 30 s, in which a restarted daemon finds the cause that folds
     // them. In total, 5 minutes allow for a reboot.
-    {.name = "member_unanswered", .alert = "QuorumwatchMemberUnanswered",
+    {QW_CODE(member_unanswered), .alert = "QuorumwatchMemberUnanswered",
      .wait = 270, .calm = 15, .bridge = 75, .what = "member_silent"},
-    {.name = "member_writes_failing", .alert = "QuorumwatchWritesFailing",
+    {QW_CODE(member_writes_failing), .alert = "QuorumwatchWritesFailing",
      .wait = 270, .calm = 15, .bridge = 75, .needs_history = true, .what = "requests_fail"},
-    {.name = "member_reads_failing", .alert = "QuorumwatchReadsFailing",
+    {QW_CODE(member_reads_failing), .alert = "QuorumwatchReadsFailing",
      .wait = 270, .calm = 15, .bridge = 75, .needs_history = true, .what = "requests_fail"},
-    {.name = "member_not_serving", .alert = "QuorumwatchMemberNotServing",
+    {QW_CODE(member_not_serving), .alert = "QuorumwatchMemberNotServing",
      .wait = 270, .inferred = true, .what = "not_serving"},
-    {.name = "member_without_quorum", .alert = "QuorumwatchPartitionWithoutQuorum",
+    {QW_CODE(member_without_quorum), .alert = "QuorumwatchPartitionWithoutQuorum",
      .wait = 270, .inferred = true, .what = "inquorate"},
-    {.name = "quorum_at_risk", .alert = "QuorumwatchQuorumAtRisk",
+    {QW_CODE(quorum_at_risk), .alert = "QuorumwatchQuorumAtRisk",
      .wait = 270, .calm = 15, .bridge = 15, .what = "at_risk"},
-    {.name = "link_down", .alert = "QuorumwatchReplicationLinkDown",
+    {QW_CODE(link_down), .alert = "QuorumwatchReplicationLinkDown",
      .wait = 30, .needs_history = true, .what = "link_down"},
-    {.name = "monitoring_incomplete", .alert = "QuorumwatchMonitoringIncomplete",
+    {QW_CODE(monitoring_incomplete), .alert = "QuorumwatchMonitoringIncomplete",
      .wait = 270, .calm = 15, .bridge = 60, .proof = any_response, .needs_history = true,
      .what = "incomplete"},
 
     // Only texts, for the annotations of other rules.
-    {.name = "backlog", .alert = "", .proof = any_response},
-    {.name = "missing_members", .alert = "", .proof = any_response},
+    {QW_CODE(backlog), .alert = "", .proof = any_response},
+    {QW_CODE(missing_members), .alert = "", .proof = any_response},
 
     // Causes. Those that blind the daemon are reported before the symptoms that they replace.
-    {.name = "monitor_isolated", .alert = "QuorumwatchMonitorIsolated", .impact = blind, .severity = critical,
+    {QW_CODE(monitor_isolated), .alert = "QuorumwatchMonitorIsolated", .impact = blind, .severity = critical,
      .group = cause, .wait = 30, .calm = 15, .bridge = 15, .proof = any_response},
-    {.name = "probing_blocked", .alert = "QuorumwatchProbingBlocked", .impact = blind, .severity = critical,
+    {QW_CODE(probing_blocked), .alert = "QuorumwatchProbingBlocked", .impact = blind, .severity = critical,
      .group = cause, .wait = 15, .calm = 15, .proof = any_response},
 
     // Leaves 3 of the 5 minutes for which cached addresses are used.
-    {.name = "probing_at_risk", .alert = "QuorumwatchProbingBlocked", .impact = degraded, .severity = warning,
+    {QW_CODE(probing_at_risk), .alert = "QuorumwatchProbingBlocked", .impact = degraded, .severity = warning,
      .group = cause, .wait = 120, .calm = 15, .bridge = 15},
 
     // Allows for a reboot.
-    {.name = "host_unreachable", .alert = "QuorumwatchHostUnreachable", .impact = degraded, .severity = warning,
+    {QW_CODE(host_unreachable), .alert = "QuorumwatchHostUnreachable", .impact = degraded, .severity = warning,
      .group = cause, .wait = 300, .calm = 15, .bridge = 15, .proof = any_response},
-    {.name = "host_partitioned", .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = critical,
+    {QW_CODE(host_partitioned), .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = critical,
      .group = cause, .wait = 60, .calm = 15, .bridge = 15},
-    {.name = "link_failing", .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = critical,
+    {QW_CODE(link_failing), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = critical,
      .group = cause, .wait = 30, .calm = 15},
-    {.name = "link_degraded", .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
+    {QW_CODE(link_degraded), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
      .group = cause, .wait = 60, .calm = 15},
-    {.name = "leader_disk_fault", .alert = "QuorumwatchDiskFault", .impact = outage, .severity = critical,
+    {QW_CODE(leader_disk_fault), .alert = "QuorumwatchDiskFault", .impact = outage, .severity = critical,
      .group = cause, .wait = 30, .calm = 15},
-    {.name = "disk_fault", .alert = "QuorumwatchDiskFault", .impact = degraded, .severity = warning,
+    {QW_CODE(disk_fault), .alert = "QuorumwatchDiskFault", .impact = degraded, .severity = warning,
      .group = cause, .wait = 60, .calm = 15, .bridge = 15},
-    {.name = "clock_skewed", .alert = "QuorumwatchHostClockSkewed", .impact = data, .severity = critical,
+    {QW_CODE(clock_skewed), .alert = "QuorumwatchHostClockSkewed", .impact = data, .severity = critical,
      .group = cause, .wait = 0},
   };
   // clang-format on
+#undef QW_CODE
+  static_assert(std::ranges::all_of(
+      kCodes, [](const Code& code) { return &code == &kCodes[std::to_underlying(code.id)]; }));
+  static_assert(std::size(kCodes) == kProblemCodes);
   return kCodes;
 }
 

@@ -93,7 +93,7 @@ void add_split_brain(Survey& survey, const Sample* sample) {
     text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
   if (leaders.size() < 2) text += describe_partitions(survey);
   text += " If both sides take writes, their data will differ, and the writes of one side will be lost.";
-  auto& problem = survey.add("split_brain", sample, std::move(text));
+  auto& problem = survey.add(ProblemCode::split_brain, sample, std::move(text));
   problem.first_step = step_for_split(survey, scope);
   if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());
   problem.entry = {.kind = journal::Kind::split_brain,
@@ -108,7 +108,7 @@ void find_splits(Survey& survey) {
     if (label(sample, "kind") != "identity") continue;
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", label(sample, "scope"), is_positive);
     auto& problem =
-        survey.add("identity_split", sample,
+        survey.add(ProblemCode::identity_split, sample,
                    "members belong to different clusters, each of which may elect its own leader." +
                        sentence("Current leaders:", leaders));
     problem.entry.kind = journal::Kind::split_brain;
@@ -122,13 +122,13 @@ void find_splits(Survey& survey) {
     const auto text =
         "several partitions each claim a majority, and the writes of all but one will be lost." +
         describe_partitions(survey);
-    survey.add("group_split", sample, text).first_step =
+    survey.add(ProblemCode::group_split, sample, text).first_step =
         "Check which partition has the clients, and choose the one to keep. Move all clients there, and copy "
         "the data of the other partition before its nodes rejoin.";
   }
   for (const auto* sample : survey.select(metric::kRabbitmqMetadataSplit, is_positive)) {
     const auto text = fmt::format("a {}.{}", sample->series->family->fault.text, describe_partitions(survey));
-    survey.add("metadata_split", sample, text, {"member"}).first_step =
+    survey.add(ProblemCode::metadata_split, sample, text, {"member"}).first_step =
         "Check which partition has the clients, and choose the one to keep. Drain the classic queues of the "
         "other partition before you reconnect or restart its nodes.";
   }
@@ -144,7 +144,7 @@ void find_isolated_leaders(Survey& survey) {
     const auto text = fmt::format(
         "the leader accepts writes while cut off from the majority, so they may be lost. The leader is {}.{}",
         survey.with_host(member), survey.unreachable());
-    auto& problem = survey.add("isolated_leader", sample, text);
+    auto& problem = survey.add(ProblemCode::isolated_leader, sample, text);
     problem.entry.kind = journal::Kind::split_brain;
     problem.entry.evidence = journal::evidence_of_leaders(survey.leadership(label(sample, "scope")));
     problem.first_step = fmt::format(
@@ -173,7 +173,7 @@ std::string describe_diverged_writes(Survey& survey, std::string_view scope) {
 void find_lost_data(Survey& survey) {
   for (const auto* sample : survey.select(metric::kSplitBrainDivergedBytes, is_positive)) {
     const auto scope = label(sample, "scope");
-    auto& problem = survey.add("diverged_writes", sample,
+    auto& problem = survey.add(ProblemCode::diverged_writes, sample,
                                describe_diverged_writes(survey, scope) +
                                    " A member discards such writes when it becomes a replica.");
     problem.value = sample->value;
@@ -193,7 +193,7 @@ void find_lost_data(Survey& survey) {
                                    ? "the members report a different cluster identity than before."
                                    : "the cluster's log is less than half as long as before.";
     survey
-        .add("cluster_reset", sample,
+        .add(ProblemCode::cluster_reset, sample,
              change + " Unless the cluster was rebuilt or restored on purpose, its data is missing.")
         .first_step =
         "Unless the reset was intended, stop the applications that write to the cluster, and pause the jobs "
@@ -205,7 +205,7 @@ void find_lost_data(Survey& survey) {
         "{} has applied the same log as its peers, but its revision differs from theirs. Clients get "
         "different results depending on the member that they use.{}",
         member, survey.reason("Observed:", metric::kMemberDiverged, member));
-    survey.add("member_diverged", sample, text).first_step = fmt::format(
+    survey.add(ProblemCode::member_diverged, sample, text).first_step = fmt::format(
         "Check that the other members agree with each other and form a quorum without {}. Save a snapshot "
         "from one of them before you remove any member.",
         member);

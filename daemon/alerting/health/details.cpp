@@ -47,7 +47,7 @@ void describe_backlogs(Survey& survey) {
     const auto owners = describe_owners(stalled.of(row.group, row.topic));
     const auto text =
         fmt::format("{}{}{}.", describe_without_counts(row), owners.empty() ? "" : "; stalled ", owners);
-    auto& problem = survey.add("backlog", statuses.at({row.group, row.topic}), text, {"status"});
+    auto& problem = survey.add(ProblemCode::backlog, statuses.at({row.group, row.topic}), text, {"status"});
     problem.value = row.seconds;
     if (row.seconds)
       problem.labels.set("precision", std::isinf(row.error_seconds.value_or(0)) ? "at least" : "about");
@@ -58,7 +58,7 @@ void describe_missing_members(Survey& survey) {
   const auto& text = survey.unreachable();
   if (text.empty()) return;
   for (const auto* sample : survey.select(metric::kProbeSuccess))
-    survey.add("missing_members", sample, text.substr(1));
+    survey.add(ProblemCode::missing_members, sample, text.substr(1));
 }
 
 }  // namespace

@@ -38,7 +38,6 @@ inline void find_problems(Survey& survey, Memory& memory) {
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
 
 /// `sample` has the failures tolerated, and `rest` continues "2 of 3 voters are available".
-Problem& add_quorum_problem(Survey& survey, std::string_view code, const Sample* sample,
-                            std::string_view rest);
+Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* sample, std::string_view rest);
 
 }  // namespace qw::health

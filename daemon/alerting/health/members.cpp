@@ -38,7 +38,7 @@ void find_unanswered_members(Survey& survey, Memory& memory) {
     if (error.empty()) error = " The target's status page shows the error.";
     const std::string clause = "probe failed";
     auto& entry = survey
-                      .add("member_unanswered", sample,
+                      .add(ProblemCode::member_unanswered, sample,
                            fmt::format("{}: {} repeatedly.{}", survey.with_host(member), clause, error))
                       .entry;
     entry.statement = clause;
@@ -73,7 +73,7 @@ void find_monitoring_gaps(Survey& survey) {
         fmt::format("monitoring of {} is incomplete, so related alerts may not fire. {} Details: {}.", part,
                     advice_for_gap(label(sample, "reason")),
                     details.empty() ? "see the target's status page" : label(details.front(), "reason"));
-    auto& problem = survey.add("monitoring_incomplete", sample, text);
+    auto& problem = survey.add(ProblemCode::monitoring_incomplete, sample, text);
     problem.subject = label(sample, "part");
     problem.entry.delay = kLastingGap;
     if (!details.empty()) problem.entry.statement += fmt::format(": {}", label(details.front(), "reason"));
@@ -116,10 +116,11 @@ void find_broken_links(Survey& survey) {
     text += sentence("No leader is reachable. No replica has applied more than",
                      survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive));
     const auto& row = rows[name_in_scope(member, scope)];
-    survey.add("link_down", sample, std::move(text)).entry = {.kind = journal::Kind::replication,
-                                                              .statement = describe(row),
-                                                              .evidence = journal::evidence_of_replica(row),
-                                                              .size = row.seconds};
+    survey.add(ProblemCode::link_down, sample, std::move(text)).entry = {
+        .kind = journal::Kind::replication,
+        .statement = describe(row),
+        .evidence = journal::evidence_of_replica(row),
+        .size = row.seconds};
   }
 }
 
@@ -135,7 +136,7 @@ void find_quorums_at_risk(Survey& survey) {
     std::erase_if(unlinked,
                   [&survey](const Sample* link) { return is_zero_for(survey, metric::kMemberUp, link); });
     add_quorum_problem(
-        survey, "quorum_at_risk", sample,
+        survey, ProblemCode::quorum_at_risk, sample,
         "; one more failure loses quorum." + survey.unreachable() + sentence("Not replicating:", unlinked));
   }
 }
@@ -145,12 +146,12 @@ void find_members_out_of_service(Survey& survey) {
     // A ZooKeeper server never serves without its leader.
     if (survey.system() == "zookeeper" && is_zero_for(survey, metric::kReplicationLinkUp, sample)) continue;
     const auto member = label(sample, "member");
-    survey.add("member_not_serving", sample,
+    survey.add(ProblemCode::member_not_serving, sample,
                fmt::format("{}: {}.{}", survey.with_host(member), sample->series->family->fault.text,
                            survey.reason("Reason:", metric::kMemberServing, member)));
   }
   for (const auto* sample : survey.select(metric::kPacemakerQuorate, is_zero)) {
-    survey.add("member_without_quorum", sample,
+    survey.add(ProblemCode::member_without_quorum, sample,
                fmt::format("{}: {} and will not start resources.", label(sample, "member"),
                            sample->series->family->fault.text));
   }
@@ -174,7 +175,9 @@ void find_failing_member_requests(Survey& survey) {
     for (const auto* failure : survey.select(metric::kServiceFailureInfo, "member", member)) {
       if (label(failure, "operation") == operation) text += fmt::format(": {}", label(failure, "reason"));
     }
-    survey.add(operation == "read" ? "member_reads_failing" : "member_writes_failing", sample, text + ".")
+    survey
+        .add(operation == "read" ? ProblemCode::member_reads_failing : ProblemCode::member_writes_failing,
+             sample, text + ".")
         .entry.statement = text;
   }
 }

@@ -7,7 +7,8 @@ namespace qw::health {
 namespace {
 
 struct CauseWords {
-  std::string_view code, effect;
+  std::optional<ProblemCode> code;
+  std::string_view effect;
   std::string first_step;
 };
 
@@ -27,14 +28,14 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical) {
   const auto& host = cause.host;
   switch (cause.kind) {
     case monitor_isolated:
-      return {"monitor_isolated", " Their state is unknown to this daemon.",
+      return {ProblemCode::monitor_isolated, " Their state is unknown to this daemon.",
               fmt::format("Check from another host whether the clusters are up, then check the network of "
                           "the quorumwatch host{}{}. Do not fail over because of this alert.",
                           host.empty() ? "" : " ", host)};
     case login_rejected:
     case resolver_failing:
       return {
-          is_critical ? "probing_blocked" : "probing_at_risk",
+          is_critical ? ProblemCode::probing_blocked : ProblemCode::probing_at_risk,
           is_critical ? " The state of at least one cluster is unknown." : " Most members are still probed.",
           fmt::format("Check the {}. Do not fail over because of this alert.",
                       cause.kind == login_rejected
@@ -42,30 +43,30 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical) {
                           : "DNS servers that the quorumwatch host uses")};
     case host_unreachable:
       if (!cause.hosts.empty())
-        return {"host_unreachable", "",
+        return {ProblemCode::host_unreachable, "",
                 "Check what these hosts share, such as a switch, a power supply or a zone. The status page "
                 "lists them all."};
-      return {"host_unreachable", "",
+      return {ProblemCode::host_unreachable, "",
               fmt::format("Check whether {} is running and connected, and start it or repair its network. If "
                           "it ran a primary that was replaced manually, keep clients away from it first.",
                           host)};
     case host_partitioned:
-      return {"host_partitioned", " Its members may serve stale data.",
+      return {ProblemCode::host_partitioned, " Its members may serve stale data.",
               fmt::format("Check the firewall and the routes of {}. Leave it in service, because it may run "
                           "the only primary of a cluster. If there is a split brain, follow that runbook "
                           "before you repair the network.",
                           host)};
     case disk_fault:
-      return {is_critical ? "leader_disk_fault" : "disk_fault",
+      return {is_critical ? ProblemCode::leader_disk_fault : ProblemCode::disk_fault,
               is_critical ? " The leaders on this host may be unable to write." : "",
               fmt::format("Check the free space and the kernel log on {}, and extend the disk if it is full. "
                           "Never delete a WAL or transaction log manually.",
                           host)};
     case link_fault:
     case bad_path:
-      return {is_critical ? "link_failing" : "link_degraded", "", step_for_path(cause)};
+      return {is_critical ? ProblemCode::link_failing : ProblemCode::link_degraded, "", step_for_path(cause)};
     case clock_skewed:
-      return {"clock_skewed", " Leases, timestamps and TLS on that host are unreliable.",
+      return {ProblemCode::clock_skewed, " Leases, timestamps and TLS on that host are unreliable.",
               fmt::format("Check the time service on {}, for example with `chronyc tracking`. Do not step "
                           "the clock under a running database.",
                           host)};
@@ -82,9 +83,9 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   // If one target rejects the login, its own alerts state that.
   if (cause.kind == causes::Kind::login_rejected && cause.affected.size() < 2) return std::nullopt;
   auto words = words_for(cause, is_critical);
+  if (!words.code) return std::nullopt;
   Problem problem;
-  problem.code = find_code(words.code);
-  if (problem.code == nullptr) return std::nullopt;
+  problem.code = &code_of(*words.code);
 
   const auto [host, peer] = cause.ends();
   problem.labels.set("cause",
@@ -104,7 +105,7 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   problem.wait = problem.code->wait;
   // If the other hosts are really down, the members on this one have an outage.
   if (cause.kind == causes::Kind::monitor_isolated && !host.empty())
-    problem.wait = find_code("quorum_lost")->wait;
+    problem.wait = code_of(ProblemCode::quorum_lost).wait;
   problem.impact = problem.code->impact;
   return problem;
 }

@@ -73,7 +73,8 @@ void find_target_down(Survey& survey) {
     text += is_down ? " Clients that use these addresses probably fail too."
                     : " The state of the target is unknown.";
 
-    auto& problem = survey.add(is_down ? "target_down" : "target_unobserved", sample, std::move(text));
+    auto& problem = survey.add(is_down ? ProblemCode::target_down : ProblemCode::target_unobserved, sample,
+                               std::move(text));
     problem.entry.statement += ": " + shorten(survey.round().reason, journal::kMaxText);
     if (is_down) within_failover(survey, problem);
     if (!is_unreachable) {
@@ -116,11 +117,11 @@ void find_lost_quorum(Survey& survey) {
                     survey.unreachable().empty() ? "The" : "Unless they are running and have a majority, the",
                     is_redis ? "fail over" : "commit writes");
     if (is_redis) {
-      add_quorum_problem(survey, "failover_quorum_lost", sample, text).first_step =
+      add_quorum_problem(survey, ProblemCode::failover_quorum_lost, sample, text).first_step =
           "Start the Sentinels or cluster nodes that are down, or repair the network between them. Do not "
           "promote a replica while its primary is running.";
     } else {
-      auto& problem = add_quorum_problem(survey, "quorum_lost", sample, text);
+      auto& problem = add_quorum_problem(survey, ProblemCode::quorum_lost, sample, text);
       if (can_replace_leader(survey, label(sample, "scope"))) problem.wait = kWaitForNewLeader;
       within_failover(survey, problem).first_step =
           "Start the members that are down, with their existing data, or repair the network between the "
@@ -131,7 +132,7 @@ void find_lost_quorum(Survey& survey) {
     const auto text = "no reachable node is in a partition with a majority, so writes to these nodes fail." +
                       sentence("Not serving clients:", survey.select(metric::kMemberServing, is_zero)) +
                       survey.unreachable();
-    survey.add("no_majority", sample, text).first_step =
+    survey.add(ProblemCode::no_majority, sample, text).first_step =
         "Start the nodes that are down, or repair the network between the nodes. Do not bootstrap a new "
         "primary component unless the other nodes are definitely down.";
   }
@@ -163,7 +164,7 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
     if (!row.unchecked.empty() && row.leaders != 0.0)
       context += "; a member that does not respond may still be the leader";
     const std::string clause = "no known leader";
-    auto& problem = survey.add(row.held ? "lock_not_held" : "no_leader", sample,
+    auto& problem = survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample,
                                fmt::format("{}{}.{}", clause, context, survey.unreachable()));
     const auto duration = sample->value < 1 ? "" : " for " + spoken_duration(sample->value);
     problem.entry = {.kind = journal::Kind::election,
@@ -196,7 +197,7 @@ void find_hanging_commits(Survey& survey) {
       const auto text =
           fmt::format("on {}, {}{}{}{}", member, fault_text(sample), survey.reason("Reason:", name, member),
                       sentence("Not replicating:", unlinked), survey.unreachable());
-      within_failover(survey, survey.add("commits_hang", sample, text)).first_step = step;
+      within_failover(survey, survey.add(ProblemCode::commits_hang, sample, text)).first_step = step;
     }
   }
 }
@@ -238,29 +239,32 @@ void find_alarms(Survey& survey) {
     const auto text =
         fmt::format("the {} alarm is active{} {}", alarm, where.empty() ? "." : where, words.effect);
     const bool is_partial = alarm == "stream_full" || alarm == "flood_stage";
-    survey.add(is_partial ? "shard_alarm_active" : "alarm_active", sample, text, {"member"}).first_step =
-        words.first_step;
+    survey
+        .add(is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample, text,
+             {"member"})
+        .first_step = words.first_step;
   }
 }
 
 void find_unavailable_shards(Survey& survey) {
   struct Shards {
-    std::string_view code, metric, first_step;
+    ProblemCode code;
+    std::string_view metric, first_step;
   };
   static constexpr Shards kShards[] = {
-      {"slots_unserved", metric::kSlotsUnserved,
+      {ProblemCode::slots_unserved, metric::kSlotsUnserved,
        "Start the nodes that are down, with their existing data. Force a replica to take over only if its "
        "master is permanently gone."},
-      {"partitions_leaderless", metric::kKafkaPartitionsLeaderless,
+      {ProblemCode::partitions_leaderless, metric::kKafkaPartitionsLeaderless,
        "Start the brokers that are down, with their existing data. Do not force an unclean election, which "
        "loses messages."},
-      {"shards_leaderless", metric::kShardsLeaderless,
+      {ProblemCode::shards_leaderless, metric::kShardsLeaderless,
        "Start the nodes that are down, with their existing data. Do not allocate a stale or empty primary, "
        "which loses data."},
-      {"under_min_isr", metric::kKafkaPartitionsUnderMinIsr,
+      {ProblemCode::under_min_isr, metric::kKafkaPartitionsUnderMinIsr,
        "Start the brokers that are down, or find out why their replicas are out of sync. Do not lower "
        "min.insync.replicas without the data's owner."},
-      {"ranges_unavailable", metric::kCockroachdbUnavailableRanges,
+      {ProblemCode::ranges_unavailable, metric::kCockroachdbUnavailableRanges,
        "Bring back the nodes that are down, with their disks. Do not decommission any node in the "
        "meantime."}};
   for (const auto& shards : kShards) {
@@ -287,8 +291,8 @@ void find_failing_requests(Survey& survey, std::string_view operation, double al
       const auto member = label(failure, "member");
       text += fmt::format(" {}: {}.", member.empty() ? "Error" : member, label(failure, "reason"));
     }
-    auto& problem =
-        survey.add(is_write ? "writes_failing" : "reads_failing", sample, text + survey.unreachable());
+    auto& problem = survey.add(is_write ? ProblemCode::writes_failing : ProblemCode::reads_failing, sample,
+                               text + survey.unreachable());
     problem.first_step =
         is_write ? "Check the log, the free disk space and the limits of the failing member. Never delete a "
                    "WAL or transaction log manually, and stop the old primary before any failover."
@@ -314,11 +318,11 @@ double longest_outage_wait(const Problems& problems) {
 
 /// The signals already allow for it while a leader is missing, or requests to a reachable member time out.
 void allow_external_failover(Survey& survey) {
-  static constexpr std::string_view kOfFailover[] = {"commits_hang", "no_majority", "quorum_lost",
-                                                     "slots_unserved"};
+  static constexpr ProblemCode kOfFailover[] = {ProblemCode::commits_hang, ProblemCode::no_majority,
+                                                ProblemCode::quorum_lost, ProblemCode::slots_unserved};
   const auto failover = survey.round().facts->traits.external_failover_time;
   for (auto& problem : survey.found()) {
-    if (failover && (!survey.round().success || std::ranges::count(kOfFailover, problem.code->name) > 0))
+    if (failover && (!survey.round().success || std::ranges::count(kOfFailover, problem.code->id) > 0))
       problem.wait = std::max(problem.wait, seconds(*failover) + kConfirmation);
   }
 }
@@ -334,7 +338,7 @@ void find_unavailable_locks(Survey& survey) {
         "locks.";
     if (const auto details = survey.select(metric::kFaultInfo, "part", "locks"); !details.empty())
       text += fmt::format(" Details: {}.", label(details.front(), "reason"));
-    auto& problem = survey.add("locks_unavailable", sample, std::move(text), {"scope", "reason"});
+    auto& problem = survey.add(ProblemCode::locks_unavailable, sample, std::move(text), {"scope", "reason"});
     problem.subject.clear();
     problem.entry.may_be_routine = true;
     problem.first_step =
@@ -346,7 +350,7 @@ void find_unavailable_locks(Survey& survey) {
 }
 
 void find_idle_sentinels(Survey& survey) {
-  const auto add_if_all = [&survey](std::string_view code, std::string_view name, Survey::Test test,
+  const auto add_if_all = [&survey](ProblemCode code, std::string_view name, Survey::Test test,
                                     std::string_view intro) {
     const auto idle = survey.select(name, test);
     if (idle.empty() || idle.size() < survey.select(name).size()) return;
@@ -356,15 +360,14 @@ void find_idle_sentinels(Survey& survey) {
         "Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their port to the "
         "others.";
   };
-  add_if_all("sentinels_unreachable", metric::kSentinelQuorumReachable, is_zero,
+  add_if_all(ProblemCode::sentinels_unreachable, metric::kSentinelQuorumReachable, is_zero,
              "Sentinels that cannot reach a quorum:");
-  add_if_all("sentinels_in_tilt", metric::kSentinelTilt, is_positive, "In TILT mode:");
+  add_if_all(ProblemCode::sentinels_in_tilt, metric::kSentinelTilt, is_positive, "In TILT mode:");
 }
 
 }  // namespace
 
-Problem& add_quorum_problem(Survey& survey, std::string_view code, const Sample* sample,
-                            std::string_view rest) {
+Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* sample, std::string_view rest) {
   const auto& row = survey.leadership(label(sample, "scope"));
   const double voters = row.voters.value_or(0);
   const double spare = sample->value;

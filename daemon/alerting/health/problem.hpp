@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/core/model/problem_code.hpp"
 #include "daemon/core/model/round.hpp"
 
 namespace qw::health {
@@ -36,6 +37,7 @@ enum class Proof : std::uint8_t { nothing_else, leader, any_response };
 
 /// One kind of problem.
 struct Code {
+  ProblemCode id{};
   std::string_view name;  ///< the value of the `code` label
   std::string_view alert;
   Impact impact = Impact::degraded;
@@ -54,7 +56,10 @@ struct Code {
 
 /// Within a group, the most specific code comes first.
 std::span<const Code> codes();
-/// Null if there is no such code.
+inline const Code& code_of(ProblemCode id) {
+  return codes()[std::to_underlying(id)];
+}
+/// For stored names. Null if there is no such code.
 const Code* find_code(std::string_view name);
 /// The impact of any alert, including those whose rule compares a measurement with a threshold.
 Impact impact_of(std::string_view alert, Severity severity);

@@ -19,7 +19,7 @@ void find_unavailable_queues(Survey& survey) {
         fmt::format("{} cannot deliver messages{}{}, because a queue process, server or link is down.{}{}",
                     topic, group.empty() ? "" : " to ", group,
                     survey.reason("Nodes that are down:", metric::kMembersDown), survey.unreachable());
-    auto& problem = survey.add("queue_unavailable", sample, text);
+    auto& problem = survey.add(ProblemCode::queue_unavailable, sample, text);
     problem.subject = name_consumer(group, topic);
     problem.entry.kind = journal::Kind::consumer;
     problem.first_step =
@@ -38,7 +38,7 @@ void add_backend_down(Survey& survey, const Sample* sample, std::string_view sym
     text += fmt::format(" Details: {}.", label(info, "reason"));
     statement += fmt::format(": {}", label(info, "reason"));
   }
-  auto& problem = survey.add("backend_down", sample, std::move(text));
+  auto& problem = survey.add(ProblemCode::backend_down, sample, std::move(text));
   problem.subject = fmt::format("{} {}", member, backend);
   problem.entry.statement = std::move(statement);
   problem.first_step =
@@ -65,7 +65,7 @@ void find_stopped_clones(Survey& survey) {
     const auto scope = label(sample, "scope");
     if (!survey.select(metric::kPacemakerCloneInstances, "scope", scope, is_positive).empty()) continue;
     const auto text = fmt::format("the cloned resource {} is enabled but has no working instance.", scope);
-    survey.add("clone_stopped", sample, text, {"member"}).first_step =
+    survey.add(ProblemCode::clone_stopped, sample, text, {"member"}).first_step =
         "Run `crm_mon --one-shot` on a node, and fix the error that the resource's failed action reports.";
   }
 }
@@ -77,7 +77,7 @@ void find_missing_names(Survey& survey) {
       if (label(info, "what") == "dns_name_missing")
         text += fmt::format(" Details: {}.", label(info, "reason"));
     }
-    survey.add("name_missing", sample, std::move(text)).first_step =
+    survey.add(ProblemCode::name_missing, sample, std::move(text)).first_step =
         "Query the authoritative servers for the name. If they have no record, create it, and otherwise "
         "check the resolvers.";
   }

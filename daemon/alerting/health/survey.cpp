@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <stdexcept>
 
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/episode.hpp"
@@ -85,7 +84,7 @@ bool Survey::has_working_leader(const Problem& problem) {
 bool Survey::shows_end_of(const Problem& problem) {
   if (!round_->success) return false;
   // The write check pauses while there are two leaders.
-  if (problem.code->name == "writes_failing" && !has_completed("write") &&
+  if (problem.code->id == ProblemCode::writes_failing && !has_completed("write") &&
       select(metric::kLeaderClaim, "scope", "", is_positive).size() > 1)
     return false;
   const auto proof = problem.code->proof;
@@ -153,11 +152,10 @@ std::string Survey::detail(const Sample& sample) {
   return found == details_->end() ? "" : fmt::format(": {}", found->second);
 }
 
-Problem& Survey::add(std::string_view code, const Sample* sample, std::string text,
+Problem& Survey::add(ProblemCode code, const Sample* sample, std::string text,
                      std::initializer_list<std::string_view> without) {
   auto& problem = found_.emplace_back();
-  problem.code = find_code(code);
-  if (problem.code == nullptr) throw std::logic_error(fmt::format("unknown problem code '{}'", code));
+  problem.code = &code_of(code);
   problem.target = round_->target;
   for (const auto& [name, value] : sample->series->labels) {
     if (!value.empty() && std::ranges::count(without, name) == 0) problem.labels.set(name, value);

@@ -61,7 +61,7 @@ class Survey {
   /// Adds a problem with the labels of the sample, except those in `without`. Of several problems with the
   /// same code and labels, the first counts. Its statement is the fault text of the metric if `text` quotes
   /// that, and otherwise the first sentence. The reference is valid until the next call.
-  Problem& add(std::string_view code, const Sample* sample, std::string text,
+  Problem& add(ProblemCode code, const Sample* sample, std::string text,
                std::initializer_list<std::string_view> without = {});
   Problems& found() { return found_; }
 

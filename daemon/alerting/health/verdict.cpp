@@ -131,13 +131,13 @@ bool is_disproved(const Problem& problem, Survey& survey) {
 }
 
 bool reports_gap(const Problem& problem) {
-  return problem.stage == Stage::reported &&
-         (problem.code->name == "monitoring_incomplete" || problem.code->name == "member_unanswered");
+  return problem.stage == Stage::reported && (problem.code->id == ProblemCode::monitoring_incomplete ||
+                                              problem.code->id == ProblemCode::member_unanswered);
 }
 
 /// A daemon that still reaches the last leader can tell whether it leads, and pages if it does not.
 bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes) {
-  if (problem.code->name != "no_leader") return false;
+  if (problem.code->id != ProblemCode::no_leader) return false;
   const auto leader = memory.last_leaders.find(problem.labels.get("scope"));
   return leader != memory.last_leaders.end() && std::ranges::any_of(causes, [&](const causes::Cause& cause) {
            const auto* const affected = cause.find(problem.target);
@@ -280,7 +280,7 @@ const Problem* Verdict::Impl::apply_blindness(Survey& survey, Problems& found) {
 bool Verdict::Impl::needs_disk_page(const causes::Cause& cause) const {
   const auto pages = [this](const Problem& problem) {
     return problem.code->group == Group::service && problem.labels.get("scope").empty() &&
-           policy.covers(problem, *find_code("leader_disk_fault"));
+           policy.covers(problem, code_of(ProblemCode::leader_disk_fault));
   };
   return std::ranges::any_of(cause.affected, [&](const causes::Affected& affected) {
     const auto target = subjects.find(affected.target);
@@ -308,8 +308,8 @@ bool Verdict::Impl::has_cause_ended(const Problem& problem) const {
     }
   }
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.
-  if (problem.code->name == "host_unreachable" && problem.is_headline && probed > 0 && lost == probed &&
-      std::ranges::count(causes, problem.labels.get("host"), &causes::Cause::host) == 0)
+  if (problem.code->id == ProblemCode::host_unreachable && problem.is_headline && probed > 0 &&
+      lost == probed && std::ranges::count(causes, problem.labels.get("host"), &causes::Cause::host) == 0)
     return false;
   if (!problem.is_restored || now - subjects.at(TargetId()).watched_since >= kCausesWarmUp) return true;
   return problem.code->proof == Proof::any_response && !responding.empty() &&

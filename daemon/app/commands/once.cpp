@@ -118,7 +118,7 @@ std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const ca
   std::map<TargetId, health::Problems> problems;
   for (auto& problem : health::problems_in(rounds, causes)) {
     // The daemon gives an election time to finish, but a single round cannot wait.
-    if (problem.code->name == "no_leader") problem.entry.may_be_routine = false;
+    if (problem.code->id == ProblemCode::no_leader) problem.entry.may_be_routine = false;
     problems[problem.target].push_back(problem);
   }
   std::vector<Conditions> out;
