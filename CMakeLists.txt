@@ -51,6 +51,7 @@ set_source_files_properties(daemon/core/base/version.cpp PROPERTIES SKIP_UNITY_B
   COMPILE_DEFINITIONS "QW_VERSION=\"${PROJECT_VERSION}\";QW_REVISION=\"${revision}\"")
 qw_library(qw_base daemon/core/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 ZLIB::ZLIB Boost::url)
 qw_library(qw_model daemon/core/model LINK qw_base)
+include(cmake/system_profiles.cmake)
 qw_library(qw_storage daemon/core/files LINK qw_base)
 qw_library(qw_store daemon/core/series LINK qw_model PRIVATE_LINK PkgConfig::RE2)
 qw_library(qw_causes daemon/alerting/causes LINK qw_model)

@@ -129,7 +129,9 @@ def total_wait(code: str, period: str, codes: str) -> str:
 def metrics_of_verdict() -> set[str]:
     """The metrics that the finders of the verdict's problems read."""
     sources = (file.read_text(encoding="utf-8") for file in HEALTH.glob("*.cpp"))
-    constants = {name for text in sources if "survey.add(" in text for name in re.findall(r"metric::k(\w+)", text)}
+    texts = [text for text in sources if "survey.add(" in text or "set_waits(" in text]
+    texts += [file.read_text(encoding="utf-8") for file in pathlib.Path(ROOT, "probes").rglob("profile.hpp")]
+    constants = {name for text in texts for name in re.findall(r"metric::k(\w+)", text)}
     return {"quorumwatch" + re.sub(r"[A-Z]", r"_\g<0>", name).lower() for name in constants}
 
 

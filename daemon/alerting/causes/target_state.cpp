@@ -11,6 +11,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/round.hpp"
+#include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::causes {
@@ -295,11 +296,12 @@ void read_damage(TargetState& target, const Round& round) {
   if (std::ranges::none_of(target.members, &MemberState::has_problem)) return;
   target.lacks_members =
       any_sample(round, metric::kQuorumFailuresTolerated, [](double value) { return value < 0; });
-  for (const auto family :
-       {metric::kCommitsHanging, metric::kPostgresCommitsHanging, metric::kMysqlCommitsHanging,
-        metric::kKafkaPartitionsUnderMinIsr, metric::kKafkaPartitionsLeaderless, metric::kShardsLeaderless,
-        metric::kSlotsUnserved})
-    target.lacks_members = target.lacks_members || any_sample(round, family, is_above_zero);
+  target.lacks_members |= any_sample(round, metric::kCommitsHanging, is_above_zero);
+  using enum ProblemCode;
+  const auto& profile = system_profile(round.target.system);
+  for (const auto code :
+       {commits_hang, under_min_isr, partitions_leaderless, shards_leaderless, slots_unserved})
+    target.lacks_members |= any_sample(round, profile.problem(code).metric, is_above_zero);
 }
 
 void read_reigns(TargetState& target, const Round& round) {

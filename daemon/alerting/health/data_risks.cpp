@@ -62,7 +62,7 @@ std::string describe_partitions(Survey& survey) {
   for (const auto* view : views)
     text += fmt::format(" {} cannot reach {}.", label(view, "member"), label(view, "reason"));
   std::vector<std::string> sizes;
-  for (const auto* size : survey.select(metric::kMysqlGroupSize))
+  for (const auto* size : survey.select(survey.profile().partition_size_metric))
     sizes.push_back(fmt::format("{} ({})", label(size, "member"), size->value));
   return sentence("Nodes in each member's partition:", std::move(sizes)) + text;
 }
@@ -118,7 +118,7 @@ void find_splits(Survey& survey) {
         "directory, because it may hold the only copy of the data.";
   }
   for (const auto* sample :
-       survey.select(metric::kMysqlPrimaryComponents, [](double count) { return count > 1; })) {
+       survey.select(survey.metric_of(ProblemCode::group_split), [](double count) { return count > 1; })) {
     const auto text =
         "several partitions each claim a majority, and the writes of all but one will be lost." +
         describe_partitions(survey);
@@ -126,11 +126,9 @@ void find_splits(Survey& survey) {
         "Check which partition has the clients, and choose the one to keep. Move all clients there, and copy "
         "the data of the other partition before its nodes rejoin.";
   }
-  for (const auto* sample : survey.select(metric::kRabbitmqMetadataSplit, is_positive)) {
+  for (const auto* sample : survey.select(survey.metric_of(ProblemCode::metadata_split), is_positive)) {
     const auto text = fmt::format("a {}.{}", sample->series->family->fault.text, describe_partitions(survey));
-    survey.add(ProblemCode::metadata_split, sample, text, {"member"}).first_step =
-        "Check which partition has the clients, and choose the one to keep. Drain the classic queues of the "
-        "other partition before you reconnect or restart its nodes.";
+    survey.add(ProblemCode::metadata_split, sample, text, {"member"});
   }
 }
 
@@ -138,8 +136,7 @@ void find_isolated_leaders(Survey& survey) {
   for (const auto* sample : survey.select(metric::kLeaderIsolated, is_positive)) {
     const auto member = label(sample, "member");
     // A leader whose commits hang acknowledges no writes.
-    if (!survey.select(metric::kPostgresCommitsHanging, "member", member, is_positive).empty() ||
-        !survey.select(metric::kMysqlCommitsHanging, "member", member, is_positive).empty())
+    if (!survey.select(survey.metric_of(ProblemCode::commits_hang), "member", member, is_positive).empty())
       continue;
     const auto text = fmt::format(
         "the leader accepts writes while cut off from the majority, so they may be lost. The leader is {}.{}",

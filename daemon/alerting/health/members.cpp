@@ -106,8 +106,7 @@ void find_broken_links(Survey& survey) {
       text +=
           " The server has no replication source, and may have writes that the leader lacks. Copy its data "
           "before you make it a replica.";
-    for (const auto name : {metric::kMysqlReplicationStopped, metric::kPostgresSubscriptionStopped})
-      text += survey.reason("Reason:", name, member);
+    text += survey.reason("Reason:", survey.profile().replication_stopped_metric, member);
     text += survey.reason("Its probes fail:", metric::kMemberUp, member);
 
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", scope, is_positive);
@@ -125,7 +124,7 @@ void find_broken_links(Survey& survey) {
 }
 
 void find_quorums_at_risk(Survey& survey) {
-  // One or two voters tolerate no failure by design. Consul's autopilot removes a dead voter.
+  // One or two voters tolerate no failure by design. Some systems remove a dead voter.
   const auto is_redundant = [](double voters) { return voters > 2; };
   for (const auto* sample : survey.select(metric::kQuorumFailuresTolerated, is_zero)) {
     const auto scope = label(sample, "scope");
@@ -143,14 +142,14 @@ void find_quorums_at_risk(Survey& survey) {
 
 void find_members_out_of_service(Survey& survey) {
   for (const auto* sample : survey.select(metric::kMemberServing, is_zero)) {
-    // A ZooKeeper server never serves without its leader.
-    if (survey.system() == "zookeeper" && is_zero_for(survey, metric::kReplicationLinkUp, sample)) continue;
+    if (!survey.profile().serves_without_leader && is_zero_for(survey, metric::kReplicationLinkUp, sample))
+      continue;
     const auto member = label(sample, "member");
     survey.add(ProblemCode::member_not_serving, sample,
                fmt::format("{}: {}.{}", survey.with_host(member), sample->series->family->fault.text,
                            survey.reason("Reason:", metric::kMemberServing, member)));
   }
-  for (const auto* sample : survey.select(metric::kPacemakerQuorate, is_zero)) {
+  for (const auto* sample : survey.select(survey.metric_of(ProblemCode::member_without_quorum), is_zero)) {
     survey.add(ProblemCode::member_without_quorum, sample,
                fmt::format("{}: {} and will not start resources.", label(sample, "member"),
                            sample->series->family->fault.text));

@@ -6,8 +6,8 @@
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
-#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -34,9 +34,13 @@ Problem& within_failover(const Survey& survey, Problem& problem) {
   return problem;
 }
 
-/// Whether a client would get this error too. The others concern the daemon's account, settings or host.
-bool also_hits_clients(const Unanswered& failure) {
-  if (qw::codes::is_server_not_ready(failure.error)) return true;
+/// Sets the general first step, unless the system has its own.
+void advise(Problem& problem, std::string first_step) {
+  if (problem.first_step.empty()) problem.first_step = std::move(first_step);
+}
+
+/// Clients get such an error too. The others concern the daemon's account, settings or host.
+bool is_connection_failure(const Unanswered& failure) {
   const auto kind = failure.error.kind();
   return failure.error.step() != ErrorStep::resolve &&
          (kind == ErrorKind::refused || kind == ErrorKind::timeout || kind == ErrorKind::unreachable);
@@ -54,12 +58,16 @@ std::string_view explain_failure(ErrorKind kind) {
 }
 
 void find_target_down(Survey& survey) {
-  static constexpr std::string_view kWithoutClients[] = {"certificates", "clocks", "host",
-                                                         "multipath",    "nodes",  "pacemaker"};
+  const auto rejects_all = [&survey](const Unanswered& failure) {
+    return std::ranges::count(survey.profile().not_ready_errors, failure.error.code()) > 0;
+  };
+  const auto also_hits_clients = [&rejects_all](const Unanswered& failure) {
+    return rejects_all(failure) || is_connection_failure(failure);
+  };
   for (const auto* sample : survey.select(metric::kProbeSuccess, is_zero)) {
     const auto& failures = survey.round().facts->unanswered;
     const bool is_unreachable = 2 * std::ranges::count_if(failures, also_hits_clients) > std::ssize(failures);
-    const bool is_down = is_unreachable && std::ranges::count(kWithoutClients, survey.system()) == 0;
+    const bool is_down = is_unreachable && survey.profile().has_clients;
 
     auto text = "all probes failed." + survey.unreachable();
     std::set<std::string_view> errors;
@@ -67,8 +75,7 @@ void find_target_down(Survey& survey) {
       if (errors.size() < 2 && errors.insert(label(info, "reason")).second)
         text += fmt::format(" Error: {}.", label(info, "reason"));
     }
-    const bool is_not_ready =
-        std::ranges::any_of(failures, qw::codes::is_server_not_ready, &Unanswered::error);
+    const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
     if (!failures.empty() && !is_not_ready) text += explain_failure(failures.front().error.kind());
     text += is_down ? " Clients that use these addresses probably fail too."
                     : " The state of the target is unknown.";
@@ -111,15 +118,13 @@ bool can_replace_leader(Survey& survey, std::string_view scope) {
 void find_lost_quorum(Survey& survey) {
   for (const auto* sample :
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
-    const bool is_redis = survey.system() == "redis";
+    const bool still_serves = survey.profile().serves_without_quorum;
     const auto text =
         fmt::format(".{} {} cluster cannot {}.", survey.unreachable(),
                     survey.unreachable().empty() ? "The" : "Unless they are running and have a majority, the",
-                    is_redis ? "fail over" : "commit writes");
-    if (is_redis) {
-      add_quorum_problem(survey, ProblemCode::failover_quorum_lost, sample, text).first_step =
-          "Start the Sentinels or cluster nodes that are down, or repair the network between them. Do not "
-          "promote a replica while its primary is running.";
+                    still_serves ? "fail over" : "commit writes");
+    if (still_serves) {
+      add_quorum_problem(survey, ProblemCode::failover_quorum_lost, sample, text);
     } else {
       auto& problem = add_quorum_problem(survey, ProblemCode::quorum_lost, sample, text);
       if (can_replace_leader(survey, label(sample, "scope"))) problem.wait = kWaitForNewLeader;
@@ -128,23 +133,15 @@ void find_lost_quorum(Survey& survey) {
           "members. Do not force a recovery unless a majority is permanently gone.";
     }
   }
-  for (const auto* sample : survey.select(metric::kMysqlPrimaryComponents, is_zero)) {
+  for (const auto* sample : survey.select(survey.metric_of(ProblemCode::no_majority), is_zero)) {
     const auto text = "no reachable node is in a partition with a majority, so writes to these nodes fail." +
                       sentence("Not serving clients:", survey.select(metric::kMemberServing, is_zero)) +
                       survey.unreachable();
-    survey.add(ProblemCode::no_majority, sample, text).first_step =
-        "Start the nodes that are down, or repair the network between the nodes. Do not bootstrap a new "
-        "primary component unless the other nodes are definitely down.";
+    survey.add(ProblemCode::no_majority, sample, text);
   }
 }
 
-std::string step_without_leader(std::string_view system, std::string_view scope, bool is_lock) {
-  if (!is_lock && (system == "postgres" || system == "mysql"))
-    return "Check whether the last primary is running and writable, and read its log. Before you promote a "
-           "replica, make sure that the old primary is down and stays down.";
-  if (!is_lock && system == "redis")
-    return "Check whether the last leader is running, and read its log. Before you promote a replica, make "
-           "sure that the old primary is down. Do not start a primary that has replicas and no persistence.";
+std::string step_without_leader(std::string_view scope) {
   return fmt::format(
       "Check the {}{} and the network between them. Start those that are down, and restart any that hang.",
       scope.empty() ? "members" : "processes that can lead ", scope);
@@ -173,23 +170,14 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
                      .size = sample->value,
                      .may_be_routine = true};
     journal::add_evidence(problem.entry.evidence, problem.metric, sample->value);
-    problem.first_step = step_without_leader(survey.system(), scope, row.held.has_value());
+    advise(problem, step_without_leader(scope));
     problem.lasted = sample->value;
     problem.wait = row.absent_limit_seconds.value_or(problem.wait);
   }
 }
 
 void find_hanging_commits(Survey& survey) {
-  static constexpr std::pair<std::string_view, std::string_view> kSteps[] = {
-      {metric::kPostgresCommitsHanging,
-       "Start or reconnect the synchronous standby, which completes the waiting commits. Do not turn off "
-       "synchronous replication without the data's owner."},
-      {metric::kMysqlCommitsHanging,
-       "Check the semi-synchronous replicas, and the free disk space on the primary. Do not delete binary "
-       "logs that a replica still needs."},
-      {metric::kCommitsHanging,
-       "Bring back the members that are not replicating, or end a backup that locks them."}};
-  for (const auto& [name, step] : kSteps) {
+  for (const auto name : {survey.metric_of(ProblemCode::commits_hang), metric::kCommitsHanging}) {
     for (const auto* sample : survey.select(name, is_positive)) {
       const auto member = label(sample, "member");
       const auto unlinked =
@@ -197,85 +185,45 @@ void find_hanging_commits(Survey& survey) {
       const auto text =
           fmt::format("on {}, {}{}{}{}", member, fault_text(sample), survey.reason("Reason:", name, member),
                       sentence("Not replicating:", unlinked), survey.unreachable());
-      within_failover(survey, survey.add(ProblemCode::commits_hang, sample, text)).first_step = step;
+      advise(within_failover(survey, survey.add(ProblemCode::commits_hang, sample, text)),
+             "Bring back the members that are not replicating, or end a backup that locks them.");
     }
   }
 }
 
-struct AlarmWords {
-  std::string_view effect, first_step;
-};
-
-AlarmWords describe_alarm(std::string_view system, std::string_view alarm) {
-  if (alarm == "NOSPACE")
-    return {
-        "The database has reached its quota, and writes fail until the alarm is disarmed.",
-        "Compact the database, defragment one member at a time with the leader last, and disarm the alarm."};
-  if (alarm == "CORRUPT")
-    return {"Members hold different data, and writes fail until the alarm is disarmed.",
-            "Compare the members with `etcdctl endpoint hashkv`, and save a snapshot from a member that "
-            "matches the majority."};
-  if (system == "rabbitmq")
-    return {"A node has reached that limit, so all publishers are blocked.",
-            alarm == "disk" ? "Free disk space on the node, or start consumers for the largest queues."
-                            : "Start consumers for the largest queues."};
-  if (alarm == "flood_stage")
-    return {"A disk has exceeded the flood-stage watermark, so its indices reject writes.",
-            "Add disk space to the node, or delete indices that are no longer needed."};
-  if (alarm == "read_only")
-    return {"The cluster was set to read-only and rejects writes.",
-            "Find out why the cluster was set to read-only before you remove the setting."};
-  return {alarm == "stream_full" ? "A stream has reached its limit and rejects new messages."
-                                 : "A server has reached that limit and rejects writes.",
-          "Start the consumers of the largest streams, or raise the limit. Purging a stream deletes its "
-          "messages."};
+AlarmProfile describe_alarm(const SystemProfile& profile, std::string_view alarm) {
+  const auto known = std::ranges::find(profile.alarms, alarm, &AlarmProfile::name);
+  if (known != profile.alarms.end()) return *known;
+  return {.name = alarm,
+          .effect = "Writes may fail.",
+          .first_step = "Read the log of the member that raised the alarm."};
 }
 
 void find_alarms(Survey& survey) {
   for (const auto* sample : survey.select(metric::kAlarmActive, is_positive)) {
     const auto alarm = label(sample, "alarm");
     const auto where = sentence("on", survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
-    const auto words = describe_alarm(survey.system(), alarm);
+    const auto words = describe_alarm(survey.profile(), alarm);
     const auto text =
         fmt::format("the {} alarm is active{} {}", alarm, where.empty() ? "." : where, words.effect);
-    const bool is_partial = alarm == "stream_full" || alarm == "flood_stage";
     survey
-        .add(is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample, text,
+        .add(words.is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample, text,
              {"member"})
         .first_step = words.first_step;
   }
 }
 
 void find_unavailable_shards(Survey& survey) {
-  struct Shards {
-    ProblemCode code;
-    std::string_view metric, first_step;
-  };
-  static constexpr Shards kShards[] = {
-      {ProblemCode::slots_unserved, metric::kSlotsUnserved,
-       "Start the nodes that are down, with their existing data. Force a replica to take over only if its "
-       "master is permanently gone."},
-      {ProblemCode::partitions_leaderless, metric::kKafkaPartitionsLeaderless,
-       "Start the brokers that are down, with their existing data. Do not force an unclean election, which "
-       "loses messages."},
-      {ProblemCode::shards_leaderless, metric::kShardsLeaderless,
-       "Start the nodes that are down, with their existing data. Do not allocate a stale or empty primary, "
-       "which loses data."},
-      {ProblemCode::under_min_isr, metric::kKafkaPartitionsUnderMinIsr,
-       "Start the brokers that are down, or find out why their replicas are out of sync. Do not lower "
-       "min.insync.replicas without the data's owner."},
-      {ProblemCode::ranges_unavailable, metric::kCockroachdbUnavailableRanges,
-       "Bring back the nodes that are down, with their disks. Do not decommission any node in the "
-       "meantime."}};
-  for (const auto& shards : kShards) {
+  for (const auto& shards : survey.profile().problems) {
+    if (code_of(shards.code).group != Group::shards) continue;
     const auto samples = survey.select(shards.metric, is_positive);
     if (samples.empty()) continue;
-    const auto brokers = sentence("Brokers that are down:", survey.select(metric::kKafkaBrokerUp, is_zero));
+    const auto brokers =
+        sentence("Brokers that are down:", survey.select(survey.profile().broker_up_metric, is_zero));
     const auto text = fault_text(samples.front()) + sentence("Reported by", samples) +
                       survey.reason("Affected:", shards.metric) +
                       (brokers.empty() ? survey.unreachable() : brokers);
     auto& problem = survey.add(shards.code, samples.front(), text, {"member"});
-    problem.first_step = shards.first_step;
     problem.value = std::ranges::max(samples, {}, &Sample::value)->value;
   }
 }
@@ -331,7 +279,7 @@ void find_unavailable_locks(Survey& survey) {
   for (const auto* sample : survey.select(metric::kLockUnreadable)) {
     if (label(sample, "reason") != "timeout" && label(sample, "reason") != "unavailable") continue;
     if (!survey.select(metric::kLockInUse).empty() ||
-        !survey.select(metric::kSlotsUnserved, is_positive).empty())
+        !survey.select(survey.metric_of(ProblemCode::slots_unserved), is_positive).empty())
       return;
     std::string text =
         "no lock is readable, because of timeouts or server errors. Holders probably cannot renew their "
@@ -341,28 +289,18 @@ void find_unavailable_locks(Survey& survey) {
     auto& problem = survey.add(ProblemCode::locks_unavailable, sample, std::move(text), {"scope", "reason"});
     problem.subject.clear();
     problem.entry.may_be_routine = true;
-    problem.first_step =
-        survey.system() == "kubernetes"
-            ? "Check the health of etcd, and the network and certificates between it and the API servers."
-            : "Read a lock with the system's own client, and check the load on the servers.";
+    advise(problem, "Read a lock with the system's own client, and check the load on the servers.");
     return;
   }
 }
 
-void find_idle_sentinels(Survey& survey) {
-  const auto add_if_all = [&survey](ProblemCode code, std::string_view name, Survey::Test test,
-                                    std::string_view intro) {
-    const auto idle = survey.select(name, test);
-    if (idle.empty() || idle.size() < survey.select(name).size()) return;
-    const auto text = "the primary may be healthy, but no Sentinel would replace it." +
-                      sentence(intro, idle) + survey.unreachable();
-    survey.add(code, idle.front(), text, {"member"}).first_step =
-        "Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their port to the "
-        "others.";
-  };
-  add_if_all(ProblemCode::sentinels_unreachable, metric::kSentinelQuorumReachable, is_zero,
-             "Sentinels that cannot reach a quorum:");
-  add_if_all(ProblemCode::sentinels_in_tilt, metric::kSentinelTilt, is_positive, "In TILT mode:");
+/// Only if all failover managers have the problem.
+void find_idle_managers(Survey& survey, ProblemCode code, Survey::Test is_idle) {
+  const auto shown = survey.profile().problem(code);
+  const auto idle = survey.select(shown.metric, is_idle);
+  if (idle.empty() || idle.size() < survey.select(shown.metric).size()) return;
+  survey.add(code, idle.front(), std::string(trim(sentence(shown.text, idle))) + survey.unreachable(),
+             {"member"});
 }
 
 }  // namespace
@@ -400,7 +338,8 @@ void find_outages(Survey& survey, Memory& memory) {
   }
   allow_external_failover(survey);
   find_unavailable_locks(survey);
-  find_idle_sentinels(survey);
+  find_idle_managers(survey, ProblemCode::sentinels_unreachable, is_zero);
+  find_idle_managers(survey, ProblemCode::sentinels_in_tilt, is_positive);
 }
 
 }  // namespace qw::health

@@ -8,8 +8,8 @@ namespace qw::health {
 namespace {
 
 void find_unavailable_queues(Survey& survey) {
-  // Kafka partitions, quorum queues and streams without a leader have codes of their own.
-  if (survey.system() == "kafka") return;
+  // Partitions, quorum queues and streams without a leader have codes of their own.
+  if (survey.profile().queues_are_shards) return;
   for (const auto* sample : survey.select(metric::kConsumerStatus, is_positive)) {
     if (label(sample, "status") != "leaderless") continue;
     const auto topic = label(sample, "topic");
@@ -61,12 +61,12 @@ void find_backends_down(Survey& survey) {
 }
 
 void find_stopped_clones(Survey& survey) {
-  for (const auto* sample : survey.select(metric::kPacemakerCloneInstances, is_zero)) {
+  const auto instances = survey.metric_of(ProblemCode::clone_stopped);
+  for (const auto* sample : survey.select(instances, is_zero)) {
     const auto scope = label(sample, "scope");
-    if (!survey.select(metric::kPacemakerCloneInstances, "scope", scope, is_positive).empty()) continue;
+    if (!survey.select(instances, "scope", scope, is_positive).empty()) continue;
     const auto text = fmt::format("the cloned resource {} is enabled but has no working instance.", scope);
-    survey.add(ProblemCode::clone_stopped, sample, text, {"member"}).first_step =
-        "Run `crm_mon --one-shot` on a node, and fix the error that the resource's failed action reports.";
+    survey.add(ProblemCode::clone_stopped, sample, text, {"member"});
   }
 }
 

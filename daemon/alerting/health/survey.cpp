@@ -30,6 +30,7 @@ std::string journal_subject(const Reading& reading) {
 
 Survey::Selection Survey::select(std::string_view metric, Test test) const {
   Selection out;
+  if (metric.empty()) return out;
   const auto consider = [&](const Sample& sample) {
     if (test == nullptr || test(sample.value)) out.push_back(&sample);
   };
@@ -133,6 +134,7 @@ const std::string& Survey::unreachable() {
 }
 
 std::string Survey::reason(std::string_view intro, std::string_view metric, std::string_view member) {
+  if (metric.empty()) return "";
   for (const auto* info : select(metric::kFaultInfo, "what", metric.substr(metric.find('_') + 1))) {
     if (member.empty() || label(info, "member") == member)
       return fmt::format(" {} {}.", intro, label(info, "reason"));
@@ -162,6 +164,7 @@ Problem& Survey::add(ProblemCode code, const Sample* sample, std::string text,
   }
   problem.subject = journal_subject(*sample, problem.labels.get("member"));
   problem.text = std::move(text);
+  problem.first_step = profile_->problem(code).first_step;
   problem.metric = sample->series->family->name;
   problem.wait = problem.code->wait;
   problem.impact = problem.code->impact;

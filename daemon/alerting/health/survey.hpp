@@ -9,6 +9,7 @@
 #include "daemon/alerting/health/problem.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
+#include "daemon/core/model/system_profile.hpp"
 
 namespace qw::health {
 
@@ -33,10 +34,12 @@ class Survey {
   using Selection = std::vector<const Sample*>;
   using Test = bool (*)(double);
 
-  explicit Survey(const Round& round) : round_(&round) {}
+  explicit Survey(const Round& round) : round_(&round), profile_(&system_profile(round.target.system)) {}
 
   const Round& round() const { return *round_; }
-  std::string_view system() const { return round_->target.system; }
+  const SystemProfile& profile() const { return *profile_; }
+  /// The metric by which this system shows the problem. If it is empty, select() finds nothing.
+  std::string_view metric_of(ProblemCode code) const { return profile_->problem(code).metric; }
 
   /// The samples of a metric whose value passes the test, if there is one.
   Selection select(std::string_view metric, Test test = nullptr) const;
@@ -60,7 +63,8 @@ class Survey {
 
   /// Adds a problem with the labels of the sample, except those in `without`. Of several problems with the
   /// same code and labels, the first counts. Its statement is the fault text of the metric if `text` quotes
-  /// that, and otherwise the first sentence. The reference is valid until the next call.
+  /// that, and otherwise the first sentence. Its first step is that of the system's profile. The reference is
+  /// valid until the next call.
   Problem& add(ProblemCode code, const Sample* sample, std::string text,
                std::initializer_list<std::string_view> without = {});
   Problems& found() { return found_; }
@@ -69,6 +73,7 @@ class Survey {
   bool has_working_leader(const Problem& problem);
 
   const Round* round_;
+  const SystemProfile* profile_;
   Problems found_;
   std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
   std::optional<std::vector<LeadershipRow>> rows_;

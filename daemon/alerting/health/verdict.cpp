@@ -100,7 +100,7 @@ Members members_in(Survey& survey) {
 }
 
 Reach reach_in(const Survey& survey, std::string_view own_host) {
-  if (survey.system() == "host") return {};
+  if (survey.round().target.system == kHostSystem) return {};
   const auto is_other = [own_host](std::string_view host) { return !host.empty() && host != own_host; };
   Reach out;
   for (const auto* sample : survey.select(metric::kMemberUp, is_positive)) {
@@ -398,7 +398,7 @@ bool Verdict::on_round(const Round& round) {
     return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
   });
   target.lost_mesh_size = causes::has_lost_most_peers(round) ? causes::probed_mesh_size(round) : 0;
-  if (const auto& own = round.facts->traits.own_host; !own.empty() && survey.system() != "host")
+  if (const auto& own = round.facts->traits.own_host; !own.empty() && round.target.system != kHostSystem)
     self.own_host = machine_of(round.tuning.get(), own);
   target.reach = reach_in(survey, self.own_host);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);

@@ -25,9 +25,4 @@ bool is_server_full(const Error& error) {
   return code == kServerFull || code == "53300" || code == "1040" || code == "1135";
 }
 
-bool is_server_not_ready(const Error& error) {
-  // PostgreSQL's cannot_connect_now, and MySQL's ER_SERVER_SHUTDOWN.
-  return error.code() == "57P03" || error.code() == "1053";
-}
-
 }  // namespace qw::codes

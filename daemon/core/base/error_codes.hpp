@@ -17,8 +17,6 @@ inline constexpr std::string_view kServerFull = "SERVER_FULL";
 
 /// Whether the server accepts no further connection from any client.
 bool is_server_full(const Error& error);
-/// Whether the server rejects every client because it is starting, recovering or stopping.
-bool is_server_not_ready(const Error& error);
 
 /// "HTTP_404".
 std::string http(unsigned status);

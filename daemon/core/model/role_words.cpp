@@ -1,21 +1,12 @@
 #include "daemon/core/model/role_words.hpp"
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/system_profile.hpp"
 
 namespace qw {
 
 RoleWords role_words(std::string_view system) {
-  if (system == "postgres") return {.leader = "primary", .follower = "standby", .observer = "standby"};
-  if (system == "mysql") return {.leader = "primary", .follower = "replica", .observer = "replica"};
-  if (system == "redis") return {.leader = "primary", .follower = "replica", .observer = "Sentinel"};
-  if (system == "mongodb")
-    return {.leader = "primary", .follower = "secondary", .observer = "passive or arbiter"};
-  if (system == "elasticsearch")
-    return {.leader = "master", .follower = "master-eligible", .observer = "not master-eligible"};
-  if (system == "kafka") return {.leader = "active controller", .follower = "standby controller"};
-  if (system == "etcd") return {.observer = "learner"};
-  if (system == "consul") return {.observer = "non-voter"};
-  return {};
+  return system_profile(system).roles;
 }
 
 std::string_view role_of(const LeadershipClaim& claim, const RoleWords& words) {

@@ -10,6 +10,7 @@
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
+#include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::journal {
@@ -210,9 +211,10 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
          .severity = Severity::critical,
          .what = "messages_lost",
          .subject = name_of(pair_of(*sample)),
-         .text = fmt::format("{}{:.0f} {} deleted before the group read {}",
-                             sample->series->labels.get("system") == "kafka" ? "" : "at least ", count,
-                             plural(count, "message was", "messages were"), plural(count, "it", "them")),
+         .text = fmt::format(
+             "{}{:.0f} {} deleted before the group read {}",
+             system_profile(sample->series->labels.get("system")).counts_all_lost_messages ? "" : "at least ",
+             count, plural(count, "message was", "messages were"), plural(count, "it", "them")),
          .evidence = {{std::string(metric::kConsumerLostMessagesTotal), print_number(sample->value)}},
          .alert = alert_for(ConsumerStatus::lossy)});
   }

@@ -497,7 +497,7 @@ TEST(Watch, AFaultThatNeedsAllMembersIsAWarningUntilThen) {
       "member",
       {.when = FaultWhen::not_zero, .severity = Severity::critical, .what = "tilt", .needs_all = true}};
   JudgedWatch watch;
-  Rounds rounds;
+  Rounds rounds("redis");
   for (const int second : {0, 1}) {
     watch.on_round(
         rounds.say(kTilt, 1, {{"member", "a:1"}}).say(kTilt, second, {{"member", "b:1"}}).good(second));

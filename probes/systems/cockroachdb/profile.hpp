@@ -1,0 +1,15 @@
+#pragma once
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/system_profile.hpp"
+
+namespace qw::profiles::cockroachdb {
+
+inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::ranges_unavailable,
+     .metric = metric::kCockroachdbUnavailableRanges,
+     .first_step = "Bring back the nodes that are down, with their disks. Do not decommission any node in "
+                   "the meantime."}};
+
+inline constexpr SystemProfile kProfile{.problems = kProblems};
+
+}  // namespace qw::profiles::cockroachdb

@@ -1,0 +1,18 @@
+#pragma once
+#include "daemon/core/model/system_profile.hpp"
+
+namespace qw::profiles::etcd {
+
+inline constexpr AlarmProfile kAlarms[] = {
+    {.name = "NOSPACE",
+     .effect = "The database has reached its quota, and writes fail until the alarm is disarmed.",
+     .first_step =
+         "Compact the database, defragment one member at a time with the leader last, and disarm the alarm."},
+    {.name = "CORRUPT",
+     .effect = "Members hold different data, and writes fail until the alarm is disarmed.",
+     .first_step = "Compare the members with `etcdctl endpoint hashkv`, and save a snapshot from a member "
+                   "that matches the majority."}};
+
+inline constexpr SystemProfile kProfile{.roles = {.observer = "learner"}, .alarms = kAlarms};
+
+}  // namespace qw::profiles::etcd

@@ -1,0 +1,13 @@
+#pragma once
+#include "daemon/core/model/system_profile.hpp"
+
+namespace qw::profiles::kubernetes {
+
+inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::locks_unavailable,
+     .first_step =
+         "Check the health of etcd, and the network and certificates between it and the API servers."}};
+
+inline constexpr SystemProfile kProfile{.problems = kProblems};
+
+}  // namespace qw::profiles::kubernetes

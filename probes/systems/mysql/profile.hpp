@@ -1,0 +1,30 @@
+#pragma once
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/system_profile.hpp"
+
+namespace qw::profiles::mysql {
+
+inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::no_leader,
+     .first_step = "Check whether the last primary is running and writable, and read its log. Before you "
+                   "promote a replica, make sure that the old primary is down and stays down."},
+    {.code = ProblemCode::commits_hang,
+     .metric = metric::kMysqlCommitsHanging,
+     .first_step = "Check the semi-synchronous replicas, and the free disk space on the primary. Do not "
+                   "delete binary logs that a replica still needs."},
+    {.code = ProblemCode::no_majority,
+     .metric = metric::kMysqlPrimaryComponents,
+     .first_step = "Start the nodes that are down, or repair the network between the nodes. Do not bootstrap "
+                   "a new primary component unless the other nodes are definitely down."},
+    {.code = ProblemCode::group_split, .metric = metric::kMysqlPrimaryComponents}};
+
+inline constexpr std::string_view kNotReady[] = {"1053"};  // ER_SERVER_SHUTDOWN
+
+inline constexpr SystemProfile kProfile{
+    .roles = {.leader = "primary", .follower = "replica", .observer = "replica"},
+    .problems = kProblems,
+    .not_ready_errors = kNotReady,
+    .partition_size_metric = metric::kMysqlGroupSize,
+    .replication_stopped_metric = metric::kMysqlReplicationStopped};
+
+}  // namespace qw::profiles::mysql

@@ -1,0 +1,23 @@
+#pragma once
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/system_profile.hpp"
+
+namespace qw::profiles::rabbitmq {
+
+inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::metadata_split,
+     .metric = metric::kRabbitmqMetadataSplit,
+     .first_step = "Check which partition has the clients, and choose the one to keep. Drain the classic "
+                   "queues of the other partition before you reconnect or restart its nodes."}};
+
+inline constexpr AlarmProfile kAlarms[] = {
+    {.name = "disk",
+     .effect = "A node has reached that limit, so all publishers are blocked.",
+     .first_step = "Free disk space on the node, or start consumers for the largest queues."},
+    {.name = "memory",
+     .effect = "A node has reached that limit, so all publishers are blocked.",
+     .first_step = "Start consumers for the largest queues."}};
+
+inline constexpr SystemProfile kProfile{.problems = kProblems, .alarms = kAlarms};
+
+}  // namespace qw::profiles::rabbitmq
