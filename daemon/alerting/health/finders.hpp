@@ -34,6 +34,7 @@ inline void find_problems(Survey& survey, Memory& memory) {
   find_details(survey);
 }
 
+Labels labels_of_cause(const causes::Cause& cause);
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
 

@@ -79,6 +79,16 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical) {
 
 }  // namespace
 
+Labels labels_of_cause(const causes::Cause& cause) {
+  Labels out;
+  const auto [host, peer] = cause.ends();
+  out.set("cause", name(cause.kind == causes::Kind::bad_path ? causes::Kind::link_fault : cause.kind));
+  if (!host.empty()) out.set("host", host);
+  if (!peer.empty()) out.set("peer", peer);
+  if (!cause.hosts.empty()) out.set("kind", "lost_together");
+  return out;
+}
+
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) {
   // If one target rejects the login, its own alerts state that.
   if (cause.kind == causes::Kind::login_rejected && cause.affected.size() < 2) return std::nullopt;
@@ -86,13 +96,7 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   if (!words.code) return std::nullopt;
   Problem problem;
   problem.code = &code_of(*words.code);
-
-  const auto [host, peer] = cause.ends();
-  problem.labels.set("cause",
-                     name(cause.kind == causes::Kind::bad_path ? causes::Kind::link_fault : cause.kind));
-  if (!host.empty()) problem.labels.set("host", host);
-  if (!peer.empty()) problem.labels.set("peer", peer);
-  if (!cause.hosts.empty()) problem.labels.set("kind", "lost_together");
+  problem.labels = labels_of_cause(cause);
 
   std::vector<std::string> targets;
   for (const auto& affected : cause.affected) {
@@ -104,7 +108,7 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   problem.first_step = std::move(words.first_step);
   problem.wait = problem.code->wait;
   // If the other hosts are really down, the members on this one have an outage.
-  if (cause.kind == causes::Kind::monitor_isolated && !host.empty())
+  if (cause.kind == causes::Kind::monitor_isolated && !cause.host.empty())
     problem.wait = code_of(ProblemCode::quorum_lost).wait;
   problem.impact = problem.code->impact;
   return problem;

@@ -4,12 +4,12 @@
 #include <tuple>
 
 #include "daemon/alerting/causes/lost_groups.hpp"
-#include "daemon/alerting/health/finders.hpp"
-#include "daemon/alerting/health/gauges.hpp"
+#include "daemon/alerting/health/blindness.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
 namespace {
@@ -19,57 +19,11 @@ using namespace std::chrono_literals;
 /// Until signals that compare several rounds, and then the causes, find a lasting fault again.
 constexpr Nanoseconds kSignalsWarmUp = 30s, kCausesWarmUp = 60s;
 constexpr std::uint64_t kWarmUpRounds = 3;
-/// A member on an isolated daemon's host takes this long to rejoin its cluster.
-constexpr Nanoseconds kRejoining = 45s;
 /// Well within the lookback of a query.
 constexpr Nanoseconds kRenewGauges = 60s;
 constexpr Nanoseconds kCauseInterval = 1s;
 /// For a page without evidence, while the cluster responds.
 constexpr Nanoseconds kLongestUnknown = 15min;
-
-/// Only needed while there are causes.
-struct Members {
-  std::map<std::string, bool> responds;
-  std::set<std::string> lost;                ///< their probes time out or have no route
-  std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
-};
-
-/// What the last round of a target shows about the daemon's own network.
-struct Reach {
-  bool reaches_other_host = false;
-  std::set<std::string> lost_hosts;  ///< only if it reaches none
-};
-
-/// The state of one target, or of all causes.
-struct Subject {
-  std::shared_ptr<const Episodes> episodes = std::make_shared<const Episodes>();
-  std::optional<Labels> labels;  ///< configured for the target; nothing before its first round
-  TuningPtr tuning;
-  std::optional<SteadyTime> updated;
-  SteadyTime watched_since, published;
-  SteadyTime last_failed;  ///< the end of the last round without any response
-  SteadyTime blind_until = SteadyTime::min();
-  Labels blinded_by;  ///< the labels of that cause's alert
-  Memory memory;
-  Members members;
-  Reach reach;
-  std::size_t lost_mesh_size = 0;  ///< 0 unless this is a mesh that has lost most of its peers
-  Gauges gauges;
-};
-
-template <class Test>
-const Problem* find_problem(const Episodes& episodes, const Test& test) {
-  for (const auto& [key, episode] : episodes) {
-    const auto found = std::ranges::find_if(episode.problems, test);
-    if (found != episode.problems.end()) return &*found;
-  }
-  return nullptr;
-}
-
-bool is_doubted(const Problem& problem) {
-  return (problem.impact != problem.code->impact || problem.stage == Stage::hidden) &&
-         problem.code->inferred && problem.impact == Impact::blind && problem.presence != Presence::recovered;
-}
 
 std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes) {
   std::vector<std::pair<const Code*, Labels>> out;
@@ -82,14 +36,10 @@ std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes
   return out;
 }
 
-bool has_no_reply(const Unanswered& failure) {
-  return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
-}
-
 Members members_in(Survey& survey) {
   Members out;
   for (const auto& failure : survey.round().facts->unanswered) {
-    if (has_no_reply(failure)) out.lost.insert(failure.member);
+    if (is_lost(failure.error)) out.lost.insert(failure.member);
   }
   for (const auto* sample : survey.select(metric::kMemberUp))
     out.responds.emplace(label(sample, "member"), sample->value > 0);
@@ -97,29 +47,6 @@ Members members_in(Survey& survey) {
   for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
     out.unverified_leaders.emplace(label(claim, "member"));
   return out;
-}
-
-Reach reach_in(const Survey& survey, std::string_view own_host) {
-  if (survey.round().target.system == kHostSystem) return {};
-  const auto is_other = [own_host](std::string_view host) { return !host.empty() && host != own_host; };
-  Reach out;
-  for (const auto* sample : survey.select(metric::kMemberUp, is_positive)) {
-    if (is_other(label(sample, "host"))) return {.reaches_other_host = true, .lost_hosts = {}};
-  }
-  for (const auto& failure : survey.round().facts->unanswered) {
-    const auto host = machine_of(survey.round().tuning.get(), failure.member);
-    if (!is_other(host)) continue;
-    if (!has_no_reply(failure)) return {.reaches_other_host = true, .lost_hosts = {}};
-    if (out.lost_hosts.size() < 2) out.lost_hosts.emplace(host);
-  }
-  return out;
-}
-
-Labels with_team(Labels labels, const Subject& target) {
-  for (const auto& [name, value] : target.labels.value_or(Labels())) {
-    if (labels.get(name).empty()) labels.set(name, value);
-  }
-  return labels;
 }
 
 /// Whether one round proves the end of a problem that it could not have found.
@@ -133,17 +60,6 @@ bool is_disproved(const Problem& problem, Survey& survey) {
 bool reports_gap(const Problem& problem) {
   return problem.stage == Stage::reported && (problem.code->id == ProblemCode::monitoring_incomplete ||
                                               problem.code->id == ProblemCode::member_unanswered);
-}
-
-/// A daemon that still reaches the last leader can tell whether it leads, and pages if it does not.
-bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes) {
-  if (problem.code->id != ProblemCode::no_leader) return false;
-  const auto leader = memory.last_leaders.find(problem.labels.get("scope"));
-  return leader != memory.last_leaders.end() && std::ranges::any_of(causes, [&](const causes::Cause& cause) {
-           const auto* const affected = cause.find(problem.target);
-           return affected != nullptr &&
-                  std::ranges::binary_search(affected->reached_by_peers, leader->second);
-         });
 }
 
 void add_restored(Episodes& into, Episode episode, const Policy& policy) {
@@ -178,9 +94,6 @@ struct Verdict::Impl {
   Subject& of_causes() { return subjects[TargetId()]; }
   bool update(const TargetId& id, Step step, SteadyTime at);
   static void begin_watching(Subject& target, SteadyTime at);
-  bool seems_isolated() const;
-  bool seems_in_minority(const Round& round) const;
-  const Problem* apply_blindness(Survey& survey, Problems& found);
   bool needs_disk_page(const causes::Cause& cause) const;
   bool has_cause_ended(const Problem& problem) const;
   std::optional<causes::Cause> find_repeated_isolation() const;
@@ -189,8 +102,8 @@ struct Verdict::Impl {
   Policy policy;
   causes::Causes causes;
   bool causes_changed = false;
-  std::string own_host;
-  std::map<TargetId, Subject> subjects;  ///< the causes have the empty ID
+  Blindness blindness;
+  Subjects subjects;
   std::set<TargetId> unpublished;
   SteadyTime now, series_taken;
   WallTime wall;
@@ -220,62 +133,6 @@ void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
   target.watched_since = at;
 }
 
-/// The diagnosis of an isolated daemon can take longer than the wait of an outage.
-bool Verdict::Impl::seems_isolated() const {
-  std::set<std::string_view> hosts;
-  std::size_t targets = 0;
-  for (const auto& [id, target] : subjects) {
-    if (target.reach.reaches_other_host) return false;
-    if (!target.reach.lost_hosts.empty()) ++targets;
-    if (hosts.size() < 2) hosts.insert(target.reach.lost_hosts.begin(), target.reach.lost_hosts.end());
-  }
-  return targets > 1 && hosts.size() > 1;
-}
-
-/// The same for a daemon on the smaller side of a partition.
-bool Verdict::Impl::seems_in_minority(const Round& round) const {
-  return std::ranges::any_of(round.facts->unanswered, has_no_reply) &&
-         std::ranges::any_of(subjects, [&round](const auto& entry) {
-           return entry.second.lost_mesh_size > (round.success ? causes::kSmallMesh : 0);
-         });
-}
-
-/// Marks the problems that may exist only in the daemon's view. Returns the reported cause of that, if any.
-const Problem* Verdict::Impl::apply_blindness(Survey& survey, Problems& found) {
-  if (found.empty()) return nullptr;
-  const auto& id = survey.round().target;
-  auto& target = subjects[id];
-  // A restarted daemon has yet to find the cause again.
-  const bool may_continue = now < target.blind_until || now - target.watched_since < kRejoining;
-  bool is_blind = may_continue && find_problem(*target.episodes, is_doubted) != nullptr;
-  for (const auto& cause : causes) {
-    const auto* const affected = cause.find(id);
-    if (affected == nullptr) continue;
-    // A path that only the daemon uses hides a member, but cannot harm its cluster.
-    const bool is_own_path = !own_host.empty() && !cause.peer.empty() &&
-                             (cause.host == own_host || cause.peer == own_host) &&
-                             survey.select(metric::kMemberUp, "host", own_host).empty();
-    if (is_own_path && !affected->obstructed.empty()) is_blind = true;
-    if (!affected->blind) continue;
-    is_blind = true;
-    target.blind_until = now + kRejoining;
-    if (const auto problem = problem_of(cause, cause.critical))
-      target.blinded_by = with_team(problem->labels, target);
-    break;
-  }
-  is_blind = is_blind || seems_isolated() || seems_in_minority(survey.round());
-  // When a reported isolation returns, the other targets have yet to show it.
-  if (!is_blind && target.reach.lost_hosts.size() < 2) return nullptr;
-
-  for (auto& problem : found) {
-    if (is_blind && problem.code->inferred) problem.impact = Impact::blind;
-  }
-  return find_problem(*of_causes().episodes, [&target](const Problem& cause) {
-    return cause.is_headline &&
-           (target.blinded_by.empty() ? cause.impact == Impact::blind : cause.labels == target.blinded_by);
-  });
-}
-
 /// A disk pages on behalf of the leaders whose writes may fail without a page of their own.
 bool Verdict::Impl::needs_disk_page(const causes::Cause& cause) const {
   const auto pages = [this](const Problem& problem) {
@@ -295,9 +152,7 @@ bool Verdict::Impl::has_cause_ended(const Problem& problem) const {
   std::set<std::string_view> responding;
   std::size_t probed = 0, lost = 0;
   for (const auto& [id, target] : subjects) {
-    if (target.blinded_by == problem.labels && now < target.blind_until &&
-        find_problem(*target.episodes, is_doubted) != nullptr)
-      return false;
+    if (target.blinded_by == problem.labels && now < target.blind_until && is_in_doubt(target)) return false;
     for (const auto& [member, responds] : target.members.responds) {
       if (!problem.witnesses.contains(member)) continue;
       ++probed;
@@ -320,9 +175,9 @@ bool Verdict::Impl::has_cause_ended(const Problem& problem) const {
 std::optional<causes::Cause> Verdict::Impl::find_repeated_isolation() const {
   const bool is_diagnosed =
       std::ranges::count(causes, causes::Kind::monitor_isolated, &causes::Cause::kind) > 0;
-  if (!is_diagnosed && !seems_isolated()) return std::nullopt;
+  if (!is_diagnosed && !blindness.seems_isolated()) return std::nullopt;
   causes::Cause cause{.kind = causes::Kind::monitor_isolated,
-                      .host = own_host,
+                      .host = blindness.own_host(),
                       .summary = "quorumwatch keeps losing contact with the other hosts."};
   for (const auto& [id, target] : subjects) {
     if (std::ranges::any_of(*target.episodes, is_repeatedly_blind, &Episodes::value_type::second))
@@ -397,10 +252,7 @@ bool Verdict::on_round(const Round& round) {
   std::erase_if(survey.found(), [&](const Problem& problem) {
     return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
   });
-  target.lost_mesh_size = causes::has_lost_most_peers(round) ? causes::probed_mesh_size(round) : 0;
-  if (const auto& own = round.facts->traits.own_host; !own.empty() && round.target.system != kHostSystem)
-    self.own_host = machine_of(round.tuning.get(), own);
-  target.reach = reach_in(survey, self.own_host);
+  self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   const bool is_warm =
@@ -409,8 +261,8 @@ bool Verdict::on_round(const Round& round) {
   const bool warns_of_gap = round.finished - target.last_failed >= kLongestUnknown &&
                             find_problem(*target.episodes, reports_gap) != nullptr;
   Step step;
+  step.blinding = self.blindness.judge(survey, target, self.causes, *self.of_causes().episodes);
   step.observed = std::move(survey.found());
-  step.blinding = self.apply_blindness(survey, step.observed);
   step.has_ended = [&](const Problem& problem) {
     if (is_relieved && problem.code->inferred) return true;
     if (warns_of_gap && problem.code->severity == Severity::critical &&
@@ -430,6 +282,7 @@ void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
   const auto removed = std::erase_if(subjects, [&](const auto& entry) {
     if (entry.first.name.empty() || !is_gone(entry.first)) return false;
     withdraw(entry.first);
+    impl_->blindness.forget(entry.first);
     return true;
   });
   // Without a target, no round would end the causes.

@@ -3,19 +3,15 @@
 #include <algorithm>
 
 #include "daemon/alerting/health/verdict.hpp"
-#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw {
 
 notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
   notify::BacklogChecks checks;
   checks.has_lost_members = [&pipeline] {
-    return std::ranges::any_of(pipeline.series().snapshot()->rounds, [](const RoundPtr& round) {
-      const auto lost = std::ranges::count_if(round->facts->unanswered, [](const Unanswered& failure) {
-        return failure.error.kind() == ErrorKind::timeout || failure.error.kind() == ErrorKind::unreachable;
-      });
-      return lost > (round->success ? 1 : 0);
-    });
+    return std::ranges::any_of(pipeline.series().snapshot()->rounds,
+                               [](const RoundPtr& round) { return visibility_of(*round).is_cut_off(); });
   };
   checks.is_about_data = [](const Labels& alert) {
     return health::impact_of(alert.get("alertname"), health::Severity::critical) == health::Impact::data;

@@ -1,9 +1,9 @@
 #include "daemon/peers/placement/own_claims.hpp"
 
 #include <algorithm>
-#include <set>
+#include <utility>
 
-#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::placement {
 namespace {
@@ -34,12 +34,7 @@ void OwnClaims::on_round(const Round& round, bool is_delivery_failing, SteadyTim
   ++target.rounds;
   const auto elapsed = now - std::exchange(target.last, now);
 
-  std::set<std::string_view> responding, failing;
-  for (const auto& fact : round.facts->responded) responding.insert(fact.member);
-  for (const auto& fact : round.facts->unanswered) {
-    if (fact.error.kind() != ErrorKind::refused) failing.insert(fact.member);
-  }
-  target.is_blind = failing.size() >= responding.size();
+  target.is_blind = visibility_of(round).is_blind();
 
   // The other daemon's alerts end when it leaves, so it stays until this one has had time to raise them.
   target.behind += is_relieved(round.target) ? elapsed : -elapsed;

@@ -26,7 +26,7 @@ class OwnClaims {
     std::uint64_t rounds = 0;
     SteadyTime taken;
     SteadyTime last;
-    bool is_blind = false;  ///< the last round failed, or missed half of the members that may be running
+    bool is_blind = false;  ///< in the last round
     Nanoseconds behind{};   ///< how much longer the daemon that joined this one has seen the target
   };
 

@@ -1,0 +1,124 @@
+#include "daemon/alerting/health/blindness.hpp"
+
+#include "daemon/alerting/causes/lost_groups.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/visibility.hpp"
+
+namespace qw::health {
+namespace {
+
+/// A member on an isolated daemon's host takes this long to rejoin its cluster.
+constexpr Nanoseconds kRejoining = std::chrono::seconds(45);
+
+/// What the last round of a target shows about the daemon's own network.
+struct Reach {
+  bool reaches_other_host = false;
+  std::set<std::string> lost_hosts;  ///< only if it reaches none
+};
+
+Reach reach_in(const Survey& survey, std::string_view own_host) {
+  const auto is_other = [own_host](std::string_view host) { return !host.empty() && host != own_host; };
+  Reach out;
+  for (const auto* sample : survey.select(metric::kMemberUp, is_positive)) {
+    if (is_other(label(sample, "host"))) return {.reaches_other_host = true, .lost_hosts = {}};
+  }
+  for (const auto& failure : survey.round().facts->unanswered) {
+    const auto host = machine_of(survey.round().tuning.get(), failure.member);
+    if (!is_other(host)) continue;
+    if (!is_lost(failure.error)) return {.reaches_other_host = true, .lost_hosts = {}};
+    if (out.lost_hosts.size() < 2) out.lost_hosts.emplace(host);
+  }
+  return out;
+}
+
+bool is_doubted(const Problem& problem) {
+  return (problem.impact != problem.code->impact || problem.stage == Stage::hidden) &&
+         problem.code->inferred && problem.impact == Impact::blind && problem.presence != Presence::recovered;
+}
+
+}  // namespace
+
+void Blindness::observe(const Survey& survey) {
+  const auto& round = survey.round();
+  if (round.target.system == kHostSystem) return;
+  if (const auto& own = round.facts->traits.own_host; !own.empty())
+    own_host_ = machine_of(round.tuning.get(), own);
+
+  forget(round.target);
+  if (causes::has_lost_most_peers(round)) lost_meshes_[round.target] = causes::probed_mesh_size(round);
+  auto reach = reach_in(survey, own_host_);
+  if (reach.reaches_other_host) reaching_.insert(round.target);
+  for (const auto& host : reach.lost_hosts) ++losses_by_host_[host];
+  if (!reach.lost_hosts.empty()) lost_hosts_[round.target] = std::move(reach.lost_hosts);
+}
+
+void Blindness::forget(const TargetId& target) {
+  reaching_.erase(target);
+  lost_meshes_.erase(target);
+  const auto lost = lost_hosts_.extract(target);
+  if (!lost) return;
+  for (const auto& host : lost.mapped()) {
+    if (--losses_by_host_[host] == 0) losses_by_host_.erase(host);
+  }
+}
+
+/// Whether the daemon is on the smaller side of a partition, before that is diagnosed.
+bool Blindness::seems_in_minority(const Round& round) const {
+  const auto is_large = [&round](const auto& mesh) {
+    return mesh.second > (round.success ? causes::kSmallMesh : 0);
+  };
+  return std::ranges::any_of(lost_meshes_, is_large) && visibility_of(round).lost > 0;
+}
+
+const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::Causes& causes,
+                                const Episodes& of_causes) const {
+  if (survey.found().empty()) return nullptr;
+  const auto& id = survey.round().target;
+  const auto now = survey.round().finished;
+  // A restarted daemon has yet to find the cause again.
+  const bool may_continue = now < target.blind_until || now - target.watched_since < kRejoining;
+  bool is_blind =
+      (may_continue && is_in_doubt(target)) || seems_isolated() || seems_in_minority(survey.round());
+  for (const auto& cause : causes) {
+    const auto* const affected = cause.find(id);
+    if (affected == nullptr) continue;
+    // A path that only the daemon uses hides a member, but cannot harm its cluster.
+    const bool is_own_path = !own_host_.empty() && !cause.peer.empty() &&
+                             (cause.host == own_host_ || cause.peer == own_host_) &&
+                             survey.select(metric::kMemberUp, "host", own_host_).empty();
+    if (is_own_path && !affected->obstructed.empty()) is_blind = true;
+    if (!affected->blind) continue;
+    is_blind = true;
+    target.blind_until = now + kRejoining;
+    target.blinded_by = with_team(labels_of_cause(cause), target);
+    break;
+  }
+  // When a reported isolation returns, the other targets have yet to show it.
+  const auto lost = lost_hosts_.find(id);
+  if (!is_blind && (lost == lost_hosts_.end() || lost->second.size() < 2)) return nullptr;
+
+  for (auto& problem : survey.found()) {
+    if (is_blind && problem.code->inferred) problem.impact = Impact::blind;
+  }
+  return find_problem(of_causes, [&target](const Problem& cause) {
+    return cause.is_headline &&
+           (target.blinded_by.empty() ? cause.impact == Impact::blind : cause.labels == target.blinded_by);
+  });
+}
+
+bool is_in_doubt(const Subject& target) {
+  return find_problem(*target.episodes, is_doubted) != nullptr;
+}
+
+bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes) {
+  if (problem.code->id != ProblemCode::no_leader) return false;
+  const auto leader = memory.last_leaders.find(problem.labels.get("scope"));
+  return leader != memory.last_leaders.end() && std::ranges::any_of(causes, [&](const causes::Cause& cause) {
+           const auto* const affected = cause.find(problem.target);
+           return affected != nullptr &&
+                  std::ranges::binary_search(affected->reached_by_peers, leader->second);
+         });
+}
+
+}  // namespace qw::health

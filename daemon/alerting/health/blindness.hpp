@@ -1,0 +1,39 @@
+#pragma once
+#include "daemon/alerting/health/subject.hpp"
+
+namespace qw::health {
+
+/// Decides whether what a round shows may be a fault of the daemon's own view, and not of the cluster.
+class Blindness {
+ public:
+  /// Call it for every round, before judge().
+  void observe(const Survey& survey);
+  void forget(const TargetId& target);
+
+  /// Gives the problems that may exist only in the daemon's view the impact `blind`. Returns the problem in
+  /// `of_causes` that reports this, if any.
+  const Problem* judge(Survey& survey, Subject& target, const causes::Causes& causes,
+                       const Episodes& of_causes) const;
+
+  /// The diagnosis of an isolated daemon can take longer than the wait of an outage.
+  bool seems_isolated() const {
+    return reaching_.empty() && lost_hosts_.size() > 1 && losses_by_host_.size() > 1;
+  }
+  const std::string& own_host() const { return own_host_; }
+
+ private:
+  bool seems_in_minority(const Round& round) const;
+
+  std::string own_host_;
+  std::set<TargetId> reaching_;                           ///< their last round reached another host
+  std::map<TargetId, std::set<std::string>> lost_hosts_;  ///< up to two, of the targets that reached none
+  std::map<std::string, std::size_t> losses_by_host_;
+  std::map<TargetId, std::size_t> lost_meshes_;  ///< the sizes of those that have lost most of their peers
+};
+
+/// Whether the target has a problem that is attributed to the daemon's view.
+bool is_in_doubt(const Subject& target);
+/// A daemon that still reaches the last leader can tell whether it leads, and pages if it does not.
+bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes);
+
+}  // namespace qw::health

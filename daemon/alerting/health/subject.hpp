@@ -1,0 +1,50 @@
+#pragma once
+#include <algorithm>
+#include <memory>
+
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/gauges.hpp"
+
+namespace qw::health {
+
+/// Only needed while there are causes.
+struct Members {
+  std::map<std::string, bool> responds;
+  std::set<std::string> lost;                ///< their probes time out or have no route
+  std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
+};
+
+/// The state of one target, or of all causes.
+struct Subject {
+  std::shared_ptr<const Episodes> episodes = std::make_shared<const Episodes>();
+  std::optional<Labels> labels;  ///< configured for the target; nothing before its first round
+  TuningPtr tuning;
+  std::optional<SteadyTime> updated;
+  SteadyTime watched_since, published;
+  SteadyTime last_failed;  ///< the end of the last round without any response
+  SteadyTime blind_until = SteadyTime::min();
+  Labels blinded_by;  ///< the labels of that cause's alert
+  Memory memory;
+  Members members;
+  Gauges gauges;
+};
+
+using Subjects = std::map<TargetId, Subject>;  ///< the causes have the empty ID
+
+template <class Test>
+const Problem* find_problem(const Episodes& episodes, const Test& test) {
+  for (const auto& [key, episode] : episodes) {
+    const auto found = std::ranges::find_if(episode.problems, test);
+    if (found != episode.problems.end()) return &*found;
+  }
+  return nullptr;
+}
+
+inline Labels with_team(Labels labels, const Subject& target) {
+  for (const auto& [name, value] : target.labels.value_or(Labels())) {
+    if (labels.get(name).empty()) labels.set(name, value);
+  }
+  return labels;
+}
+
+}  // namespace qw::health
