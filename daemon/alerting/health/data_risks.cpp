@@ -176,10 +176,8 @@ void find_lost_data(Survey& survey) {
     problem.value = sample->value;
     // The period begins when the split brain ends.
     if (!survey.select(metric::kSplitBrain, "scope", scope, is_positive).empty()) problem.lasted = 1;
-    const auto rejoined = sides_in(survey, scope, {"rejoined"});
-    problem.is_final = !rejoined.empty();
     problem.first_step = step_for_split(survey, scope);
-    for (const auto* side : rejoined)
+    for (const auto* side : sides_in(survey, scope, {"rejoined"}))
       problem.first_step = fmt::format(
           "{} has rejoined the cluster, so no server needs a repair. The discarded writes remain only in a "
           "copy, if one was made.",

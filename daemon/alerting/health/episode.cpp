@@ -82,7 +82,6 @@ void continue_problem(Problem& known, Problem found) {
   // Losing sight of a confirmed outage does not make it doubtful.
   if (is_reported(known)) found.impact = std::max(found.impact, known.impact);
   if (is_reported(known) && known.target.name.empty()) found.labels = known.labels;
-  found.is_final = found.is_final || known.is_final;
   found.since = known.since;
   found.stage = known.stage;
   found.is_headline = known.is_headline;
@@ -107,6 +106,7 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
     episode.blind += doubted;
   }
   found.wait = policy.wait_of(*found.code).value_or(found.wait);
+  found.last_observed = now;
   found.severity = policy.severity_of(*found.code);
 
   auto& problems = episode.problems;
@@ -273,7 +273,8 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   }
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
-      if (problem.presence == Presence::unknown && (!policy.keep_without_data || step.has_ended(problem)))
+      if (problem.presence == Presence::unknown &&
+          (!policy.keep_without_data || step.presence_of(problem) == Presence::recovered))
         mark_recovered(problem);
     }
     remove_ended(episode);

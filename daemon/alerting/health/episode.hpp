@@ -29,8 +29,8 @@ struct Step {
   Problems observed;
   double elapsed = 0;  ///< since the previous step
   WallTime now;
-  /// Whether there is evidence that a problem, which is not observed, has ended.
-  std::function<bool(const Problem&)> has_ended;
+  /// For a problem that is not observed: `unknown` or `recovered`.
+  std::function<Presence(const Problem&)> presence_of;
   /// The reported cause that keeps the daemon from seeing the target, if any.
   const Problem* blinding = nullptr;
 };

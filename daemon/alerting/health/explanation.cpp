@@ -4,6 +4,7 @@
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::health {
@@ -32,6 +33,11 @@ std::string explain_problem(const Problem& problem) {
 }
 
 }  // namespace
+
+std::string describe_unconfirmed(WallTime since) {
+  return fmt::format(" This is the last known state, unconfirmed since {}.",
+                     print_shortest(std::chrono::floor<std::chrono::seconds>(since)));
+}
 
 std::string explain_problems(std::span<const std::shared_ptr<const Episodes>> state, std::string_view alert) {
   constexpr std::size_t kMaxExplained = 10;

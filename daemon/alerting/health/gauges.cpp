@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 
+#include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -47,7 +48,9 @@ std::string current_text(const Episode& episode, const Problem& problem) {
   const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
   // Otherwise a page for several short failures would show only the age of the last.
   if (problem.impact == Impact::outage && episode.longest_gap > 0) text += " This is a repeated failure.";
-  if (presence == Presence::unknown) text += " This is the last known state.";
+  if (presence == Presence::unknown)
+    text += describe_unconfirmed(
+        std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
   if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
   return text;
 }

@@ -64,7 +64,10 @@ const Code* find_code(std::string_view name);
 /// The impact of any alert, including those whose rule compares a measurement with a threshold.
 Impact impact_of(std::string_view alert, Severity severity);
 
+/// Whether the subject of a problem is failing, unknown or healthy.
 enum class Presence : std::uint8_t { observed, unknown, recovered };
+/// After this time without evidence from a cluster that responds, the warning about the gap replaces a page.
+inline constexpr Nanoseconds kLongestUnknown = std::chrono::minutes(15);
 
 enum class Stage : std::uint8_t {
   waiting,   ///< it has not lasted long enough for an alert
@@ -105,13 +108,13 @@ struct Problem {
   double wait = 0;
   double lasted = 0;          ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;  ///< it has come and gone before it was found
-  bool is_final = false;      ///< no later round can retract it, so it lasts for the period of its code
   JournalEntry entry = {};
 
   // Set by the verdict.
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
   Severity severity = Severity::warning;  ///< after overrides
   WallTime since;
+  WallTime last_observed;
   Presence presence = Presence::observed;
   Stage stage = Stage::waiting;
   HiddenBy hidden_by = HiddenBy::headline;

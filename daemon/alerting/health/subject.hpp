@@ -22,6 +22,7 @@ struct Subject {
   std::optional<SteadyTime> updated;
   SteadyTime watched_since, published;
   SteadyTime last_failed;  ///< the end of the last round without any response
+  bool warns_of_gap = false;
   SteadyTime blind_until = SteadyTime::min();
   Labels blinded_by;  ///< the labels of that cause's alert
   Memory memory;

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "daemon/alerting/health/conditions/findings.hpp"
-#include "daemon/alerting/health/episode.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
@@ -71,51 +70,6 @@ const LeadershipRow& Survey::leadership(std::string_view scope) {
 bool Survey::has_completed(std::string_view operation) {
   return !select(metric::kServiceUp, "operation", operation, is_positive).empty() &&
          select(metric::kServiceOutageSeconds, "operation", operation).empty();
-}
-
-bool Survey::has_working_leader(const Problem& problem) {
-  const auto scope = problem.labels.get("scope");
-  if (scope.empty() && has_completed("write")) return true;
-  if (!select(metric::kLeaderClaim, "scope", scope, is_positive).empty()) return true;
-  // In a cluster without leaders, any member that responds can serve the requests.
-  return problem.metric == metric::kServiceOutageSeconds && select(metric::kLeaderClaim).empty() &&
-         select(metric::kLeaderAbsentSeconds).empty();
-}
-
-bool Survey::shows_end_of(const Problem& problem) {
-  if (!round_->success) return false;
-  // The write check pauses while there are two leaders.
-  if (problem.code->id == ProblemCode::writes_failing && !has_completed("write") &&
-      select(metric::kLeaderClaim, "scope", "", is_positive).size() > 1)
-    return false;
-  const auto proof = problem.code->proof;
-  if (proof == Proof::any_response || (proof == Proof::leader && has_working_leader(problem))) return true;
-
-  const auto member = problem.labels.get("member");
-  if (!member.empty()) return select(metric::kMemberUp, "member", member, is_zero).empty();
-
-  if (const auto topic = problem.labels.get("topic"); !topic.empty()) {
-    const auto statuses = select(problem.metric, "topic", topic, is_positive);
-    if (statuses.empty()) return select(metric::kTargetIncomplete, "part", "queues").empty();
-    return label(statuses.front(), "status") != "unknown" || round_->facts->unanswered.empty();
-  }
-
-  const auto scope = problem.labels.get("scope");
-  const auto identity = identity_of(problem);
-  const auto measures_it = [&identity](const Sample* sample) {
-    return std::ranges::all_of(
-        identity, [sample](const auto& pair) { return label(sample, pair.first) == pair.second; });
-  };
-  if (std::ranges::any_of(select(problem.metric, "scope", scope), measures_it)) return true;
-  // If nothing is hidden from the daemon, a missing series means that its subject was removed.
-  const auto may_hide_it = [&identity](const Warning& warning) {
-    // A permanent gap elsewhere must not keep the problem of a subject that can be removed.
-    return identity.empty()
-               ? warning.reason != GapReason::none
-               : warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable;
-  };
-  if (std::ranges::any_of(round_->facts->warnings, may_hide_it)) return false;
-  return round_->facts->unanswered.empty() && select(metric::kLockUnreadable, "scope", scope).empty();
 }
 
 std::string Survey::with_host(std::string_view member) const {

@@ -49,8 +49,6 @@ class Survey {
   const LeadershipRow& leadership(std::string_view scope);
   /// Whether the daemon's own "read" or "write" succeeded.
   bool has_completed(std::string_view operation);
-  /// Whether the round shows that a problem, which it does not contain, has ended.
-  bool shows_end_of(const Problem& problem);
 
   /// "10.0.0.1:5432 on db-1", or only the member if its host has no other name.
   std::string with_host(std::string_view member) const;
@@ -70,8 +68,6 @@ class Survey {
   Problems& found() { return found_; }
 
  private:
-  bool has_working_leader(const Problem& problem);
-
   const Round* round_;
   const SystemProfile* profile_;
   Problems found_;

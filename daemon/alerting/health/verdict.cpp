@@ -3,27 +3,19 @@
 #include <algorithm>
 #include <tuple>
 
-#include "daemon/alerting/causes/lost_groups.hpp"
-#include "daemon/alerting/health/blindness.hpp"
+#include "daemon/alerting/health/cause_survey.hpp"
+#include "daemon/alerting/health/presence.hpp"
 #include "daemon/core/base/stable_sort.hpp"
-#include "daemon/core/model/facts.hpp"
-#include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
-#include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
 namespace {
 
 using namespace std::chrono_literals;
 
-/// Until signals that compare several rounds, and then the causes, find a lasting fault again.
-constexpr Nanoseconds kSignalsWarmUp = 30s, kCausesWarmUp = 60s;
-constexpr std::uint64_t kWarmUpRounds = 3;
 /// Well within the lookback of a query.
 constexpr Nanoseconds kRenewGauges = 60s;
 constexpr Nanoseconds kCauseInterval = 1s;
-/// For a page without evidence, while the cluster responds.
-constexpr Nanoseconds kLongestUnknown = 15min;
 
 std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes) {
   std::vector<std::pair<const Code*, Labels>> out;
@@ -34,32 +26,6 @@ std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes
     }
   }
   return out;
-}
-
-Members members_in(Survey& survey) {
-  Members out;
-  for (const auto& failure : survey.round().facts->unanswered) {
-    if (is_lost(failure.error)) out.lost.insert(failure.member);
-  }
-  for (const auto* sample : survey.select(metric::kMemberUp))
-    out.responds.emplace(label(sample, "member"), sample->value > 0);
-  if (survey.has_completed("write")) return out;
-  for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
-    out.unverified_leaders.emplace(label(claim, "member"));
-  return out;
-}
-
-/// Whether one round proves the end of a problem that it could not have found.
-bool is_disproved(const Problem& problem, Survey& survey) {
-  if (problem.impact == Impact::outage)
-    return survey.has_completed(problem.labels.get("operation") == "read" ? "read" : "write");
-  return problem.code->group == Group::split && survey.unreachable().empty() &&
-         survey.select(metric::kLeaderClaim, "scope", problem.labels.get("scope"), is_positive).size() == 1;
-}
-
-bool reports_gap(const Problem& problem) {
-  return problem.stage == Stage::reported && (problem.code->id == ProblemCode::monitoring_incomplete ||
-                                              problem.code->id == ProblemCode::member_unanswered);
 }
 
 void add_restored(Episodes& into, Episode episode, const Policy& policy) {
@@ -94,9 +60,6 @@ struct Verdict::Impl {
   Subject& of_causes() { return subjects[TargetId()]; }
   bool update(const TargetId& id, Step step, SteadyTime at);
   static void begin_watching(Subject& target, SteadyTime at);
-  bool needs_disk_page(const causes::Cause& cause) const;
-  bool has_cause_ended(const Problem& problem) const;
-  std::optional<causes::Cause> find_repeated_isolation() const;
   bool update_causes();
 
   Policy policy;
@@ -133,91 +96,15 @@ void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
   target.watched_since = at;
 }
 
-/// A disk pages on behalf of the leaders whose writes may fail without a page of their own.
-bool Verdict::Impl::needs_disk_page(const causes::Cause& cause) const {
-  const auto pages = [this](const Problem& problem) {
-    return problem.code->group == Group::service && problem.labels.get("scope").empty() &&
-           policy.covers(problem, code_of(ProblemCode::leader_disk_fault));
-  };
-  return std::ranges::any_of(cause.affected, [&](const causes::Affected& affected) {
-    const auto target = subjects.find(affected.target);
-    if (target == subjects.end() || find_problem(*target->second.episodes, pages) != nullptr) return false;
-    const auto& leaders = target->second.members.unverified_leaders;
-    return std::ranges::any_of(affected.members,
-                               [&](const auto& member) { return leaders.contains(member); });
-  });
-}
-
-bool Verdict::Impl::has_cause_ended(const Problem& problem) const {
-  std::set<std::string_view> responding;
-  std::size_t probed = 0, lost = 0;
-  for (const auto& [id, target] : subjects) {
-    if (target.blinded_by == problem.labels && now < target.blind_until && is_in_doubt(target)) return false;
-    for (const auto& [member, responds] : target.members.responds) {
-      if (!problem.witnesses.contains(member)) continue;
-      ++probed;
-      lost += target.members.lost.count(member);
-      if (responds) responding.insert(member);
-      // Servers exit when their disk is full, and then no longer report it.
-      if (!responds && problem.impact == Impact::outage) return false;
-    }
-  }
-  // A daemon that loses its peers can no longer name a dead host, which is no recovery.
-  if (problem.code->id == ProblemCode::host_unreachable && problem.is_headline && probed > 0 &&
-      lost == probed && std::ranges::count(causes, problem.labels.get("host"), &causes::Cause::host) == 0)
-    return false;
-  if (!problem.is_restored || now - subjects.at(TargetId()).watched_since >= kCausesWarmUp) return true;
-  return problem.code->proof == Proof::any_response && !responding.empty() &&
-         responding.size() == problem.witnesses.size();
-}
-
-/// Each isolation may be too short for a diagnosis, or for the wait of its alert.
-std::optional<causes::Cause> Verdict::Impl::find_repeated_isolation() const {
-  const bool is_diagnosed =
-      std::ranges::count(causes, causes::Kind::monitor_isolated, &causes::Cause::kind) > 0;
-  if (!is_diagnosed && !blindness.seems_isolated()) return std::nullopt;
-  causes::Cause cause{.kind = causes::Kind::monitor_isolated,
-                      .host = blindness.own_host(),
-                      .summary = "quorumwatch keeps losing contact with the other hosts."};
-  for (const auto& [id, target] : subjects) {
-    if (std::ranges::any_of(*target.episodes, is_repeatedly_blind, &Episodes::value_type::second))
-      cause.affected.push_back({.target = id, .members = {}});
-  }
-  return cause.affected.empty() ? std::nullopt : std::optional(cause);
-}
-
 bool Verdict::Impl::update_causes() {
   const auto updated = of_causes().updated;
   if (!updated) of_causes().watched_since = now;
   if (!std::exchange(causes_changed, false) && updated && now - *updated < kCauseInterval) return false;
 
-  const auto tuning_of = [this](const TargetId& id) {
-    return subjects.contains(id) ? subjects.at(id).tuning.get() : nullptr;
-  };
-  causes::Causes parts;
-  for (const auto& cause : causes)
-    std::ranges::move(split_by_host(cause, tuning_of), std::back_inserter(parts));
-  const auto repeated = find_repeated_isolation();
-  if (repeated) parts.push_back(*repeated);
-
+  CauseSurvey survey(causes, subjects, blindness, policy);
   Step step;
-  for (const auto& cause : parts) {
-    const bool is_covered =
-        policy.explain && cause.kind == causes::Kind::disk_fault && !needs_disk_page(cause);
-    auto problem = problem_of(cause, cause.critical && !is_covered);
-    if (!problem) continue;
-    problem->is_recurring = repeated && cause.kind == causes::Kind::monitor_isolated;
-    if (problem->is_recurring) problem->wait = 0;
-    // Each team gets its own alert.
-    std::set<Labels> teams;
-    for (const auto& affected : cause.affected) {
-      const auto target = subjects.find(affected.target);
-      if (target != subjects.end() && target->second.labels)
-        teams.insert(with_team(problem->labels, target->second));
-    }
-    for (const auto& labels : teams) step.observed.emplace_back(*problem).labels = labels;
-  }
-  step.has_ended = [this](const Problem& problem) { return has_cause_ended(problem); };
+  step.observed = survey.find_problems();
+  step.presence_of = [&](const Problem& problem) { return survey.presence_of(problem, now); };
   return update(TargetId(), std::move(step), now);
 }
 
@@ -255,22 +142,13 @@ bool Verdict::on_round(const Round& round) {
   self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
-  const bool is_warm =
-      round.finished - target.watched_since >= kSignalsWarmUp && round.number > kWarmUpRounds;
   if (!round.success) target.last_failed = round.finished;
-  const bool warns_of_gap = round.finished - target.last_failed >= kLongestUnknown &&
-                            find_problem(*target.episodes, reports_gap) != nullptr;
+  target.warns_of_gap = warns_of_gap(target, round.finished);
   Step step;
   step.blinding = self.blindness.judge(survey, target, self.causes, *self.of_causes().episodes);
   step.observed = std::move(survey.found());
-  step.has_ended = [&](const Problem& problem) {
-    if (is_relieved && problem.code->inferred) return true;
-    if (warns_of_gap && problem.code->severity == Severity::critical &&
-        problem.absent >= seconds(kLongestUnknown))
-      return true;
-    if ((problem.is_restored || problem.is_final) && problem.lasted < problem.code->period) return false;
-    const bool could_be_found = is_warm || !problem.is_restored || !problem.code->needs_history;
-    return (could_be_found || is_disproved(problem, survey)) && survey.shows_end_of(problem);
+  step.presence_of = [&](const Problem& problem) {
+    return is_relieved && problem.code->inferred ? Presence::recovered : presence_of(problem, survey, target);
   };
   const bool changed = self.update(round.target, std::move(step), round.finished);
   return self.update_causes() || changed;

@@ -18,6 +18,10 @@ constexpr Millis kHoldOfWarnings = 30'000;
 /// Later times would overflow a WallTime.
 constexpr Millis kLatestStart = 1LL << 43;
 
+WallTime stored_time(Millis time) {
+  return WallTime(std::chrono::milliseconds(std::clamp<Millis>(time, 0, kLatestStart)));
+}
+
 template <class Visit>
 void visit_verdict_rules(const RuleEngine& engine, const Visit& visit) {
   for (std::size_t i = 0; i < engine.size(); ++i) {
@@ -46,6 +50,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                                   : problem.stage == health::Stage::reported ? "detail"
                                                                              : ""},
                      {"since", millis(seconds(problem.since.time_since_epoch()))},
+                     {"last_observed", millis(seconds(problem.last_observed.time_since_epoch()))},
                      {"lasted", millis(problem.lasted)},
                      {"failing", millis(episode.failing)},
                      {"blind", millis(episode.blind)},
@@ -67,7 +72,7 @@ health::Problem problem_from(const ActiveAlert& alert, const health::Code& code,
   out.first_step = alert.annotations.get("first_step");
   out.impact = code.impact;
   out.wait = code.wait;
-  out.since = WallTime(std::chrono::milliseconds(std::clamp<Millis>(since, 0, kLatestStart)));
+  out.since = stored_time(since);
   return out;
 }
 
@@ -81,6 +86,8 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   };
 
   auto problem = problem_from(alert, *code, millis("since"), {});
+  // Release 0.4.0 stored only when the problem was saved.
+  problem.last_observed = stored_time(parse_int64(fields.get("last_observed")).value_or(alert.active_at));
   problem.subject = fields.get("subject");
   problem.metric = fields.get("metric");
   for (const auto witness : split(fields.get("witnesses"), '\n')) {
@@ -104,6 +111,7 @@ health::Episode episode_of_alert(const ActiveAlert& alert, const health::Code& c
   if (const auto colon = problem.text.find(": "); !alert.target.empty() && colon != std::string::npos)
     problem.text.erase(0, colon + 2);
   problem.lasted = static_cast<double>(std::max<Millis>(now - alert.active_at, 0)) / 1000;
+  problem.last_observed = stored_time(alert.unknown_since.value_or(now));
   problem.is_headline = alert.state == AlertState::firing;
   if (problem.is_headline) problem.stage = health::Stage::reported;
   return {.problems = {std::move(problem)}};

@@ -77,20 +77,20 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
                                         "written only to the old leader (as of 11:11:15) |"));
   split_for(320, 0);
   probe(325);
-  EXPECT_THAT(words(probe(330)), ElementsAre("ended diverged_writes"));
+  EXPECT_THAT(words(probe(1220)), ElementsAre("ended diverged_writes"));
   EXPECT_LT(journal.size(), 16U);
   EXPECT_THAT(
-      report(0, 400),
+      report(0, 1300),
       StartsWith("# Incident report\n\n"
                  "* **Incident:** redis sessions: split brain (critical, ended before it paged)\n"
                  "* **Cause:** cause not identified\n"
                  "* **Start:** 2026-11-18 11:06:45 UTC\n"
-                 "* **Duration:** 5m 25s, until 2026-11-18 11:12:10 UTC\n"
+                 "* **Duration:** 20m 15s, until 2026-11-18 11:27:00 UTC\n"
                  "* **Affected clusters:** redis sessions\n"
                  "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
                  "the same time and accepted writes, for at least 5m 20s, start not observed; "
                  "32kB were written only to the old leader. **redis sessions**: some writes went only"));
-  EXPECT_THAT(report(0, 400), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
+  EXPECT_THAT(report(0, 1300), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
   EXPECT_EQ(newest_of(journal, Search()).events.size(), 4U) << "nor does the API";
 }
 
@@ -132,8 +132,8 @@ TEST_F(Overviews, ASplitBrainEndsWhileAThirdMemberIsUnreachable) {
   probe(5);
   rounds.say("leader_claim", 1, {{"member", "b:1"}}).say("split_brain_unchecked", 1, {{"member", "c:1"}});
   const auto events = probe(10);
-  ASSERT_THAT(words(events), ElementsAre("ended diverged_writes", "ended unfenced"));
-  EXPECT_EQ(events[1].text, "b:1 is the leader; split brain cannot be ruled out: c:1 does not respond");
+  ASSERT_THAT(words(events), ElementsAre("ended unfenced"));
+  EXPECT_EQ(events[0].text, "b:1 is the leader; split brain cannot be ruled out: c:1 does not respond");
 }
 
 TEST_F(Overviews, ACauseIsNamedOnlyForTheClustersThatItAffects) {

@@ -178,9 +178,8 @@ TEST(Watch, ASplitBrainHasItsBoundsAndItsBytesAsEvidence) {
   EXPECT_EQ(watch.conditions().front().severity, Severity::critical);
   // What nobody says any more is not over.
   well(rounds, "b:1", 8);
-  EXPECT_THAT(
-      words(watch.on_round(rounds.good(2))),
-      UnorderedElementsAre("ended diverged_writes", "ended views_disagree", "ended unfenced", "ended lost"));
+  EXPECT_THAT(words(watch.on_round(rounds.good(2))),
+              UnorderedElementsAre("ended views_disagree", "ended unfenced", "ended lost"));
 }
 
 TEST(Watch, TwoVotersTolerateNothingByDesign) {

@@ -1,0 +1,125 @@
+#include "daemon/alerting/health/cause_survey.hpp"
+
+#include "daemon/alerting/causes/lost_groups.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/visibility.hpp"
+
+namespace qw::health {
+namespace {
+
+/// Until a restarted daemon has diagnosed a lasting fault again.
+constexpr Nanoseconds kCausesWarmUp = std::chrono::seconds(60);
+
+}  // namespace
+
+Members members_in(Survey& survey) {
+  Members out;
+  for (const auto& failure : survey.round().facts->unanswered) {
+    if (is_lost(failure.error)) out.lost.insert(failure.member);
+  }
+  for (const auto* sample : survey.select(metric::kMemberUp))
+    out.responds.emplace(label(sample, "member"), sample->value > 0);
+  if (survey.has_completed("write")) return out;
+  for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
+    out.unverified_leaders.emplace(label(claim, "member"));
+  return out;
+}
+
+/// A disk pages on behalf of the leaders whose writes may fail without a page of their own.
+bool CauseSurvey::needs_disk_page(const causes::Cause& cause) const {
+  const auto pages = [this](const Problem& problem) {
+    return problem.code->group == Group::service && problem.labels.get("scope").empty() &&
+           policy_->covers(problem, code_of(ProblemCode::leader_disk_fault));
+  };
+  return std::ranges::any_of(cause.affected, [&](const causes::Affected& affected) {
+    const auto target = subjects_->find(affected.target);
+    if (target == subjects_->end() || find_problem(*target->second.episodes, pages) != nullptr) return false;
+    const auto& leaders = target->second.members.unverified_leaders;
+    return std::ranges::any_of(affected.members,
+                               [&](const auto& member) { return leaders.contains(member); });
+  });
+}
+
+/// Each isolation may be too short for a diagnosis, or for the wait of its alert.
+std::optional<causes::Cause> CauseSurvey::find_repeated_isolation() const {
+  const bool is_diagnosed =
+      std::ranges::count(*causes_, causes::Kind::monitor_isolated, &causes::Cause::kind) > 0;
+  if (!is_diagnosed && !blindness_->seems_isolated()) return std::nullopt;
+  causes::Cause cause{.kind = causes::Kind::monitor_isolated,
+                      .host = blindness_->own_host(),
+                      .summary = "quorumwatch keeps losing contact with the other hosts."};
+  for (const auto& [id, target] : *subjects_) {
+    if (std::ranges::any_of(*target.episodes, is_repeatedly_blind, &Episodes::value_type::second))
+      cause.affected.push_back({.target = id, .members = {}});
+  }
+  return cause.affected.empty() ? std::nullopt : std::optional(cause);
+}
+
+Problems CauseSurvey::find_problems() const {
+  const auto tuning_of = [this](const TargetId& id) {
+    return subjects_->contains(id) ? subjects_->at(id).tuning.get() : nullptr;
+  };
+  causes::Causes parts;
+  for (const auto& cause : *causes_)
+    std::ranges::move(split_by_host(cause, tuning_of), std::back_inserter(parts));
+  const auto repeated = find_repeated_isolation();
+  if (repeated) parts.push_back(*repeated);
+
+  Problems out;
+  for (const auto& cause : parts) {
+    const bool is_covered =
+        policy_->explain && cause.kind == causes::Kind::disk_fault && !needs_disk_page(cause);
+    auto problem = problem_of(cause, cause.critical && !is_covered);
+    if (!problem) continue;
+    problem->is_recurring = repeated && cause.kind == causes::Kind::monitor_isolated;
+    if (problem->is_recurring) problem->wait = 0;
+    // Each team gets its own alert.
+    std::set<Labels> teams;
+    for (const auto& affected : cause.affected) {
+      const auto target = subjects_->find(affected.target);
+      if (target != subjects_->end() && target->second.labels)
+        teams.insert(with_team(problem->labels, target->second));
+    }
+    for (const auto& labels : teams) out.emplace_back(*problem).labels = labels;
+  }
+  return out;
+}
+
+void CauseSurvey::index_targets(SteadyTime now) {
+  for (const auto& [id, target] : *subjects_) {
+    if (now < target.blind_until && is_in_doubt(target)) still_blinding_.insert(target.blinded_by);
+    for (const auto& [member, responds] : target.members.responds) {
+      auto& probes = probes_[member];
+      ++probes.all;
+      probes.lost += target.members.lost.count(member);
+      if (responds) ++probes.responding;
+    }
+  }
+}
+
+Presence CauseSurvey::presence_of(const Problem& problem, SteadyTime now) {
+  if (!std::exchange(is_indexed_, true)) index_targets(now);
+  if (still_blinding_.contains(problem.labels)) return Presence::unknown;
+
+  Probes sum;
+  bool all_respond = !problem.witnesses.empty();
+  for (const auto& member : problem.witnesses) {
+    const auto probes = probes_.contains(member) ? probes_.at(member) : Probes();
+    sum = {.all = sum.all + probes.all,
+           .lost = sum.lost + probes.lost,
+           .responding = sum.responding + probes.responding};
+    all_respond = all_respond && probes.responding > 0;
+  }
+  // Servers exit when their disk is full, and then no longer report it.
+  if (problem.impact == Impact::outage && sum.responding < sum.all) return Presence::unknown;
+  // A daemon that loses its peers can no longer name a dead host, which is no recovery.
+  if (problem.code->id == ProblemCode::host_unreachable && problem.is_headline && sum.all > 0 &&
+      sum.lost == sum.all &&
+      std::ranges::count(*causes_, problem.labels.get("host"), &causes::Cause::host) == 0)
+    return Presence::unknown;
+  const bool is_warm = !problem.is_restored || now - subjects_->at(TargetId()).watched_since >= kCausesWarmUp;
+  return is_warm || (problem.code->proof == Proof::any_response && all_respond) ? Presence::recovered
+                                                                                : Presence::unknown;
+}
+
+}  // namespace qw::health
