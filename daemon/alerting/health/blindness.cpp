@@ -102,7 +102,7 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
     if (is_blind && problem.code->inferred) problem.impact = Impact::blind;
   }
   return find_problem(of_causes, [&target](const Problem& cause) {
-    return cause.is_headline &&
+    return (cause.is_headline || cause.wait_reason == WaitReason::starting) &&
            (target.blinded_by.empty() ? cause.impact == Impact::blind : cause.labels == target.blinded_by);
   });
 }

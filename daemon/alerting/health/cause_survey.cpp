@@ -72,7 +72,6 @@ Problems CauseSurvey::find_problems() const {
     auto problem = problem_of(cause, cause.critical && !is_covered);
     if (!problem) continue;
     problem->is_recurring = repeated && cause.kind == causes::Kind::monitor_isolated;
-    if (problem->is_recurring) problem->wait = 0;
     // Each team gets its own alert.
     std::set<Labels> teams;
     for (const auto& affected : cause.affected) {

@@ -14,7 +14,7 @@ std::span<const Code> codes() {
 #define QW_CODE(code) .id = ProblemCode::code, .name = #code
   // clang-format off
   static constexpr Code kCodes[] = {
-    // The cluster or a scope does not serve. Finders shorten these waits if the failover time is known.
+    // The cluster or a scope does not serve. A known failover time changes these waits.
     {QW_CODE(alarm_active), .alert = "QuorumwatchAlarmActive", .impact = outage, .severity = critical,
      .group = service, .wait = 0, .calm = 20, .what = "alarm"},
     {QW_CODE(target_down), .alert = "QuorumwatchTargetDown", .impact = outage, .severity = critical,

@@ -4,6 +4,7 @@
 
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/implies.hpp"
+#include "daemon/alerting/health/waits.hpp"
 
 namespace qw::health {
 namespace {
@@ -18,9 +19,7 @@ constexpr double kInterruptedMargin = 15;
 constexpr double kMaxCalm = 75;
 /// For the gaps of an episode, and for an unreported problem without evidence.
 constexpr double kRemembered = 300;
-/// Leaves time for the alert about the daemon's own blindness.
-constexpr double kWaitWhenBlind = 60;
-/// How long a partial outage waits for the total outage of which it may be a part.
+/// How long a problem that is due waits for a page that would include it.
 constexpr double kWaitForWider = 30;
 
 using Pointers = std::vector<const Problem*>;
@@ -94,7 +93,6 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
   if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
   if (found.is_recurring) episode.longest_gap = std::max(episode.longest_gap, found.code->calm);
   if (found.impact != found.code->impact) {
-    found.wait = std::max(found.wait, kWaitWhenBlind);
     // The rounds before the diagnosis were blind too.
     double doubted = 0;
     for (auto& earlier : episode.problems) {
@@ -105,7 +103,6 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
     episode.failing -= doubted;
     episode.blind += doubted;
   }
-  found.wait = policy.wait_of(*found.code).value_or(found.wait);
   found.last_observed = now;
   found.severity = policy.severity_of(*found.code);
 
@@ -159,11 +156,11 @@ void remove_ended(Episode& episode) {
 }
 
 /// Whether the outage clock has run out for this problem, although it has not lasted without a break.
-bool is_due_by_clock(const Episode& episode, const Problem& problem, const Policy& policy) {
+bool is_due_by_clock(const Episode& episode, const Problem& problem) {
   double wait = problem.wait;
   // A single failover keeps its allowance if another symptom appears for a moment.
   for (const auto& other : episode.problems) {
-    if (episode.longest_gap == 0 && is_observed(other) && !policy.wait_of(*other.code))
+    if (episode.longest_gap == 0 && is_observed(other) && other.wait_reason != WaitReason::overridden)
       wait = std::max(wait, other.wait);
   }
   if (runs_blind_clock(problem))
@@ -171,15 +168,39 @@ bool is_due_by_clock(const Episode& episode, const Problem& problem, const Polic
   return runs_outage_clock(problem) && episode.failing >= wait + kInterruptedMargin;
 }
 
-bool is_hidden_by_wider(const Problem& problem, const Pointers& wider, const Policy& policy) {
-  const bool can_wait = problem.lasted >= problem.wait && problem.lasted < problem.wait + kWaitForWider;
-  return policy.explain && std::ranges::any_of(wider, [&](const Problem* other) {
-           return (is_reported(*other) || (can_wait && is_observed(*other))) &&
-                  can_hide(*other, problem, policy);
-         });
+/// The problems whose alerts might report another problem.
+struct Covers {
+  const Problem* headline;  ///< of the same episode; null unless it implies that problem
+  const Pointers* wider;    ///< the outages that would include the episode
+  const Problem* blinding;  ///< may be null
+};
+
+/// The only place that hides a problem.
+std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Covers& covers,
+                                   const Policy& policy) {
+  const bool is_overdue = problem.lasted >= problem.wait;
+  // Without `causes.explain`, a problem that has lasted for its whole wait has its own alert.
+  const bool may_fold = policy.explain || !is_overdue;
+  const auto is_in_time = [&](const Problem& other) {
+    return is_reported(other) ||
+           (is_observed(other) && is_overdue && problem.lasted < problem.wait + kWaitForWider);
+  };
+
+  if (const auto* cause = covers.blinding; cause != nullptr && may_fold && problem.impact == Impact::blind &&
+                                           problem.code->inferred && is_in_time(*cause) &&
+                                           policy.covers(*cause, *problem.code))
+    return HiddenBy::blindness;
+  if (covers.headline != nullptr &&
+      (may_fold || implies(*covers.headline->code, *problem.code) == Implied::redundant))
+    return HiddenBy::headline;
+  const auto includes_it = [&](const Problem* other) {
+    return is_in_time(*other) && can_hide(*other, problem, policy);
+  };
+  if (is_due && policy.explain && std::ranges::any_of(*covers.wider, includes_it))
+    return HiddenBy::wider_outage;
+  return std::nullopt;
 }
 
-/// `wider` has the outages that would include this episode.
 void choose_headline(Episode& episode, const Pointers& wider, const Problem* blinding, const Policy& policy) {
   for (auto& problem : episode.problems) {
     if (!is_observed(problem) || problem.is_headline) continue;
@@ -187,20 +208,12 @@ void choose_headline(Episode& episode, const Pointers& wider, const Problem* bli
       return other.is_headline && can_hide(other, problem, policy);
     });
     const bool is_covered = cover != episode.problems.end();
-    const bool is_overdue = problem.lasted >= problem.wait;
     if (!is_reported(problem)) {
-      const bool is_due = is_overdue || is_due_by_clock(episode, problem, policy);
-      const bool is_unseen = (policy.explain || !is_overdue) && problem.impact == Impact::blind &&
-                             problem.code->inferred && blinding != nullptr &&
-                             policy.covers(*blinding, *problem.code);
-      const bool is_detail =
-          is_covered &&
-          (policy.explain || implies(*cover->code, *problem.code) == Implied::redundant || !is_overdue);
-      const bool is_hidden = is_unseen || is_detail || (is_due && is_hidden_by_wider(problem, wider, policy));
-      problem.hidden_by = is_unseen   ? HiddenBy::blindness
-                          : is_detail ? HiddenBy::headline
-                                      : HiddenBy::wider_outage;
-      problem.stage = is_hidden ? Stage::hidden : is_due ? Stage::reported : Stage::waiting;
+      const bool is_due = problem.lasted >= problem.wait || is_due_by_clock(episode, problem);
+      const Covers covers{.headline = is_covered ? &*cover : nullptr, .wider = &wider, .blinding = blinding};
+      const auto hidden_by = find_cover(problem, is_due, covers, policy);
+      if (hidden_by) problem.hidden_by = *hidden_by;
+      problem.stage = hidden_by ? Stage::hidden : is_due ? Stage::reported : Stage::waiting;
     }
     if (!is_reported(problem) || is_covered) continue;
 
@@ -266,9 +279,6 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (auto& [key, episode] : episodes) count_time(episode, step.elapsed);
   for (auto& problem : step.observed) {
     auto& episode = episodes[episode_key(problem)];
-    // A warning is due in the round that is nearest to its wait, so that a long interval does not delay it.
-    if (problem.code->severity == Severity::warning)
-      problem.wait -= std::min(step.elapsed / 2, problem.wait / 10);
     add_observation(episode, std::move(problem), step.now, policy);
   }
   for (auto& [key, episode] : episodes) {

@@ -31,7 +31,7 @@ struct Step {
   WallTime now;
   /// For a problem that is not observed: `unknown` or `recovered`.
   std::function<Presence(const Problem&)> presence_of;
-  /// The reported cause that keeps the daemon from seeing the target, if any.
+  /// The cause that keeps the daemon from seeing the target, if any.
   const Problem* blinding = nullptr;
 };
 

@@ -10,10 +10,29 @@
 namespace qw::health {
 namespace {
 
+std::string_view describe_wait(WaitReason reason) {
+  switch (reason) {
+    case WaitReason::confirmation:
+      break;
+    case WaitReason::failover:
+      return "because a failover may still end it";
+    case WaitReason::still_serving:
+      return "because the write check still succeeds";
+    case WaitReason::blindness:
+      return "because the daemon's own connection may be at fault";
+    case WaitReason::starting:
+      return "because the daemon may have started before its network";
+    case WaitReason::overridden:
+      return "as set in rules.overrides";
+  }
+  return "because a shorter problem is not reported";
+}
+
 std::string describe_stage(const Problem& problem) {
   if (problem.stage == Stage::reported) return "reported";
   if (problem.stage == Stage::waiting)
-    return fmt::format("waiting: it has lasted {:.0f} of {:.0f} s", problem.lasted, problem.wait);
+    return fmt::format("waiting: it has lasted {:.0f} of {:.0f} s, {}", problem.lasted, problem.wait,
+                       describe_wait(problem.wait_reason));
   if (problem.hidden_by == HiddenBy::blindness)
     return "hidden: the daemon cannot see the cluster, and reports that instead";
   return problem.hidden_by == HiddenBy::headline ? "hidden: another alert for the same fault implies it"

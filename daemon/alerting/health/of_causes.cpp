@@ -106,10 +106,6 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   problem.text =
       fmt::format("{}{} Affected targets: {}.", cause.summary, words.effect, fmt::join(targets, ", "));
   problem.first_step = std::move(words.first_step);
-  problem.wait = problem.code->wait;
-  // If the other hosts are really down, the members on this one have an outage.
-  if (cause.kind == causes::Kind::monitor_isolated && !cause.host.empty())
-    problem.wait = code_of(ProblemCode::quorum_lost).wait;
   problem.impact = problem.code->impact;
   return problem;
 }

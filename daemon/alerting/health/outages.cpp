@@ -14,24 +14,10 @@
 namespace qw::health {
 namespace {
 
-/// Beyond the failover time: three failed rounds at the default interval.
-constexpr double kConfirmation = 10;
-/// For a missing leader or quorum while the write check succeeds, as it does without a Kafka controller.
-constexpr double kWaitWhileServing = 60;
-constexpr double kWaitForNewLeader = 30;
 constexpr std::size_t kMaxLeadersKept = 1024;
 
 std::string fault_text(const Sample* sample) {
   return std::string(sample->series->family->fault.text) + ".";
-}
-
-/// Shortens the wait for a system that fails over sooner.
-Problem& within_failover(const Survey& survey, Problem& problem) {
-  if (const auto failover = survey.round().facts->traits.failover_time)
-    problem.wait = std::min(problem.wait, seconds(*failover) + kConfirmation);
-  // A probe that timed out has been failing since its round began.
-  problem.wait -= std::min(seconds(survey.round().finished - survey.round().started), kConfirmation / 2);
-  return problem;
 }
 
 /// Sets the general first step, unless the system has its own.
@@ -83,7 +69,6 @@ void find_target_down(Survey& survey) {
     auto& problem = survey.add(is_down ? ProblemCode::target_down : ProblemCode::target_unobserved, sample,
                                std::move(text));
     problem.entry.statement += ": " + shorten(survey.round().reason, journal::kMaxText);
-    if (is_down) within_failover(survey, problem);
     if (!is_unreachable) {
       problem.first_step =
           "Connect with the system's own client from the quorumwatch host. If that works, compare its "
@@ -92,11 +77,7 @@ void find_target_down(Survey& survey) {
       problem.first_step =
           "Read the server's log for the progress of its start, recovery or shutdown. Do not restart a "
           "server that is recovering.";
-    } else if (std::ranges::all_of(failures, [](const auto& failure) {
-                 return failure.error.kind() == ErrorKind::refused;
-               })) {
-      // Unlike a timeout, a refusal is no sign of a passing overload.
-      if (is_down && !survey.round().facts->traits.failover_time) problem.wait = kConfirmation;
+    } else if (survey.is_refused()) {
       problem.first_step =
           "Check whether the servers are running. If they are not, read their logs and start them with their "
           "existing data. Do not start a primary that was replaced or has lost its data.";
@@ -106,13 +87,6 @@ void find_target_down(Survey& survey) {
           "quorumwatch host, and otherwise the servers and their hosts.";
     }
   }
-}
-
-/// A leader that is cut off reports a lost quorum until the other voters have replaced it.
-bool can_replace_leader(Survey& survey, std::string_view scope) {
-  const auto unreachable = static_cast<double>(survey.round().facts->unanswered.size());
-  return !survey.select(metric::kLeaderClaim, "scope", scope, is_positive).empty() &&
-         2 * (unreachable + 1) < survey.leadership(scope).voters.value_or(0);
 }
 
 void find_lost_quorum(Survey& survey) {
@@ -126,9 +100,7 @@ void find_lost_quorum(Survey& survey) {
     if (still_serves) {
       add_quorum_problem(survey, ProblemCode::failover_quorum_lost, sample, text);
     } else {
-      auto& problem = add_quorum_problem(survey, ProblemCode::quorum_lost, sample, text);
-      if (can_replace_leader(survey, label(sample, "scope"))) problem.wait = kWaitForNewLeader;
-      within_failover(survey, problem).first_step =
+      add_quorum_problem(survey, ProblemCode::quorum_lost, sample, text).first_step =
           "Start the members that are down, with their existing data, or repair the network between the "
           "members. Do not force a recovery unless a majority is permanently gone.";
     }
@@ -172,7 +144,6 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
     journal::add_evidence(problem.entry.evidence, problem.metric, sample->value);
     advise(problem, step_without_leader(scope));
     problem.lasted = sample->value;
-    problem.wait = row.absent_limit_seconds.value_or(problem.wait);
   }
 }
 
@@ -185,7 +156,7 @@ void find_hanging_commits(Survey& survey) {
       const auto text =
           fmt::format("on {}, {}{}{}{}", member, fault_text(sample), survey.reason("Reason:", name, member),
                       sentence("Not replicating:", unlinked), survey.unreachable());
-      advise(within_failover(survey, survey.add(ProblemCode::commits_hang, sample, text)),
+      advise(survey.add(ProblemCode::commits_hang, sample, text),
              "Bring back the members that are not replicating, or end a backup that locks them.");
     }
   }
@@ -228,8 +199,7 @@ void find_unavailable_shards(Survey& survey) {
   }
 }
 
-/// `allowance` is how long the other outages of this round are tolerated.
-void find_failing_requests(Survey& survey, std::string_view operation, double allowance) {
+void find_failing_requests(Survey& survey, std::string_view operation) {
   const bool is_write = operation == "write";
   for (const auto* sample : survey.select(metric::kServiceOutageSeconds, "operation", operation)) {
     auto text = fmt::format("{}s fail.", operation);
@@ -247,31 +217,6 @@ void find_failing_requests(Survey& survey, std::string_view operation, double al
                  : "Check the log and the connection limit of the failing member, and its connections to the "
                    "others. Do not restart a server that is loading its data.";
     problem.lasted = sample->value;
-    for (const auto* limit : survey.select(metric::kServiceOutageLimitSeconds, "operation", operation))
-      problem.wait = limit->value;
-    // Members refuse requests during an election. Only the limit of the write check allows for that.
-    if (!is_write || survey.select(metric::kServiceChecked, "operation", operation).empty())
-      problem.wait = std::max(problem.wait, allowance);
-  }
-}
-
-double longest_outage_wait(const Problems& problems) {
-  double longest = 0;
-  for (const auto& problem : problems) {
-    if (problem.impact == Impact::outage && problem.labels.get("scope").empty())
-      longest = std::max(longest, problem.wait);
-  }
-  return longest;
-}
-
-/// The signals already allow for it while a leader is missing, or requests to a reachable member time out.
-void allow_external_failover(Survey& survey) {
-  static constexpr ProblemCode kOfFailover[] = {ProblemCode::commits_hang, ProblemCode::no_majority,
-                                                ProblemCode::quorum_lost, ProblemCode::slots_unserved};
-  const auto failover = survey.round().facts->traits.external_failover_time;
-  for (auto& problem : survey.found()) {
-    if (failover && (!survey.round().success || std::ranges::count(kOfFailover, problem.code->id) > 0))
-      problem.wait = std::max(problem.wait, seconds(*failover) + kConfirmation);
   }
 }
 
@@ -323,20 +268,13 @@ Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* samp
 void find_outages(Survey& survey, Memory& memory) {
   find_lost_quorum(survey);
   find_missing_leaders(survey, memory);
-  for (auto& problem : survey.found()) {
-    if (problem.impact == Impact::outage && problem.labels.get("scope").empty() &&
-        survey.has_completed("write"))
-      problem.wait = std::max(problem.wait, kWaitWhileServing);
-  }
   find_target_down(survey);
   find_alarms(survey);
   find_hanging_commits(survey);
   find_unavailable_shards(survey);
   if (!survey.select(metric::kServiceOutageSeconds).empty()) {
-    for (const auto* operation : {"write", "read"})
-      find_failing_requests(survey, operation, longest_outage_wait(survey.found()));
+    for (const auto* operation : {"write", "read"}) find_failing_requests(survey, operation);
   }
-  allow_external_failover(survey);
   find_unavailable_locks(survey);
   find_idle_managers(survey, ProblemCode::sentinels_unreachable, is_zero);
   find_idle_managers(survey, ProblemCode::sentinels_in_tilt, is_positive);

@@ -43,7 +43,7 @@ struct Code {
   Impact impact = Impact::degraded;
   Severity severity = Severity::warning;  ///< of the shipped rule
   Group group = Group::none;
-  double wait = 0;      ///< seconds until it is reported, unless the finder sets Problem::wait
+  double wait = 0;      ///< seconds until it is reported, before the allowances of waits.cpp
   double calm = 0;      ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
   double bridge = 0;    ///< a gap of fewer seconds does not restart the wait
   double period = 0;    ///< seconds for which its signal reports a past event, which a restart forgets
@@ -73,6 +73,15 @@ enum class Stage : std::uint8_t {
   waiting,   ///< it has not lasted long enough for an alert
   hidden,    ///< the alert of another problem reports it
   reported,  ///< its alert fires, unless that is disabled
+};
+
+enum class WaitReason : std::uint8_t {
+  confirmation,
+  failover,
+  still_serving,
+  blindness,
+  starting,
+  overridden
 };
 
 /// Which other alert reports a hidden problem.
@@ -105,7 +114,6 @@ struct Problem {
   std::optional<double> value;      ///< a measurement for the description; by default the problem's age
   std::string metric;               ///< the metric that shows it
   std::set<std::string> witnesses;  ///< the members that a cause has affected, or the sides of a split
-  double wait = 0;
   double lasted = 0;          ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;  ///< it has come and gone before it was found
   JournalEntry entry = {};
@@ -116,6 +124,8 @@ struct Problem {
   WallTime since;
   WallTime last_observed;
   Presence presence = Presence::observed;
+  double wait = 0;
+  WaitReason wait_reason = WaitReason::confirmation;
   Stage stage = Stage::waiting;
   HiddenBy hidden_by = HiddenBy::headline;
   bool is_headline = false;  ///< it stays reported until all problems that it implies have ended

@@ -72,6 +72,12 @@ bool Survey::has_completed(std::string_view operation) {
          select(metric::kServiceOutageSeconds, "operation", operation).empty();
 }
 
+bool Survey::is_refused() const {
+  return std::ranges::all_of(round_->facts->unanswered, [](const Unanswered& failure) {
+    return failure.error.kind() == ErrorKind::refused;
+  });
+}
+
 std::string Survey::with_host(std::string_view member) const {
   const auto host = machine_of(round_->tuning.get(), member);
   return host == machine_of(nullptr, member) ? std::string(member) : fmt::format("{} on {}", member, host);
@@ -120,7 +126,6 @@ Problem& Survey::add(ProblemCode code, const Sample* sample, std::string text,
   problem.text = std::move(text);
   problem.first_step = profile_->problem(code).first_step;
   problem.metric = sample->series->family->name;
-  problem.wait = problem.code->wait;
   problem.impact = problem.code->impact;
 
   const auto& fault = sample->series->family->fault;

@@ -49,6 +49,8 @@ class Survey {
   const LeadershipRow& leadership(std::string_view scope);
   /// Whether the daemon's own "read" or "write" succeeded.
   bool has_completed(std::string_view operation);
+  /// Whether every failed probe was refused.
+  bool is_refused() const;
 
   /// "10.0.0.1:5432 on db-1", or only the member if its host has no other name.
   std::string with_host(std::string_view member) const;

@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/cause_survey.hpp"
 #include "daemon/alerting/health/presence.hpp"
+#include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -26,6 +27,11 @@ std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes
     }
   }
   return out;
+}
+
+/// Returns the seconds since the previous call.
+double advance_time(Subject& subject, SteadyTime at) {
+  return std::max(0.0, seconds(at - std::exchange(subject.updated, at).value_or(at)));
 }
 
 void add_restored(Episodes& into, Episode episode, const Policy& policy) {
@@ -58,7 +64,7 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
 
 struct Verdict::Impl {
   Subject& of_causes() { return subjects[TargetId()]; }
-  bool update(const TargetId& id, Step step, SteadyTime at);
+  bool update(const TargetId& id, Step step);
   static void begin_watching(Subject& target, SteadyTime at);
   bool update_causes();
 
@@ -72,9 +78,8 @@ struct Verdict::Impl {
   WallTime wall;
 };
 
-bool Verdict::Impl::update(const TargetId& id, Step step, SteadyTime at) {
+bool Verdict::Impl::update(const TargetId& id, Step step) {
   auto& subject = subjects[id];
-  step.elapsed = std::max(0.0, seconds(at - std::exchange(subject.updated, at).value_or(at)));
   step.now = wall;
   if (step.observed.empty() && subject.episodes->empty()) return false;
 
@@ -103,9 +108,12 @@ bool Verdict::Impl::update_causes() {
 
   CauseSurvey survey(causes, subjects, blindness, policy);
   Step step;
+  step.elapsed = advance_time(of_causes(), now);
   step.observed = survey.find_problems();
+  set_waits(step.observed, {.interval = step.elapsed, .watched = seconds(now - of_causes().watched_since)},
+            policy);
   step.presence_of = [&](const Problem& problem) { return survey.presence_of(problem, now); };
-  return update(TargetId(), std::move(step), now);
+  return update(TargetId(), std::move(step));
 }
 
 Verdict::Verdict() : impl_(std::make_unique<Impl>()) {}
@@ -136,21 +144,23 @@ bool Verdict::on_round(const Round& round) {
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
-  std::erase_if(survey.found(), [&](const Problem& problem) {
-    return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
-  });
   self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   if (!round.success) target.last_failed = round.finished;
   target.warns_of_gap = warns_of_gap(target, round.finished);
   Step step;
+  step.elapsed = advance_time(target, round.finished);
   step.blinding = self.blindness.judge(survey, target, self.causes, *self.of_causes().episodes);
+  set_waits(survey.found(), {.survey = &survey, .interval = step.elapsed}, self.policy);
+  std::erase_if(survey.found(), [&](const Problem& problem) {
+    return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
+  });
   step.observed = std::move(survey.found());
   step.presence_of = [&](const Problem& problem) {
     return is_relieved && problem.code->inferred ? Presence::recovered : presence_of(problem, survey, target);
   };
-  const bool changed = self.update(round.target, std::move(step), round.finished);
+  const bool changed = self.update(round.target, std::move(step));
   return self.update_causes() || changed;
 }
 

@@ -297,5 +297,15 @@ TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
   EXPECT_FALSE(cluster.run(15).contains("SplitBrain"));
 }
 
+TEST(Verdict, ADaemonThatHasJustStartedWaitsAMinuteForItsNetwork) {
+  JudgedCluster cluster;
+  cluster.restart();
+  cluster.diagnose(causes::Kind::monitor_isolated);
+  EXPECT_EQ(cluster.run(55, kAllDown), Alerts());
+  EXPECT_THAT(explain_problems(cluster.verdict().state(), "QuorumwatchMonitorIsolated"),
+              testing::HasSubstr("started before its network"));
+  EXPECT_EQ(cluster.run(10, kAllDown), Alerts{"MonitorIsolated"});
+}
+
 }  // namespace
 }  // namespace qw::health
