@@ -172,23 +172,4 @@ std::string_view name(Impact impact) {
   return kNames.at(std::to_underlying(impact));
 }
 
-Impact impact_of(std::string_view alert, Severity severity) {
-  static constexpr std::string_view kOutages[] = {
-      "CertificateInvalid", "CertificateRefused", "ConsumerLagLong", "ConsumerStopped",
-      "DnsBehind",          "LeaderStalled",      "PathsLost"};
-  static constexpr std::string_view kDataRisks[] = {"CanaryLost",      "ClockSkewed",
-                                                    "ClocksApart",     "ElectionStorm",
-                                                    "EpochRegression", "LeaderWithoutLock",
-                                                    "MessagesLost",    "RetentionOvertakes",
-                                                    "SlotLost",        "SplitBrainAcrossDaemons",
-                                                    "TopicTruncated",  "UnfencedTakeover"};
-  constexpr std::string_view kPrefix = "Quorumwatch";
-  if (severity != Severity::critical || !alert.starts_with(kPrefix)) return Impact::degraded;
-  const auto all = codes();
-  if (const auto code = std::ranges::find(all, alert, &Code::alert); code != all.end()) return code->impact;
-  alert.remove_prefix(kPrefix.size());
-  if (std::ranges::count(kOutages, alert) > 0) return Impact::outage;
-  return std::ranges::count(kDataRisks, alert) > 0 ? Impact::data : Impact::degraded;
-}
-
 }  // namespace qw::health

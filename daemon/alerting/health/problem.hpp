@@ -61,8 +61,6 @@ inline const Code& code_of(ProblemCode id) {
 }
 /// For stored names. Null if there is no such code.
 const Code* find_code(std::string_view name);
-/// The impact of any alert, including those whose rule compares a measurement with a threshold.
-Impact impact_of(std::string_view alert, Severity severity);
 
 /// Whether the subject of a problem is failing, unknown or healthy.
 enum class Presence : std::uint8_t { observed, unknown, recovered };

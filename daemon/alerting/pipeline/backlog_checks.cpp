@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/core/model/visibility.hpp"
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "daemon/alerting/causes/incidents.hpp"
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
@@ -29,14 +30,15 @@ constexpr std::string_view kClusterTopic = "cluster", kClockTopic = "clock", kLa
 
 /// Problems in different topics rarely have the same cause, even on one target.
 std::string_view topic_of(const Event& event) {
-  const auto alert = evidence_named(event, "alertname");
+  const auto of_alert = health::topic_of_alert(evidence_named(event, "alertname"));
   if (event.severity == Severity::info) return "notice";
   if (event.kind == Kind::consumer || !label_of_alert(event, "topic").empty() ||
       !label_of_alert(event, "consumer_group").empty())
     return "consumers";
-  if (event.kind == Kind::clock || event.what == "clock_skewed" || alert.contains("Clock"))
+  if (event.kind == Kind::clock || event.what == "clock_skewed" || of_alert == health::Topic::clock)
     return kClockTopic;
-  return event.what.starts_with("slow_") || alert.contains("RoundTrip") ? kLatencyTopic : kClusterTopic;
+  return event.what.starts_with("slow_") || of_alert == health::Topic::latency ? kLatencyTopic
+                                                                               : kClusterTopic;
 }
 
 std::string_view first_word(std::string_view text) {
@@ -57,7 +59,8 @@ auto rank_of(const Event& event) {
   // An outage that ended within the failover time says less than the dead member behind it.
   const auto impact = event.severity == Severity::critical ? impact_of(event) : health::Impact::degraded;
   return std::tuple(event.kind != Kind::cause, event.severity, impact,
-                    event.kind == Kind::split_brain || event.subject.starts_with("QuorumwatchSplitBrain"),
+                    event.kind == Kind::split_brain || health::topic_of_alert(evidence_named(
+                                                           event, "alertname")) == health::Topic::split_brain,
                     event.what == "member_silent", event.change == Change::began, event.kind != Kind::alert);
 }
 

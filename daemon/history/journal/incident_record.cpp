@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/open_events.hpp"
@@ -35,7 +36,7 @@ std::string IncidentRecord::headline() const {
   std::string subject(event.kind == Kind::cause ? event.subject : label_of_alert(event, "host"));
   if (!event.target.name.empty()) subject = event.target.system + " " + event.target.name;
   auto title = title_of(event);
-  if (event.subject.starts_with("Quorumwatch") && !is_among(ongoing, event)) title = in_past_tense(title);
+  if (health::is_built_in(event.subject) && !is_among(ongoing, event)) title = in_past_tense(title);
   return fmt::format("{}: {}", subject.empty() ? "quorumwatch" : subject, title);
 }
 
@@ -45,8 +46,8 @@ std::string IncidentRecord::summary() const {
   auto text = describe(worst, has_ended);
   if (!has_ended || worst.kind != Kind::alert) return text;
   // The later sentences of a description give advice. A user's own words are only quoted.
-  return worst.subject.starts_with("Quorumwatch") ? in_past_tense(text.substr(0, text.find(". ")))
-                                                  : "The alert stated: " + text;
+  return health::is_built_in(worst.subject) ? in_past_tense(text.substr(0, text.find(". ")))
+                                            : "The alert stated: " + text;
 }
 
 std::string IncidentRecord::cause() const {

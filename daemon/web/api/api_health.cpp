@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"

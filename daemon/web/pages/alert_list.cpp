@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -32,9 +33,8 @@ void write_state(Html& html, const AlertView& alert, WallTime now) {
 
 std::string evidence_of(const AlertView& alert) {
   // The description of a built-in alert has the value with its unit.
-  std::string out = alert.name.starts_with("Quorumwatch") && !alert.description.empty()
-                        ? ""
-                        : "value " + number(alert.value);
+  std::string out =
+      health::is_built_in(alert.name) && !alert.description.empty() ? "" : "value " + number(alert.value);
   for (const auto& [name, value] : alert.labels)
     out += fmt::format("{}{} {}", out.empty() ? "" : ", ", name, value);
   return out;

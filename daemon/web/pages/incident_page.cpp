@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/rfc3339.hpp"
@@ -108,7 +109,7 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
     const auto url = evidence_named(*problem.worst, "runbook_url");
     const auto query = url.substr(std::min(url.find('?'), url.size()));
     const bool is_own =
-        alert.starts_with("Quorumwatch") && url.substr(0, url.size() - query.size()).ends_with(path);
+        health::is_built_in(alert) && url.substr(0, url.size() - query.size()).ends_with(path);
     out.push_back({.alert = alert,
                    .text = problem.ended != nullptr ? "" : evidence_named(*problem.worst, "first_step"),
                    .runbook = is_own ? path + std::string(query) : std::string(url)});

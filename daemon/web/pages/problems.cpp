@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
@@ -18,11 +19,19 @@ using journal::Condition;
 using journal::Kind;
 using journal::Severity;
 
-/// The cause that a warning names. A page is never hidden below a cause.
+/// The cause that explains a warning. A page is never hidden below a cause.
 const causes::Cause* cause_of_symptom(const causes::Causes& all, const AlertView& alert) {
-  const auto named = std::ranges::find_if(
-      all, [&alert](const causes::Cause& cause) { return alert.cause.contains(cause.summary); });
-  return named == all.end() || alert.severity == Severity::critical ? nullptr : &*named;
+  if (alert.cause.empty() || alert.severity == Severity::critical) return nullptr;
+  const auto member = alert.labels.get("member");
+  const bool is_about_clock = health::topic_of_alert(alert.name) == health::Topic::clock;
+  for (const auto& cause : all) {
+    const auto* const affected = cause.find(alert.target);
+    if (affected == nullptr || is_about_clock != (cause.kind == causes::Kind::clock_skewed)) continue;
+    for (const auto* members : {&affected->members, &affected->dependents, &affected->delayed}) {
+      if (member.empty() || std::ranges::count(*members, member) > 0) return &cause;
+    }
+  }
+  return nullptr;
 }
 
 const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertView& alert) {

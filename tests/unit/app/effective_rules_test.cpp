@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/rule_writer.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
@@ -125,6 +126,17 @@ TEST_F(EffectiveRules, EachCodeHasARuleWithItsSeverity) {
     EXPECT_EQ(policy.alerts.contains(&code), !code.alert.empty()) << code.name;
     EXPECT_EQ(policy.severity_of(code), code.severity) << code.name;
   }
+}
+
+TEST_F(EffectiveRules, TheTableOfAlertsMatchesTheRules) {
+  rules::RuleEngine engine;
+  engine.replace(read("").rules, {}, 0);
+  auto unlisted = engine.verdict().policy().severities;
+  for (const auto& kind : health::alert_kinds())
+    EXPECT_EQ(unlisted.erase(std::string(kind.alert)), 1U) << kind.alert;
+  for (const auto& code : health::codes()) unlisted.erase(std::string(code.alert));
+  for (const auto& [alert, severity] : unlisted)
+    EXPECT_NE(severity, health::Severity::critical) << alert << " has no impact";
 }
 
 TEST_F(EffectiveRules, InvalidOverridesAreErrorsWithTheirLine) {
