@@ -203,7 +203,8 @@ class Tell {
                 .subject = alert_subject(alert.labels),
                 .what = std::string(what),
                 .text = std::move(text),
-                .evidence = evidence_of(alert)};
+                .evidence = evidence_of(alert),
+                .labels = alert.labels};
     make_safe(event);
     return event;
   }

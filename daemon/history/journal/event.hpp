@@ -37,6 +37,7 @@ struct Event {
   std::string what;
   std::string text;  ///< a sentence for a person on call, without target and subject
   std::vector<std::pair<std::string, std::string>> evidence;  ///< metric or fact, and its value as printed
+  Labels labels = {};                                         ///< of an alert: those that name its subject
   bool operator==(const Event&) const = default;
 };
 

@@ -40,6 +40,14 @@ Result<void> read_evidence(const json::object& object, Event& into) {
   return {};
 }
 
+void read_labels(const json::object& object, Event& into) {
+  const auto* labels = object.if_contains("labels");
+  if (labels == nullptr || !labels->is_object()) return;
+  for (const auto label : kSubjectLabels) {
+    if (const auto value = text_of(labels->get_object(), label)) into.labels.set(label, *value);
+  }
+}
+
 }  // namespace
 
 void make_safe(Event& event) {
@@ -48,6 +56,11 @@ void make_safe(Event& event) {
   safe(event.target.name, kMaxName);
   safe(event.subject, kMaxSubject);
   safe(event.what, kMaxWhat);
+  const auto labels = std::exchange(event.labels, {});
+  for (const auto label : kSubjectLabels) {
+    if (const auto value = sanitize(labels.get(label), kMaxSubject); !value.empty())
+      event.labels.set(label, value);
+  }
   event.text = shorten(event.text, kMaxText);
   if (event.evidence.size() > kMaxEvidence) event.evidence.resize(kMaxEvidence);
   for (auto& [fact, value] : event.evidence) {
@@ -71,6 +84,9 @@ std::string encode_event(const Event& event) {
   json::array evidence;
   for (const auto& [fact, value] : event.evidence) evidence.push_back(json::array{fact, value});
   if (!evidence.empty()) out["evidence"] = std::move(evidence);
+  json::object labels;
+  for (const auto& [label, value] : event.labels) labels[label] = value;
+  if (!labels.empty()) out["labels"] = std::move(labels);
   return json::serialize(out);
 }
 
@@ -102,6 +118,7 @@ Result<Event> decode_event(std::string_view line) {
   event.what = std::move(*what);
   event.text = std::move(*text);
   if (auto read = read_evidence(object, event); !read) return std::unexpected(read.error());
+  read_labels(object, event);
   make_safe(event);
   return event;
 }

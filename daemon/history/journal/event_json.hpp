@@ -10,6 +10,10 @@
 /// An event as one line of JSON, and back. Whatever a target said fits into a line of a few kilobytes.
 namespace qw::journal {
 
+/// The labels of an alert that its events keep.
+inline constexpr std::string_view kSubjectLabels[] = {"cause",  "consumer_group", "host",  "kind",
+                                                      "member", "peer",           "scope", "topic"};
+
 inline constexpr std::size_t kMaxEvidence = 24;
 inline constexpr std::size_t kMaxEvidenceText = 300;
 /// A longer line is none of ours.

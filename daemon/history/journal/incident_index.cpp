@@ -49,7 +49,7 @@ std::string_view first_word(std::string_view text) {
 std::string_view part_of(const Event& event) {
   if (event.kind != Kind::alert) return first_word(event.subject);
   for (const auto* label : {"member", "consumer_group", "topic", "scope"}) {
-    if (const auto value = label_of_alert(event, label); !value.empty()) return value;
+    if (const auto value = label_of_alert(event, label); !value.empty()) return first_word(value);
   }
   return {};
 }

@@ -117,6 +117,8 @@ health::Impact impact_of(const Event& event) {
 }
 
 std::string_view label_of_alert(const Event& event, std::string_view label) {
+  if (!event.labels.empty()) return event.labels.get(label);
+  // Releases up to 0.4.0 stored the labels only as a part of the subject.
   const auto prefix = fmt::format(" {}=", label);
   const auto at = event.subject.find(prefix);
   if (at == std::string::npos) return {};

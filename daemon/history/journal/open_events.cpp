@@ -59,7 +59,8 @@ Event end_of(const Event& began, WallTime at, std::string text,
           .subject = began.subject,
           .what = began.what,
           .text = text.empty() ? "condition cleared" : std::move(text),
-          .evidence = std::move(evidence)};
+          .evidence = std::move(evidence),
+          .labels = began.labels};
 }
 
 }  // namespace qw::journal
