@@ -246,6 +246,7 @@ class AlertState(unittest.TestCase):
         self.until(lambda: self.firing("Leads"))
         self.assertNotIn("unknown", self.alert("Leads"))
         since = self.alert("Pending")["activeAt"]
+        killed = time.monotonic()
         server.kill()
         server.wait()
         self.until(lambda: self.alert("Leads").get("unknown"))
@@ -256,7 +257,10 @@ class AlertState(unittest.TestCase):
         redis()
         self.until(lambda: not self.alert("Leads").get("unknown"))
         self.until(lambda: self.alertmanager.ended("Silent"))
-        self.assertEqual(self.alert("Pending")["activeAt"], since)
+        # The wait was paused, so its start has moved by the time without data.
+        self.until(lambda: not self.alert("Pending").get("unknown"))
+        self.assertGreater(seconds(self.alert("Pending")["activeAt"]), seconds(since))
+        self.assertLess(seconds(self.alert("Pending")["activeAt"]) - seconds(since), time.monotonic() - killed + 1)
         self.assertFalse(self.alertmanager.ended("Leads"))
 
     def test_whatever_starts_anew_ends_no_alert_and_pages_nobody_twice(self):

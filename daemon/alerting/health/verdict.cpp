@@ -148,7 +148,7 @@ bool Verdict::on_round(const Round& round) {
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   if (!round.success) target.last_failed = round.finished;
-  target.warns_of_gap = warns_of_gap(target, round.finished);
+  target.warns_of_gap = health::warns_of_gap(target, round.finished);
   Step step;
   step.elapsed = advance_time(target, round.finished);
   step.blinding = self.blindness.judge(survey, target, self.causes, *self.of_causes().episodes);
@@ -208,6 +208,11 @@ Problems Verdict::problems_of(const TargetId& target) const {
     });
   }
   return out;
+}
+
+bool Verdict::warns_of_gap(const TargetId& target) const {
+  const auto found = impl_->subjects.find(target);
+  return found != impl_->subjects.end() && found->second.warns_of_gap;
 }
 
 Problems Verdict::problems() const {

@@ -32,6 +32,8 @@ class Verdict {
   /// Of all targets and causes, worst first.
   Problems problems() const;
   Problems problems_of(const TargetId& target) const;
+  /// As of its last round; see presence.hpp.
+  bool warns_of_gap(const TargetId& target) const;
 
   /// The state to save. It is immutable, so a worker may read it.
   std::vector<std::shared_ptr<const Episodes>> state() const;

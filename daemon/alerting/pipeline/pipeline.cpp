@@ -46,7 +46,8 @@ void Pipeline::note_series(const Round& round, bool has_changes, SteadyTime now)
   auto& target = found->second;
   // An evaluation that began after the round finished can read it, and its alerts must not seem older.
   const auto update = target.observe(round, time_of(round.finished));
-  if (update.changed) health_ = nullptr;
+  const bool warns_of_gap = engine_.verdict().warns_of_gap(round.target);
+  if (std::exchange(target.warns_of_gap, warns_of_gap) != warns_of_gap || update.changed) health_ = nullptr;
   if (update.names) target.groups = engine_.groups_of(round.target, *update.names);
   if (has_changes || update.reachability_changed) hurry(target.groups, now);
 }

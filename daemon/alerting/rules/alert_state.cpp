@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <map>
 
+#include "daemon/alerting/health/policy.hpp"
 #include "daemon/core/model/hidden_consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -37,6 +38,21 @@ bool is_about_settings(const std::vector<RuleSelector>& selectors) {
   constexpr std::string_view kMetrics[] = {metric::kTargetIncomplete, "quorumwatch_members_discovery_failed",
                                            "quorumwatch_postgres_hidden", metric::kRttMethodDegraded};
   return !selectors.empty() && std::ranges::find(kMetrics, selectors.front().name()) != std::end(kMetrics);
+}
+
+/// The targets that an alert with these labels may concern.
+std::span<const TargetHealth> targets_of(const DataHealth& health, const std::string& system,
+                                         const std::string& target) {
+  if (system.empty() || target.empty()) return health.targets;
+  return std::ranges::equal_range(health.targets, std::tie(system, target), {},
+                                  [](const TargetHealth& one) { return std::tie(one.system, one.target); });
+}
+
+/// No page is endless: the warning about the gap replaces it.
+bool is_replaced_by_gap(const ActiveAlert& alert, Millis at, const DataHealth& data) {
+  return std::chrono::milliseconds(at - alert.unknown_since.value_or(at)) >= health::kLongestUnknown &&
+         health::severity_of_label(alert.labels.get("severity")) == health::Severity::critical &&
+         std::ranges::all_of(targets_of(data, alert.system, alert.target), &TargetHealth::warns_of_gap);
 }
 
 }  // namespace
@@ -177,6 +193,9 @@ void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
 
 AlertStates::Outcome AlertStates::present(ActiveAlert& alert, Millis at) {
   if (alert.unknown_since) ++transitions_;
+  // Time without evidence does not count towards `for`.
+  if (alert.state == AlertState::pending)
+    alert.active_at += at - std::min(alert.unknown_since.value_or(at), at);
   alert.keep_firing_since = std::nullopt;
   alert.unknown_since = std::nullopt;
   const bool due = at - alert.active_at >= rule_->hold;
@@ -225,9 +244,10 @@ bool AlertStates::keeps_firing(ActiveAlert& alert, Millis at) const {
 void AlertStates::leave_out_unseen(std::vector<Candidate>& candidates, const DataHealth& health) const {
   std::erase_if(candidates, [&](const Candidate& candidate) {
     if (candidate.known || place_of(candidate.labels) != alerts_.size()) return false;
-    return std::ranges::any_of(health.targets, [&](const TargetHealth& target) {
-      return !target.watched_since && may_come_from(candidate.system, candidate.target, target);
-    });
+    return std::ranges::any_of(
+        targets_of(health, candidate.system, candidate.target), [&](const TargetHealth& target) {
+          return !target.watched_since && may_come_from(candidate.system, candidate.target, target);
+        });
   });
 }
 
@@ -238,16 +258,17 @@ bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHeal
   // Not even a rule that asks for absence can say more before we have looked; and what made it true may lie
   // before our start, in history that nobody has any more.
   if (!selectors_->empty() && is_too_new(alert, health.since, at)) return true;
-  const bool unseen = std::ranges::any_of(health.targets, [&](const TargetHealth& target) {
+  const auto targets = targets_of(health, alert.system, alert.target);
+  const bool unseen = std::ranges::any_of(targets, [&](const TargetHealth& target) {
     const bool began_here = target.watched_since && alert.active_at >= *target.watched_since;
     if (began_here || !may_come_from(alert.system, alert.target, target)) return false;
     return is_too_new(alert, target.watched_since, at) || may_last_longer(alert, target, at, lasted);
   });
   if (unseen) return true;
-  if (asks_for_absence_) return false;
+  if (asks_for_absence_ || is_replaced_by_gap(alert, at, health)) return false;
   // Looking at the series is not free, and is the same for all targets.
   std::optional<SeriesThere> there;
-  return std::ranges::any_of(health.targets, [&](const TargetHealth& target) {
+  return std::ranges::any_of(targets, [&](const TargetHealth& target) {
     if (is_hidden_consumer(alert, *selectors_, target)) return true;
     if (target.answered && target.silent.empty()) return false;
     if (!may_come_from(alert.system, alert.target, target)) return false;

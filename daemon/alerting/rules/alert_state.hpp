@@ -63,11 +63,12 @@ struct TargetHealth {
   std::optional<Millis> watched_since = 0;
   /// Null if its last round measured all consumers.
   std::shared_ptr<const HiddenConsumers> hidden_consumers = nullptr;
+  bool warns_of_gap = false;  ///< as health::warns_of_gap()
 };
 
 /// What is known about the data behind a cycle.
 struct DataHealth {
-  std::vector<TargetHealth> targets;
+  std::vector<TargetHealth> targets;  ///< in order of system and target
   /// Since when there is history: the daemon's start. What a rule looks at from before that is missing.
   Millis since = 0;
 };

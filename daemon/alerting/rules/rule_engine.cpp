@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 
@@ -40,6 +41,14 @@ void keep_those_of(const TargetId& target, std::vector<ActiveAlert>& alerts) {
     return alert.state == AlertState::inactive || alert.system != target.system ||
            alert.target != target.name;
   });
+}
+
+Labels annotations_to_send(const ActiveAlert& alert, Nanoseconds offset) {
+  auto out = alert.annotations;
+  if (!alert.unknown_since || out.get("description").empty()) return out;
+  const WallTime since(std::chrono::milliseconds(*alert.unknown_since) + offset);
+  out.set("description", std::string(out.get("description")) + health::describe_unconfirmed(since));
+  return out;
 }
 
 }  // namespace
@@ -183,7 +192,7 @@ std::vector<AlertPtr> AlertView::alerts(Millis now, Nanoseconds offset, Made& ma
           std::pair(alert, std::make_shared<const Alert>(Alert{
                                .labels = alert->labels,
                                .annotations = with_incident_url(
-                                   alert->annotations, alert->labels,
+                                   annotations_to_send(*alert, offset), alert->labels,
                                    WallTime(std::chrono::milliseconds(*alert->fired_at)), external_url_),
                                .starts_at = wall(*alert->fired_at),
                                .ends_at = alert->resolved_at ? std::optional(wall(*alert->resolved_at))

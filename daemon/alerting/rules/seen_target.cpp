@@ -63,7 +63,8 @@ TargetHealth SeenTarget::health(const TargetId& id) const {
           .names = names,
           .silent = unreachable,
           .watched_since = watched_since,
-          .hidden_consumers = hidden_consumers};
+          .hidden_consumers = hidden_consumers,
+          .warns_of_gap = warns_of_gap};
 }
 
 }  // namespace qw::rules

@@ -18,6 +18,7 @@ struct SeenTarget {
   std::set<std::string, std::less<>> unreachable;
   std::optional<Millis> watched_since;
   std::shared_ptr<const HiddenConsumers> hidden_consumers;
+  bool warns_of_gap = false;
   const PageLayout* layout = nullptr;  ///< of which `names` are; compared, never followed
   PageLayoutPtr kept;
 

@@ -236,7 +236,7 @@ void resume_state(SavedState& state, Millis now, std::string_view boot_id, Milli
       move(alert.fired_at, shift);
       move(alert.resolved_at, shift);
       move(alert.keep_firing_since, shift + downtime);
-      move(alert.unknown_since, shift);
+      move(alert.unknown_since, shift + (alert.state == AlertState::pending ? downtime : 0));
     }
   }
   state.at += shift;

@@ -171,7 +171,7 @@ TEST(AlertStates, SeriesThatAnAlertNoLongerWritesAreFreed) {
   story.answers(true).holds(0).answers(false).gone(5);
   const auto pending_and_unknown = write();
   ASSERT_EQ(pending_and_unknown.size(), 3U);
-  story.answers(true).holds(10);
+  story.answers(true).holds(10).holds(15);
   const auto firing = write();
   ASSERT_EQ(firing.size(), 2U);
   EXPECT_TRUE(pending_and_unknown[0].expired());
@@ -179,7 +179,7 @@ TEST(AlertStates, SeriesThatAnAlertNoLongerWritesAreFreed) {
   EXPECT_TRUE(pending_and_unknown[2].expired());
   ASSERT_FALSE(firing[0].expired());
   EXPECT_EQ(firing[0].lock()->labels->labels.get("alertstate"), "firing");
-  story.holds(15);
+  story.holds(20);
   EXPECT_EQ(write()[0].lock(), firing[0].lock());
 }
 
@@ -188,7 +188,20 @@ TEST(AlertStates, NoDataNeitherResetsForNorLetsItPass) {
   story.answers(true).holds(0).answers(false);
   EXPECT_EQ(story.gone(5).state(), AlertState::pending);
   EXPECT_EQ(story.gone(60).state(), AlertState::pending);
-  EXPECT_EQ(story.answers(true).holds(61).state(), AlertState::firing);
+  EXPECT_EQ(story.answers(true).holds(61).state(), AlertState::pending);
+  EXPECT_EQ(story.holds(66).state(), AlertState::firing);
+}
+
+TEST(AlertStates, AWarningAboutTheGapReplacesAPageThatIsUnknownForFifteenMinutes) {
+  for (const bool warns : {false, true}) {
+    Story story(rule("m > 0"));
+    auto page = Story::candidate("x");
+    page.labels.set("severity", "critical");
+    story.answers(true).step(0, {page}).silent("a", SeriesThere::none);
+    story.health().targets[0].warns_of_gap = warns;
+    EXPECT_EQ(story.gone(5).gone(900).states().state(), AlertState::firing);
+    EXPECT_EQ(story.gone(905).states().state(), warns ? AlertState::inactive : AlertState::firing);
+  }
 }
 
 TEST(AlertStates, NoDataOfAnotherTargetIsNoReason) {

@@ -114,6 +114,20 @@ TEST(RuleEngine, AnAlertOfAMemberThatIsSilentIsUnknown) {
   EXPECT_EQ(firing(), "");
 }
 
+TEST(RuleEngine, AnUnknownAlertStatesSinceWhenItIsUnconfirmed) {
+  Bench bench("  - {alert: A, expr: lag > 5, annotations: {description: Late.}}\n");
+  bench.add(R"(lag{system="s",target="t"} 9 stale 9)");
+  bench.health.targets = {{.system = "s", .target = "t", .answered = false, .names = nullptr}};
+  const auto description = [&bench](int step) {
+    bench.step(step);
+    return std::string(bench.engine.alerts(kStart, {}).at(0)->annotations.get("description"));
+  };
+  EXPECT_EQ(description(0), "Late.");
+  EXPECT_THAT(description(1),
+              testing::MatchesRegex("Late. This is the last known state, unconfirmed since .*T.*Z."));
+  EXPECT_EQ(description(2), "Late.");
+}
+
 TEST(RuleEngine, ASplitBrainResolvesAlthoughAnotherMemberIsUnchecked) {
   Bench bench("  - {alert: A, expr: quorumwatch_split_brain == 1}\n");
   bench.add(R"(quorumwatch_split_brain{system="s",target="t"} 1 stale)");
