@@ -255,8 +255,13 @@ class Checker {
       expect(shown.status >= shown.firing, "the status is milder than an alert");
       expect(shown.firing < 2 || is_confirmed, "quorumwatch_health lacks a page");
       expect(!shown.responds || is_blind || shown.health.size() == 4, "quorumwatch_health is absent");
-      // The status may be ahead of a page that is waiting, or show a symptom of the daemon's blindness.
-      const bool may_differ = sight.misses_member || scenario().change > Override::lowered;
+      // The status may be ahead of a page that is waiting, or show a symptom of a cause that has paged.
+      const bool has_cause_page =
+          scenario().explain && std::ranges::any_of(run_->notices, [&shown](const Notice& notice) {
+            return notice.is_page && !cluster_of(notice) && daemon_of(notice) == shown.daemon &&
+                   notice.began <= shown.at && shown.at < notice.ended;
+          });
+      const bool may_differ = sight.misses_member || has_cause_page || scenario().change == Override::delayed;
       expect(shown.status < 2 || shown.firing == 2 || may_differ, "the status is critical without a page",
              20);
     }

@@ -18,7 +18,8 @@ constexpr MetricFamily kHealthFamily{
     .help =
         "2 if the target has a confirmed problem with this impact, 1 if it has one that may still pass, and "
         "otherwise 0. impact is outage, data, blind or degraded. While the target cannot be probed, the "
-        "series that would be 0 are absent. Threshold rules do not count.",
+        "series that would be 0 are absent. The built-in threshold alerts count if this daemon evaluates "
+        "them.",
     .labels = "impact"};
 constexpr MetricFamily kProblemFamily{
     .name = metric::kProblem,
@@ -80,7 +81,7 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       round->samples.push_back({.series = series, .value = value});
   };
 
-  std::array<double, 4> levels{};
+  auto levels = of_alerts_;
   bool is_visible = true;
   for (const auto& [key, episode] : episodes) {
     for (const auto& problem : episode.problems) {

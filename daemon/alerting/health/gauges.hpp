@@ -7,6 +7,9 @@
 
 namespace qw::health {
 
+/// The values of quorumwatch_health, by impact.
+using Levels = std::array<double, 4>;
+
 /// The series through which rules see the verdict of one target, or the causes.
 class Gauges {
  public:
@@ -14,7 +17,11 @@ class Gauges {
   RoundPtr make(const TargetId& target, const std::optional<Labels>& labels, const Episodes& episodes,
                 const Policy& policy, SteadyTime now, WallTime wall);
 
+  /// What the alerts without a problem code add to quorumwatch_health.
+  void set_alert_levels(const Levels& levels) { of_alerts_ = levels; }
+
  private:
+  Levels of_alerts_{};
   std::map<std::pair<std::string_view, Labels>, SeriesPtr> series_;  ///< of the previous call
   PageLayoutPtr layout_;
   std::uint64_t rounds_ = 0;

@@ -14,7 +14,13 @@ Severity severity_of_label(std::string_view label) {
 }
 
 Severity Policy::severity_of(const Code& code) const {
+  if (!alerts.empty() && !alerts.contains(&code)) return std::min(code.severity, severity_of(code.alert));
   return severity_of_label(severity_label(code));
+}
+
+Severity Policy::severity_of(std::string_view alert) const {
+  if (const auto loaded = severities.find(alert); loaded != severities.end()) return loaded->second;
+  return alerts.empty() ? Severity::critical : Severity::warning;
 }
 
 std::optional<double> Policy::wait_of(const Code& code) const {

@@ -30,6 +30,8 @@ struct Policy {
 
   std::string_view severity_label(const Code& code) const;
   Severity severity_of(const Code& code) const;
+  /// The highest that views may show. The problem of a disabled alert is only a warning.
+  Severity severity_of(std::string_view alert) const;
   std::optional<double> wait_of(const Code& code) const;
   /// Whether the alert of `problem` is sent, and is at least as urgent as the alert of `other`.
   bool covers(const Problem& problem, const Code& other) const;

@@ -74,6 +74,8 @@ struct Verdict::Impl {
   Blindness blindness;
   Subjects subjects;
   std::set<TargetId> unpublished;
+  std::optional<std::uint64_t> alerts_version;
+  std::map<TargetId, Levels> alert_levels;
   SteadyTime now, series_taken;
   WallTime wall;
 };
@@ -164,6 +166,17 @@ bool Verdict::on_round(const Round& round) {
   return self.update_causes() || changed;
 }
 
+void Verdict::on_alerts(std::uint64_t version, const std::function<std::map<TargetId, Levels>()>& find) {
+  if (std::exchange(impl_->alerts_version, version) == version) return;
+  auto levels = find();
+  std::vector<std::pair<TargetId, Levels>> changed;
+  std::ranges::set_symmetric_difference(levels, impl_->alert_levels, std::back_inserter(changed));
+  for (const auto& [id, level] : changed) {
+    if (impl_->subjects.contains(id)) impl_->unpublished.insert(id);
+  }
+  impl_->alert_levels = std::move(levels);
+}
+
 void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
   auto& subjects = impl_->subjects;
   const auto withdraw = [this](const TargetId& id) { impl_->unpublished.insert(id); };
@@ -191,6 +204,7 @@ std::vector<RoundPtr> Verdict::take_series(SteadyTime now) {
     }
     auto& subject = found->second;
     subject.published = std::max(subject.published, now);
+    subject.gauges.set_alert_levels(impl_->alert_levels.contains(id) ? impl_->alert_levels.at(id) : Levels());
     out.push_back(subject.gauges.make(id, subject.labels, *subject.episodes, impl_->policy, subject.published,
                                       impl_->wall));
   }

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
-#include "daemon/alerting/health/episode.hpp"
+#include "daemon/alerting/health/gauges.hpp"
 
 namespace qw::health {
 
@@ -22,6 +22,8 @@ class Verdict {
   void on_causes(causes::Causes causes);
   /// In order of time. Returns whether a problem began or ceased to be reported.
   bool on_round(const Round& round);
+  /// The pending and firing alerts that have no problem code. `find` is called if `version` is new.
+  void on_alerts(std::uint64_t version, const std::function<std::map<TargetId, Levels>()>& find);
   /// Ends the problems of the targets that are no longer probed.
   void forget_if(const std::function<bool(const TargetId&)>& is_gone);
 

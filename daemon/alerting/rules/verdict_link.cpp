@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -117,6 +118,34 @@ health::Episode episode_of_alert(const ActiveAlert& alert, const health::Code& c
   return {.problems = {std::move(problem)}};
 }
 
+void add_levels(const AlertStates& states, std::map<TargetId, health::Levels>& into) {
+  const auto impact_of_page = health::impact_of(states.rule().name, health::Severity::critical);
+  for (const auto& entry : states.all()) {
+    const auto& alert = *entry.alert;
+    const auto severity = health::severity_of_label(alert.labels.get("severity"));
+    if (alert.state == AlertState::inactive || alert.target.empty() || severity == health::Severity::info)
+      continue;
+    const auto impact = severity == health::Severity::critical ? impact_of_page : health::Impact::degraded;
+    auto& level = into[{alert.system, alert.target}].at(std::to_underlying(impact));
+    level = std::max(level, alert.state == AlertState::firing ? 2.0 : 1.0);
+  }
+}
+
+/// A user's rule may read quorumwatch_health, and would then keep itself firing.
+std::map<TargetId, health::Levels> levels_of_alerts(const RuleEngine& engine) {
+  std::map<TargetId, health::Levels> out;
+  for (std::size_t i = 0; i < engine.size(); ++i) {
+    for (std::size_t number = 0; number < engine.group(i).size(); ++number) {
+      const auto& states = engine.group(i).alerts(number);
+      if (!states || states->all().empty()) continue;
+      const auto& rule = states->rule();
+      if (health::is_built_in(rule.name) && !rule.text.contains(metric::kHealth) && codes_of(rule).empty())
+        add_levels(*states, out);
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 std::vector<const health::Code*> codes_of(const Rule& rule) {
@@ -162,6 +191,7 @@ void update_policy(RuleEngine& engine, const GroupSettings& settings) {
 }
 
 void publish_verdict(RuleEngine& engine, store::Store& store, SteadyTime now) {
+  engine.verdict().on_alerts(engine.transitions(), [&engine] { return levels_of_alerts(engine); });
   for (const auto& round : engine.verdict().take_series(now)) {
     store.publish(round);
     if (round->samples.empty() && round->number == 1) store.forget(round->target);

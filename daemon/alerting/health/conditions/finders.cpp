@@ -27,8 +27,8 @@ void find_all(const Round& round, Picker& picker, Memory& memory, Findings& find
 void apply_severities(const health::Policy& policy, Findings& findings) {
   for (auto* list : {&findings.wrong(), &findings.events()}) {
     for (auto& finding : *list) {
-      const auto loaded = policy.severities.find(finding.alert);
-      if (loaded != policy.severities.end()) finding.severity = std::min(finding.severity, loaded->second);
+      if (!finding.alert.empty())
+        finding.severity = std::min(finding.severity, policy.severity_of(finding.alert));
     }
   }
 }
