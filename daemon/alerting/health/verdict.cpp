@@ -73,6 +73,7 @@ struct Verdict::Impl {
   bool causes_changed = false;
   Blindness blindness;
   Subjects subjects;
+  std::map<TargetId, LagBounds> lag_bounds;
   std::set<TargetId> unpublished;
   std::optional<std::uint64_t> alerts_version;
   std::map<TargetId, Levels> alert_levels;
@@ -130,6 +131,18 @@ void Verdict::on_causes(causes::Causes causes) {
   impl_->causes_changed = true;
 }
 
+std::map<TargetId, LagBounds>& Verdict::lag_bounds() {
+  return impl_->lag_bounds;
+}
+
+RoundPtr Verdict::continue_lag(const RoundPtr& round) {
+  const auto previous = impl_->subjects[round->target].updated.value_or(round->finished);
+  const auto bounds = impl_->lag_bounds.try_emplace(round->target).first;
+  auto out = health::continue_lag(bounds->second, round, seconds(round->finished - previous));
+  if (bounds->second.empty()) impl_->lag_bounds.erase(bounds);
+  return out;
+}
+
 bool Verdict::on_round(const Round& round) {
   auto& self = *impl_;
   self.now = std::max(self.now, round.finished);
@@ -178,6 +191,7 @@ void Verdict::on_alerts(std::uint64_t version, const std::function<std::map<Targ
 }
 
 void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
+  std::erase_if(impl_->lag_bounds, [&is_gone](const auto& entry) { return is_gone(entry.first); });
   auto& subjects = impl_->subjects;
   const auto withdraw = [this](const TargetId& id) { impl_->unpublished.insert(id); };
   const auto removed = std::erase_if(subjects, [&](const auto& entry) {

@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/health/gauges.hpp"
+#include "daemon/alerting/health/lag_bounds.hpp"
 
 namespace qw::health {
 
@@ -20,6 +21,8 @@ class Verdict {
   Policy& policy();
   /// Call it when the causes change, before on_round() of the round that changed them.
   void on_causes(causes::Causes causes);
+  /// The round with the lag that was known before its probe was created. Call it before on_round().
+  RoundPtr continue_lag(const RoundPtr& round);
   /// In order of time. Returns whether a problem began or ceased to be reported.
   bool on_round(const Round& round);
   /// The pending and firing alerts that have no problem code. `find` is called if `version` is new.
@@ -41,6 +44,8 @@ class Verdict {
   std::vector<std::shared_ptr<const Episodes>> state() const;
   /// Continues the episodes of an earlier run or of another daemon.
   void restore(std::vector<Episode> episodes);
+  /// The rest of the state to save and to restore.
+  std::map<TargetId, LagBounds>& lag_bounds();
 
  private:
   struct Impl;

@@ -23,7 +23,8 @@ rules::Millis Pipeline::time_of(SteadyTime time) const {
   return std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch() + line_).count();
 }
 
-void Pipeline::on_round(const RoundPtr& round, SteadyTime now) {
+void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
+  const auto round = engine_.verdict().continue_lag(measured);
   store_->publish(hooks_.stored_part ? hooks_.stored_part(round) : round);
   const auto update = finder_.on_round(*round);
 

@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 
 namespace qw::rules {
@@ -165,8 +166,13 @@ AlertView RuleEngine::view() const {
       if (states && !states->all().empty()) out.rules_.push_back({group, states});
     }
   }
-  if (auto problems = verdict_->state(); !problems.empty())
-    out.pack_problems_ = [state = std::move(problems)](Millis now) { return pack_problems(state, now); };
+  if (auto problems = verdict_->state(); !problems.empty() || !verdict_->lag_bounds().empty()) {
+    out.pack_problems_ = [state = std::move(problems), lag = verdict_->lag_bounds()](Millis now) {
+      auto packed = pack_problems(state, now);
+      pack_lag(lag, now, packed);
+      return packed;
+    };
+  }
   out.orphans_ = orphans_;
   out.handed_over_ = handed_over_;
   out.external_url_ = settings_.external_url;

@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -219,6 +220,7 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
   if (const auto packed = std::ranges::find(state.rules, kProblemsRule, &SavedRule::rule);
       packed != state.rules.end()) {
     for (const auto& alert : packed->alerts) episodes.push_back(unpack_problem(alert));
+    unpack_lag(*packed, engine.verdict().lag_bounds());
     engine.verdict().restore(std::move(episodes));
     return;
   }

@@ -1,0 +1,11 @@
+#pragma once
+#include "daemon/alerting/health/lag_bounds.hpp"
+#include "daemon/alerting/rules/state_file.hpp"
+
+/// The bounds of replication lag are saved among the problems, under a code that earlier releases ignore.
+namespace qw::rules {
+
+void pack_lag(const std::map<TargetId, health::LagBounds>& bounds, Millis now, SavedRule& into);
+void unpack_lag(const SavedRule& saved, std::map<TargetId, health::LagBounds>& into);
+
+}  // namespace qw::rules
