@@ -259,8 +259,7 @@ Labels identity_of(const Problem& problem) {
     out.set("kind", "");
     return out;
   }
-  for (const auto* name : {"alarm", "backend", "consumer_group", "map", "member", "name", "part", "reason",
-                           "scope", "slot", "topic"}) {
+  for (const auto name : kIdentityLabels) {
     if (const auto value = problem.labels.get(name); !value.empty()) out.set(name, value);
   }
   return out;

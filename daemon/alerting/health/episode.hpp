@@ -19,6 +19,9 @@ using Episodes = std::map<std::pair<Group, Labels>, Episode>;
 
 Episodes::key_type episode_key(const Problem& problem);
 /// The labels that distinguish the problems of one code and target.
+inline constexpr std::string_view kIdentityLabels[] = {"alarm",  "backend", "consumer_group", "map",
+                                                       "member", "name",    "part",           "reason",
+                                                       "scope",  "slot",    "topic"};
 Labels identity_of(const Problem& problem);
 
 /// Whether separate periods of blindness have added up to the wait for blindness.
@@ -34,6 +37,11 @@ struct Step {
   /// The cause that keeps the daemon from seeing the target, if any.
   const Problem* blinding = nullptr;
 };
+
+/// For each target, code and team.
+inline constexpr std::size_t kMaxProblemsOfCode = 500;
+/// Drops the new problems beyond that limit. The first that remains states their number.
+void cap_problems(Problems& found, const Episodes& known);
 
 /// Advances the clocks, and decides which problems are reported.
 void advance(Episodes& episodes, Step step, const Policy& policy);

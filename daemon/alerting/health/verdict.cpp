@@ -159,6 +159,7 @@ bool Verdict::on_round(const Round& round) {
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
+  cap_problems(survey.found(), *target.episodes);
   self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 

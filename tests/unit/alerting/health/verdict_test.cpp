@@ -307,5 +307,24 @@ TEST(Verdict, ADaemonThatHasJustStartedWaitsAMinuteForItsNetwork) {
   EXPECT_EQ(cluster.run(10, kAllDown), Alerts{"MonitorIsolated"});
 }
 
+TEST(Verdict, TheCapKeepsKnownProblemsAndEveryTeamAndCountsTheRest) {
+  const auto queue = [](int number, const std::string& team) {
+    Problem problem;
+    problem.code = &code_of(ProblemCode::queue_unavailable);
+    problem.target = {.system = "rabbitmq", .name = "broker"};
+    problem.subject = std::to_string(number);
+    problem.labels = {{"topic", problem.subject}, {"team", team}};
+    return problem;
+  };
+  Problems found;
+  for (int number = 0; number <= 2000; ++number)
+    found.push_back(queue(number, number < 2000 ? "shop" : "search"));
+  cap_problems(found, {{episode_key(found[1999]), {.problems = {found[1999]}}}});
+  ASSERT_EQ(found.size(), 501U);
+  EXPECT_THAT(found[0].text, testing::EndsWith(": 1500."));
+  EXPECT_EQ(found[499].subject, "1999");
+  EXPECT_EQ(found[500].labels.get("team"), "search");
+}
+
 }  // namespace
 }  // namespace qw::health

@@ -571,7 +571,7 @@ TEST(Watch, IsBoundedForOneRoundAndForOneTarget) {
   EXPECT_EQ(events.size(), Watch::kMostEvents);
   EXPECT_LT(events[0].text.size(), 2000U);
   EXPECT_EQ(watch.conditions().size(), Watch::kMostConditions);
-  EXPECT_GE(watch.left_out(), 1000U - Watch::kMostConditions);
+  EXPECT_GE(watch.left_out(), health::kMaxProblemsOfCode - Watch::kMostConditions);
   const auto ends = watch.on_round(rounds.good(1));
   EXPECT_THAT(ends, testing::Each(testing::Field(&Event::change, Change::ended)));
   EXPECT_EQ(ends.size(), Watch::kMostEvents) << "what was not told to begin is not told to end";

@@ -1,0 +1,50 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/alerting/health/episode.hpp"
+
+namespace qw::health {
+namespace {
+
+struct Quota {
+  std::size_t kept = 0, dropped = 0;
+};
+
+/// The labels that do not name the subject may route the alert to another team.
+std::pair<const Code*, std::string> quota_key(const Problem& problem) {
+  std::string team;
+  for (const auto& [name, value] : problem.labels) {
+    if (name != "host" && std::ranges::count(kIdentityLabels, name) == 0)
+      team.append(name).append("=").append(value).append("\n");
+  }
+  return {problem.code, std::move(team)};
+}
+
+}  // namespace
+
+void cap_problems(Problems& found, const Episodes& known) {
+  if (found.size() <= kMaxProblemsOfCode) return;
+  std::map<std::pair<const Code*, std::string>, Quota> quotas;
+  std::set<std::pair<const Code*, std::string_view>> tracked;
+  for (const auto& [key, episode] : known) {
+    for (const auto& problem : episode.problems) tracked.emplace(problem.code, problem.subject);
+  }
+  for (const auto& problem : found) {
+    if (tracked.contains({problem.code, problem.subject})) ++quotas[quota_key(problem)].kept;
+  }
+  std::erase_if(found, [&](const Problem& problem) {
+    if (tracked.contains({problem.code, problem.subject})) return false;
+    auto& quota = quotas[quota_key(problem)];
+    const bool is_full = quota.kept >= kMaxProblemsOfCode;
+    ++(is_full ? quota.dropped : quota.kept);
+    return is_full;
+  });
+  for (auto& problem : found) {
+    if (const auto dropped = std::exchange(quotas[quota_key(problem)].dropped, 0); dropped > 0)
+      problem.text +=
+          fmt::format(" Further problems of this kind that have no alert of their own: {}.", dropped);
+  }
+}
+
+}  // namespace qw::health
