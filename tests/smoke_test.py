@@ -103,8 +103,10 @@ class Smoke(Pasting):
 
         self.lab("start", "etcd-1", "etcd-2", "postgres-1")
         self.redis(1, "replicaof", *self.members["redis"][0].split(":"))
-        for system, alert in PAGES.items():
-            self.pager.notified("pager", "resolved", alertname=alert, system=system)
+        for system in ("etcd", "postgres"):
+            self.pager.notified("pager", "resolved", alertname=PAGES[system], system=system)
+        # The drills wait for the two minutes after which this page resolves.
+        until(lambda: not self.watcher.current("SplitBrain"), PATIENCE, "the split brain to be over")
         self.watcher.expect_values("q_leaders", 1, 1, 1)
 
 

@@ -127,7 +127,7 @@ def pages_without_prometheus(shown, folder):
     until(lambda: pages(shown, "FIRING", "postgres") > before, 60, "the page, without Prometheus")
     print(f"the page arrived {time.monotonic() - broken:.1f} s after the split")
     output([os.path.join(DEMO, "heal"), "postgres-split"])
-    until(lambda: pages(shown, "RESOLVED", "postgres") > 0, 60, "the end of it to be told")
+    until(lambda: pages(shown, "RESOLVED", "postgres") > 0, 120 + 60, "the end of it to be told")
 
 
 def is_played_again(folder, shown):

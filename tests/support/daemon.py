@@ -105,10 +105,18 @@ class Daemon:
             alerts.append({"labels": labels, "annotations": texts, "state": "pending"})
         return alerts
 
+    def current(self, *name):
+        """The alerts without a split brain that is over, and is only reported until its two minutes have passed."""
+        return [
+            alert
+            for alert in self.alerts(*name)
+            if "the split is no longer observed" not in alert["annotations"].get("description", "")
+        ]
+
     def expect_alert(self, name, mentioning=""):
         """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
         until(
-            lambda: any(mentioning in alert["annotations"]["description"] for alert in self.alerts(name)),
+            lambda: any(mentioning in alert["annotations"]["description"] for alert in self.current(name)),
             PATIENCE,
             lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
         )
@@ -122,7 +130,7 @@ class Daemon:
             ignored = allowed | _ALWAYS_ALLOWED
             return [
                 alert["labels"]
-                for alert in self.alerts()
+                for alert in self.current()
                 if alert["labels"]["alertname"].removeprefix("Quorumwatch") not in ignored
             ]
 

@@ -6,6 +6,7 @@ import socket
 
 from integration.mysql.mysql_cluster import WRITE, MysqlCluster, sql
 from support.lab.qwlab import mysql
+from support.waiting import PATIENCE, until
 from support.watching import main
 
 # A multiple of three, so that the first server is the source again.
@@ -61,7 +62,7 @@ class Mariadb(MysqlCluster):
         for member in (first, second):
             sql(member, "START REPLICA")
         daemon.expect_values(split)
-        daemon.expect_values('ALERTS{alertname=~"Quorumwatch(SplitBrain|NoLeader)"}')
+        until(lambda: not daemon.current("SplitBrain") + daemon.current("NoLeader"), PATIENCE, "the alerts to end")
 
     def test_mariadb_with_tls_and_without_rights(self):
         self.at = first, _, third = self.servers("mysql", "--tls")

@@ -52,8 +52,11 @@ void OnCall::hear(const RoundPtr& round) {
   for (const auto& one : round->facts->unanswered) health.targets[0].silent.insert(one.member);
   const promql::StoreSource source(index_, Nanoseconds{});
   active_.clear();
+  Names ended_splits;
   // A problem that the verdict has not reported yet is the equivalent of a pending alert.
   for (const auto& problem : engine_.verdict().problems()) {
+    if (problem.code->shortest > 0 && problem.presence == qw::health::Presence::recovered)
+      ended_splits.emplace(problem.code->alert);
     if (problem.stage != qw::health::Stage::waiting || problem.presence != qw::health::Presence::observed)
       continue;
     active_.emplace(problem.code->alert);
@@ -68,7 +71,7 @@ void OnCall::hear(const RoundPtr& round) {
       // It stays pending for two minutes after the member is back, which is less than its `for:` period.
       const bool lingers = states->rule().name == "QuorumwatchMemberUnanswered" &&
                            states->state() == rules::AlertState::pending && round->facts->unanswered.empty();
-      if (!lingers) active_.insert(states->rule().name);
+      if (!lingers && !ended_splits.contains(states->rule().name)) active_.insert(states->rule().name);
       raised_.insert(states->rule().name);
       if (states->state() == rules::AlertState::firing) fired_.insert(states->rule().name);
     }

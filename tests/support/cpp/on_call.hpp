@@ -25,7 +25,7 @@ class OnCall {
   /// Whether an alert of that name has ever fired.
   bool paged(std::string_view alert) const { return fired_.contains(alert); }
   const Names& fired() const { return fired_; }
-  /// The alerts that are pending or firing after the last round.
+  /// The alerts that are pending or firing after the last round, except for a split brain that is over.
   const Names& active() const { return active_; }
   /// Whether an alert of that name has ever been pending or firing.
   bool raised(std::string_view alert) const { return raised_.contains(alert); }
