@@ -26,14 +26,6 @@ inline constexpr Allowed kAlwaysAllowed[] = {{"QuorumwatchElectionMarginLow", "b
                                              {"QuorumwatchHeadroomLow", "the machine's own disk"},
                                              {"QuorumwatchRoundTripSlow", "busy machine"}};
 
-/// For a test that removes one leader after the other, which is an intermittent outage.
-inline std::vector<Allowed> with_repeated_failovers(std::vector<Allowed> allowed) {
-  for (const auto* alert : {"QuorumwatchNoLeader", "QuorumwatchQuorumLost", "QuorumwatchReadsFailing",
-                            "QuorumwatchPartitionsLeaderless"})
-    allowed.push_back({alert, "the failovers add up"});
-  return allowed;
-}
-
 inline test::OnCall::Names without(test::OnCall::Names alerts, const std::vector<Allowed>& allowed) {
   for (const auto& exception : allowed) alerts.erase(std::string(exception.alert));
   for (const auto& exception : kAlwaysAllowed) alerts.erase(std::string(exception.alert));

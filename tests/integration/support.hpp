@@ -50,6 +50,7 @@ class WatchedTarget {
   void set_timeout(Nanoseconds timeout) { pace_.timeout = timeout; }
   /// Whom the shipped rules have paged so far.
   const test::OnCall& on_call() const { return *on_call_; }
+  test::OnCall& on_call() { return *on_call_; }
   /// Drops the alerts, history and templates that the rules keep, for tests that measure the heap.
   void reset_on_call() { on_call_.emplace(test::OnCall::Rules::own); }
 

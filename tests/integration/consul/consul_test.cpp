@@ -52,6 +52,7 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
   double longest_absence = 0;
   for (int i = 0; i < handovers && !::testing::Test::HasFailure(); ++i) {
     const auto leader = leader_in(round, lab);
+    target.on_call().separate_failovers();
     constexpr std::string_view kHow[] = {"kill", "stop", "cut", "leave"};
     const auto how = kHow[i % 4];
     const SteadyTime since = round.started;
@@ -90,10 +91,10 @@ TEST(ConsulServers, CountEachElectionOnceWhateverForcedIt) {
         << how << " number " << i;
     EXPECT_EQ(count(round, "quorumwatch_split_brain_overlaps_total"), 0) << how << " number " << i;
   }
-  expect_quiet(target, with_repeated_failovers({{"QuorumwatchUnplannedElections", "the test forces them"},
-                                                {"QuorumwatchElectionStorm", "the test forces the elections"},
-                                                {"QuorumwatchMemberUnanswered",
-                                                 "QW_HANDOVERS may keep stopping members for minutes"}}));
+  expect_quiet(target,
+               {{"QuorumwatchUnplannedElections", "the test forces them"},
+                {"QuorumwatchElectionStorm", "the test forces the elections"},
+                {"QuorumwatchMemberUnanswered", "QW_HANDOVERS may keep stopping members for minutes"}});
   std::cout << handovers << " hand-overs, " << term_of(leader_in(round, lab)) - first
             << " terms, nobody led for " << longest_absence << " s at most\n";
 }

@@ -97,7 +97,7 @@ class Watch {
     return rounds_;
   }
   /// The alerts of all rounds up to the one that until() returned last.
-  const test::OnCall& on_call() const { return on_call_; }
+  test::OnCall& on_call() { return on_call_; }
 
  private:
   void run(const std::string& options) {
@@ -368,6 +368,7 @@ TEST_P(EtcdHandovers, AreEachCountedOnceAndNeverAFalseSplitBrain) {
   Handovers handovers_of(cluster, GetParam());
   for (int i = 0; i < (handovers() + 1) / 2 && !HasFailure(); ++i) {
     const auto leader = settled_leader(handovers_of.last(), 3);
+    handovers_of.watch().on_call().separate_failovers();
     switch (i % 4) {
       case 0:
         handovers_of.transfer(leader);
@@ -384,10 +385,9 @@ TEST_P(EtcdHandovers, AreEachCountedOnceAndNeverAFalseSplitBrain) {
     }
   }
   expect_quiet(handovers_of.watch(),
-               with_repeated_failovers(
-                   {{"QuorumwatchUnplannedElections", "the test forces them"},
-                    {"QuorumwatchElectionStorm", "the test forces the elections"},
-                    {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}}));
+               {{"QuorumwatchUnplannedElections", "the test forces them"},
+                {"QuorumwatchElectionStorm", "the test forces the elections"},
+                {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}});
 }
 
 INSTANTIATE_TEST_SUITE_P(PreVote, EtcdHandovers, ::testing::Bool(),

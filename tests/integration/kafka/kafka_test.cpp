@@ -400,16 +400,19 @@ TEST(Kafka, CountsEachElectionOfAControllerOnceAndProvesTheOverlapOfACut) {
   const char* const wanted = std::getenv("QW_CONTROLLER_FAULTS");
   for (std::uint64_t i = 0; i < parse_uint64(wanted == nullptr ? "" : wanted).value_or(3) && !HasFailure();
        ++i) {
+    faults.watched().on_call().separate_failovers();
     if (i % 3 == 0) faults.fail("kill", "start");
     if (i % 3 == 1) faults.fail("stop", "cont");
     if (i % 3 == 2) faults.cut();
   }
-  for (int i = 0; i < 6 && !faults.proved_an_overlap() && !HasFailure(); ++i) faults.cut();
+  for (int i = 0; i < 6 && !faults.proved_an_overlap() && !HasFailure(); ++i) {
+    faults.watched().on_call().separate_failovers();
+    faults.cut();
+  }
   EXPECT_TRUE(faults.proved_an_overlap());
-  expect_quiet(faults.watched(),
-               with_repeated_failovers({kShopHasNoConsumer,
-                                        {"QuorumwatchUnplannedElections", "the test forces them"},
-                                        {"QuorumwatchElectionStorm", "the test forces the elections"}}));
+  expect_quiet(faults.watched(), {kShopHasNoConsumer,
+                                  {"QuorumwatchUnplannedElections", "the test forces them"},
+                                  {"QuorumwatchElectionStorm", "the test forces the elections"}});
 }
 
 /// An unsecured token, as Kafka's own handler for tests takes it.

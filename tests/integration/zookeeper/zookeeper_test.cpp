@@ -54,6 +54,7 @@ TEST(ZookeeperEnsemble, CountsEachElectionOnceWhateverForcedIt) {
   double longest_absence = 0;
   for (int i = 0; i < handovers && !::testing::Test::HasFailure(); ++i) {
     const auto leader = leader_in(round, lab).name;
+    target.on_call().separate_failovers();
     constexpr std::string_view kHow[] = {"kill", "stop", "cut"};
     const auto how = kHow[i % 3];
     const SteadyTime since = round.started;
@@ -73,10 +74,9 @@ TEST(ZookeeperEnsemble, CountsEachElectionOnceWhateverForcedIt) {
         << how << " number " << i;
     EXPECT_EQ(count(round, "quorumwatch_split_brain_overlaps_total", "kind", "unfenced"), 0);
   }
-  expect_quiet(target, with_repeated_failovers({{"QuorumwatchUnplannedElections", "the test forces them"},
-                                                {"QuorumwatchElectionStorm", "the test forces the elections"},
-                                                {"QuorumwatchMemberRestarting",
-                                                 "QW_HANDOVERS may force three or more restarts"}}));
+  expect_quiet(target, {{"QuorumwatchUnplannedElections", "the test forces them"},
+                        {"QuorumwatchElectionStorm", "the test forces the elections"},
+                        {"QuorumwatchMemberRestarting", "QW_HANDOVERS may force three or more restarts"}});
   std::cout << handovers << " hand-overs, " << epoch_on_disk(lab) - first << " epochs, nobody led for "
             << longest_absence << " s at most\n";
 }

@@ -39,6 +39,10 @@ OnCall::OnCall(Rules use) {
   store_.set_retention(std::max<Nanoseconds>(std::chrono::minutes(5), rules::keep_history(store_, engine_)));
 }
 
+void OnCall::separate_failovers() {
+  engine_.verdict().forget_if([](const TargetId&) { return true; });
+}
+
 void OnCall::hear(const RoundPtr& round) {
   store_.publish(round);
   engine_.verdict().on_round(*round);

@@ -22,6 +22,8 @@ class OnCall {
 
   explicit OnCall(Rules use = Rules::shared);
   void hear(const RoundPtr& round);
+  /// Resets the outage clock, so that the next failover is judged as if the earlier ones were long ago.
+  void separate_failovers();
   /// Whether an alert of that name has ever fired.
   bool paged(std::string_view alert) const { return fired_.contains(alert); }
   const Names& fired() const { return fired_; }
