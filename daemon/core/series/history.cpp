@@ -109,6 +109,7 @@ History::Line* History::find_or_make(Target& target, const SeriesPtr& series, st
   line->named = &named;
   line->name_index = named.lines.size();
   named.lines.push_back(line.get());
+  named.index.add(*line);
   ++series_;
   named.version = ++version_;
   target.order[position] = line.get();
@@ -166,7 +167,8 @@ void History::forget(const TargetId& target) {
 
 void History::unlist(const Line& line) {
   const auto found = by_name_.find(metric_name(*line.track.series()));
-  auto& [lines, version, changes] = found->second;
+  auto& [lines, version, changes, index] = found->second;
+  index.remove(line);
   lines[line.name_index] = lines.back();
   lines[line.name_index]->name_index = line.name_index;
   lines.pop_back();
@@ -177,8 +179,9 @@ void History::unlist(const Line& line) {
 
 template <class Visit>
 void History::for_each(const Selector& selector, Visit visit) const {
-  const auto look = [&](std::string_view name, const std::vector<Line*>& lines) {
+  const auto look = [&](std::string_view name, const auto& lines) {
     if (!selector.matches_name(name)) return;
+    comparisons_ += lines.size();
     for (const Line* line : lines) {
       if (selector.matches_labels(*line->track.series())) visit(line->track);
     }
@@ -186,7 +189,11 @@ void History::for_each(const Selector& selector, Visit visit) const {
   if (selector.fixed_name().empty()) {
     for (const auto& [name, named] : by_name_) look(name, named.lines);
   } else if (const auto found = by_name_.find(selector.fixed_name()); found != by_name_.end()) {
-    look(found->first, found->second.lines);
+    auto candidates = found->second.index.candidates(selector.equalities(), found->second.lines);
+    if (!candidates) return look(found->first, found->second.lines);
+    // Ties, as in topk, must not depend on addresses.
+    std::ranges::sort(*candidates, {}, &Line::name_index);
+    look(found->first, *candidates);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "daemon/core/series/label_index.hpp"
 #include "daemon/core/series/matchers.hpp"
 #include "daemon/core/series/store.hpp"
 #include "daemon/core/series/track.hpp"
@@ -42,6 +43,8 @@ class History {
   std::size_t series() const { return series_; }
   /// What the points take, without the labels.
   std::size_t bytes() const;
+  /// How many series all lookups have compared with their selectors.
+  std::uint64_t comparisons() const { return comparisons_; }
 
  private:
   struct Named;
@@ -93,11 +96,13 @@ class History {
   std::size_t series_ = 0;
   std::uint64_t version_ = 1;
   std::uint64_t changes_ = 0;
+  mutable std::uint64_t comparisons_ = 0;
   std::map<TargetId, Target> targets_;
   struct Named {
     std::vector<Line*> lines;
     std::uint64_t version = 0;
     std::uint64_t changes = 0;
+    mutable LabelIndex<Line> index;
   };
   std::unordered_map<std::string, Named> by_name_;
 };

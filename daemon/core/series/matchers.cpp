@@ -66,6 +66,14 @@ Selector::Selector(std::span<const Matcher> matchers, Patterns& patterns) {
   }
 }
 
+std::vector<const Matcher*> Selector::equalities() const {
+  std::vector<const Matcher*> out;
+  for (const auto& one : of_labels_) {
+    if (one.matcher->type == MatchType::equal) out.push_back(one.matcher);
+  }
+  return out;
+}
+
 bool Selector::matches(const Series& series) const {
   if (!fixed_name_.empty() && !is_named(series, fixed_name_)) return false;
   if (!of_name_.empty() && !matches_name(metric_name(series))) return false;

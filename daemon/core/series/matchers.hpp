@@ -40,6 +40,8 @@ class Selector {
   bool matches_labels(const Series& series) const;
   /// The metric name that every match has, or empty when the matchers do not fix it.
   const std::string& fixed_name() const { return fixed_name_; }
+  /// The `=` matchers of the other labels.
+  std::vector<const Matcher*> equalities() const;
 
  private:
   struct Compiled {
