@@ -94,10 +94,18 @@ struct Pattern::Compiled {
 };
 
 Result<Pattern> Pattern::compile(std::string_view text) {
+  // A template uses the same few patterns for each of its alerts.
+  constexpr std::size_t kMaxCached = 32;
+  constexpr int kMaxCachedInstructions = 500;
+  thread_local std::map<std::string, Pattern, std::less<>> cache;
+  if (const auto found = cache.find(text); found != cache.end()) return found->second;
+
   auto compiled = std::make_shared<const Compiled>(text);
   if (!compiled->regex.ok()) return fail(ErrorKind::config, compiled->regex.error());
   Pattern pattern;
   pattern.compiled_ = std::move(compiled);
+  if (cache.size() == kMaxCached) cache.clear();
+  if (pattern.compiled_->regex.ProgramSize() <= kMaxCachedInstructions) cache.emplace(text, pattern);
   return pattern;
 }
 
