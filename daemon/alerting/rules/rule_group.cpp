@@ -3,14 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
-#include <map>
-#include <set>
+#include <unordered_map>
 
 #include "daemon/alerting/promql/emptiness.hpp"
-#include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/rules/alert_sources.hpp"
+#include "daemon/alerting/rules/alert_texts.hpp"
 #include "daemon/alerting/rules/written_source.hpp"
-#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::rules {
 
@@ -50,49 +48,18 @@ std::vector<DerivedSeriesPtr> ended_series(const std::vector<DerivedSample>& bef
   return out;
 }
 
-/// Of the alert that a result with those labels makes.
-template <class Expand>
-Labels labels_of(const Rule& rule, const Labels& source, const Expand& expanded) {
-  std::map<std::string, std::string, std::less<>> labels;
+Labels recorded_labels(const Rule& rule, const Labels& source) {
+  std::vector<Labels::Pair> pairs;
+  pairs.reserve(1 + source.size() + rule.labels.size());
+  pairs.emplace_back(kNameLabel, rule.name);
+  const auto add = [&pairs](const std::string& name, const std::string& value) {
+    if (name != kNameLabel && !value.empty()) pairs.emplace_back(name, value);
+  };
   for (const auto& [name, value] : source) {
-    if (name != "__name__" && !value.empty()) labels.emplace(name, value);
+    if (std::ranges::count(rule.labels, name, &NamedTemplate::name) == 0) add(name, value);
   }
-  for (const auto& label : rule.labels) {
-    auto value = expanded(label.text);
-    if (value.empty()) {
-      labels.erase(label.name);
-    } else {
-      labels[label.name] = std::move(value);
-    }
-  }
-  labels["alertname"] = rule.name;
-  return Labels(std::vector<Labels::Pair>(labels.begin(), labels.end()));
-}
-
-/// Whether the series has a value now and agrees with the alert's labels.
-bool is_of(const ActiveAlert& alert, const promql::Source::Series& series) {
-  if (series.points.empty() || store::is_stale_marker(series.points.back().value)) return false;
-  return std::ranges::all_of(series.labels->labels, [&alert](const Labels::Pair& label) {
-    const auto wanted = alert.labels.get(label.first);
-    return label.first == "__name__" || wanted.empty() || wanted == label.second;
-  });
-}
-
-bool is_optional_metric(std::string_view name) {
-  return name.starts_with(metric::kThresholdPrefix) || name.starts_with(metric::kCause) ||
-         name == metric::kExplained || name.starts_with(metric::kFoldedPrefix) || name == "ALERTS" ||
-         name.starts_with(metric::kProblem) || name == metric::kHealth;
-}
-
-bool same_bits(double a, double b) {
-  return std::bit_cast<std::uint64_t>(a) == std::bit_cast<std::uint64_t>(b);
-}
-
-/// Whether the texts come out the same for the same labels and, unless they are plain, the same value.
-bool all_same(const std::vector<NamedTemplate>& texts, bool same_value) {
-  return std::ranges::all_of(texts, [same_value](const NamedTemplate& one) {
-    return one.text.is_plain() || (same_value && one.text.is_pure());
-  });
+  for (const auto& label : rule.labels) add(label.name, label.text.text());
+  return Labels(std::move(pairs));
 }
 
 }  // namespace
@@ -148,7 +115,7 @@ ActiveGroup::Prepared ActiveGroup::prepare(std::size_t rule, const Result<promql
   if (!result) {
     out.error = result.error().message();
   } else if (states_[rule]) {
-    alert(rule, expand(rule, *result, source, out), source, health, out);
+    return AlertTexts(*this, rule).run(*result, source, health);
   } else {
     record(rule, *result, out);
   }
@@ -225,142 +192,47 @@ std::vector<ActiveAlertPtr> ActiveGroup::let_go(std::string_view system, std::st
   return gone;
 }
 
-/// Whether the series that the rule selects are there, as far as the alert's labels tell which.
-SeriesThere ActiveGroup::series_there(const Rule& rule, const ActiveAlert& alert,
-                                      const promql::Source& source) const {
-  const auto agrees = [&alert](const promql::Source::Series& series) { return is_of(alert, series); };
-  std::size_t there = 0;
-  const promql::Times now{.start = query_time(), .end = query_time(), .step = 0};
-  auto asks = promql::asks_of(*rule.expr, now, settings_.promql);
-  // Thresholds, causes and other alerts usually have no series, which does not mean that data is missing.
-  std::erase_if(asks, [](const promql::Ask& ask) {
-    return std::ranges::any_of(ask.matchers, [](const store::Matcher& matcher) {
-      return matcher.label == kNameLabel && is_optional_metric(matcher.value);
-    });
-  });
-  for (const auto& ask : asks) {
-    const auto found = source.fetch(ask.matchers, ask.from, ask.to, ask.need);
-    there += std::ranges::any_of(*found, agrees) ? 1 : 0;
-  }
-  if (there == asks.size()) return SeriesThere::all;
-  return there == 0 ? SeriesThere::none : SeriesThere::some;
-}
-
-Millis ActiveGroup::lasted(const Rule& rule, const ActiveAlert& alert, const promql::Source& source) const {
-  constexpr double kLongest = 1e9;
-  double longest = 0;
-  const promql::Times now{.start = query_time(), .end = query_time(), .step = 0};
-  for (const auto& ask : promql::asks_of(*rule.expr, now, settings_.promql)) {
-    const auto found = source.fetch(ask.matchers, ask.from, ask.to, ask.need);
-    for (const auto& series : *found) {
-      if (!is_duration(series.labels->labels.get("__name__")) || !is_of(alert, series)) continue;
-      longest = std::max(longest, std::min(series.points.back().value, kLongest));
-    }
-  }
-  return static_cast<Millis>(longest * 1000);
-}
-
-void ActiveGroup::alert(std::size_t rule, std::vector<AlertStates::Candidate> candidates,
-                        const promql::Source& source, const DataHealth& health, Prepared& into) const {
+ActiveGroup::Prepared ActiveGroup::prepare_alerts(std::size_t rule,
+                                                  std::vector<AlertStates::Candidate> candidates,
+                                                  const promql::Source& source,
+                                                  const DataHealth& health) const {
   auto states = std::make_shared<AlertStates>(*states_[rule]);
-  const auto look = [&](const ActiveAlert& alert) {
-    return series_there(*group_.rules[rule], alert, source);
-  };
-  const auto lasted = [&](const ActiveAlert& alert) {
-    return this->lasted(*group_.rules[rule], alert, source);
-  };
+  AlertSources sources(*group_.rules[rule], source, query_time(), settings_.promql);
+  const auto look = [&](const ActiveAlert& alert) { return sources.presence(alert); };
+  const auto lasted = [&](const ActiveAlert& alert) { return sources.longest_duration(alert); };
   const auto updated = states->update(std::move(candidates), at_, group_.limit,
                                       settings_.keep_without_data ? &health : nullptr, look, lasted);
+  Prepared out;
   if (updated) {
-    into.samples = states->write(families_);
+    out.samples = states->write(families_);
+    out.ended = ended_series(written_->of_rule[rule], out.samples);
   } else {
-    into.error = updated.error().message();
+    out.error = updated.error().message();
   }
-  into.states = std::move(states);
-}
-
-std::vector<AlertStates::Candidate> ActiveGroup::expand(std::size_t number, const promql::Vector& result,
-                                                        const promql::Source& source, Prepared& into) const {
-  const auto& rule = *group_.rules[number];
-  const auto& before = *states_[number];
-  TemplateContext context{.alert = rule.name, .at = at_, .query = {}};
-  context.query = [&](const std::string& text) -> Result<QuerySamples> {
-    auto parsed = promql::parse(text);
-    if (!parsed) return fail(ErrorKind::rejected, parsed.error().print(text));
-    Rule asked;
-    asked.expr = std::move(*parsed);
-    auto answer = query(asked, source, query_time(), settings_.promql);
-    if (!answer) return std::unexpected(answer.error());
-    QuerySamples samples;
-    for (auto& sample : *answer) {
-      samples.push_back(
-          std::make_shared<const QuerySample>(QuerySample{std::move(sample.labels), sample.value}));
-    }
-    return samples;
-  };
-  std::vector<AlertStates::Candidate> out;
-  out.reserve(result.size());
-  std::size_t cursor = 0;
-  for (const auto& sample : result) {
-    AlertStates::Candidate candidate{.labels = {},
-                                     .annotations = {},
-                                     .value = sample.value,
-                                     .system = std::string(sample.labels.get("system")),
-                                     .target = std::string(sample.labels.get("target")),
-                                     .source = sample.labels};
-    const auto known = before.recall(cursor, sample.labels);
-    const auto* old = known ? &before.all()[*known] : nullptr;
-    const bool same_value = old && same_bits(old->alert->value, sample.value);
-    if (old && !old->incomplete && all_same(rule.labels, same_value)) {
-      candidate.known = known;
-      candidate.same_annotations = all_same(rule.annotations, same_value);
-      if (candidate.same_annotations) {
-        out.push_back(std::move(candidate));
-        continue;
-      }
-    }
-    auto data = std::make_shared<TemplateData>();
-    data->labels = sample.labels;
-    data->value = sample.value;
-    data->external_labels = settings_.external_labels;
-    data->external_url = settings_.external_url;
-    const std::shared_ptr<const TemplateData> shared = std::move(data);
-    const auto expanded = [&](const Template& text) {
-      auto made = text.expand(shared, context);
-      if (made) return std::move(*made);
-      ++into.template_failures;
-      candidate.incomplete = true;
-      return fmt::format("<error expanding template: {}>", made.error().message());
-    };
-    if (!candidate.known) candidate.labels = labels_of(rule, sample.labels, expanded);
-    std::vector<Labels::Pair> annotations;
-    for (const auto& annotation : rule.annotations) {
-      annotations.emplace_back(annotation.name, expanded(annotation.text));
-    }
-    candidate.annotations = Labels(std::move(annotations));
-    out.push_back(std::move(candidate));
-  }
+  out.states = std::move(states);
   return out;
 }
 
 void ActiveGroup::record(std::size_t number, const promql::Vector& result, Prepared& into) const {
-  const auto& rule = *group_.rules[number];
-  std::map<Labels, DerivedSeriesPtr> before;
+  struct Known {
+    DerivedSeriesPtr series;
+    bool is_written = false;
+  };
+  std::unordered_multimap<std::uint64_t, Known> by_hash;
+  by_hash.reserve(result.size());
   for (const auto& sample : written_->of_rule[number])
-    before.emplace(sample.series->labels->labels, sample.series);
-  std::set<Labels> seen;
+    by_hash.emplace(sample.series->labels->hash, Known{sample.series});
   for (const auto& sample : result) {
-    std::map<std::string, std::string, std::less<>> labels(sample.labels.begin(), sample.labels.end());
-    for (const auto& label : rule.labels) labels[label.name] = label.text.text();
-    labels["__name__"] = rule.name;
-    std::erase_if(labels, [](const auto& pair) { return pair.second.empty(); });
-    const Labels made(std::vector<Labels::Pair>(labels.begin(), labels.end()));
-    if (!seen.insert(made).second) {
+    const promql::SeriesLabels made(recorded_labels(*group_.rules[number], sample.labels));
+    const auto [first, last] = by_hash.equal_range(made.hash);
+    auto known = std::find_if(
+        first, last, [&made](const auto& one) { return one.second.series->labels->labels == made.labels; });
+    if (known == last) known = by_hash.emplace(made.hash, Known{families_.make(made.labels)});
+    if (std::exchange(known->second.is_written, true)) {
       into.error = "vector contains metrics with the same labelset after applying rule labels";
       return;
     }
-    const auto known = before.find(made);
-    into.samples.push_back({known == before.end() ? families_.make(made) : known->second, sample.value});
+    into.samples.push_back({known->second.series, sample.value});
   }
   if (group_.limit > 0 && into.samples.size() > group_.limit) {
     into.error = fmt::format("exceeded limit of {} with {} series", group_.limit, into.samples.size());
@@ -386,7 +258,11 @@ ActiveGroup::Output ActiveGroup::evaluate(const promql::Source& base, Millis at,
   begin(at);
   for (std::size_t i = 0; i < size(); ++i) {
     const auto source = view(base);
-    apply(i, prepare(i, *source, health));
+    const auto result = query(*group_.rules[i], *source, query_time(), settings_.promql);
+    // Rule tests compare every annotation with that of Prometheus.
+    apply(i, result && states_[i]
+                 ? AlertTexts(*this, i, AlertTexts::Refresh::all).run(*result, *source, health)
+                 : prepare(i, result, *source, health));
   }
   return finish();
 }

@@ -49,6 +49,8 @@ class ActiveGroup {
   std::unique_ptr<const promql::Source> view(const promql::Source& base) const;
   /// The same of one selection.
   promql::Source::Selection view(promql::Source::Selection base, const promql::Ask& ask) const;
+  Millis evaluation_time() const { return at_; }
+  const GroupSettings& settings() const { return settings_; }
   const promql::Options& options() const { return settings_.promql; }
   static Result<promql::Vector> query(const Rule& rule, const promql::Source& source, Millis at,
                                       const promql::Options& options);
@@ -66,6 +68,9 @@ class ActiveGroup {
   /// The same, of a result that is there already.
   Prepared prepare(std::size_t rule, const Result<promql::Vector>& result, const promql::Source& source,
                    const DataHealth& health) const;
+  /// The same for an alerting rule whose templates are already expanded (alert_texts.hpp).
+  Prepared prepare_alerts(std::size_t rule, std::vector<AlertStates::Candidate> candidates,
+                          const promql::Source& source, const DataHealth& health) const;
   /// Makes it the state of the rule: cheap. Returns what it takes the place of, as letting go of that is not.
   std::shared_ptr<const void> apply(std::size_t rule, Prepared prepared);
   /// In place of prepare() and apply(), for a rule that has no result and is proved to get none
@@ -101,13 +106,7 @@ class ActiveGroup {
  private:
   struct Written;
 
-  std::vector<AlertStates::Candidate> expand(std::size_t rule, const promql::Vector& result,
-                                             const promql::Source& source, Prepared& into) const;
-  void alert(std::size_t rule, std::vector<AlertStates::Candidate> candidates, const promql::Source& source,
-             const DataHealth& health, Prepared& into) const;
   void record(std::size_t rule, const promql::Vector& result, Prepared& into) const;
-  SeriesThere series_there(const Rule& rule, const ActiveAlert& alert, const promql::Source& source) const;
-  Millis lasted(const Rule& rule, const ActiveAlert& alert, const promql::Source& source) const;
 
   RuleGroup group_;
   GroupSettings settings_;
