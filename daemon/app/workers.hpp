@@ -12,8 +12,9 @@ namespace qw {
 struct Workers {
   /// Every job has a lane, so a file system that hangs occupies one thread per lane.
   async::WorkerPool disk{32, std::chrono::seconds(10)};
-  /// Rules are evaluated one at a time. The timeout applies to each rule, and ends before systemd's watchdog.
-  async::WorkerPool rules{1, std::chrono::seconds(20)};
+  /// Each slow rule group occupies a thread, and so does the search for causes. The timeout applies to each
+  /// rule, and ends before systemd's watchdog.
+  async::WorkerPool rules{16, std::chrono::seconds(20)};
   async::WorkerPool probes{2};
   /// Queries occupy at most two threads, which leaves one for /metrics, pages and password checks.
   async::WorkerPool http{3, std::chrono::seconds(30)};

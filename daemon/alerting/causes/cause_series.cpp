@@ -186,10 +186,12 @@ void CauseSeries::add_ended_causes(const Input& input) {
     const auto target = input.targets->find(entry.first.first);
     if (target == input.targets->end()) return true;
     // A diagnosis of the same host has replaced it.
-    const bool is_replaced = !is_current(entry) && std::ranges::any_of(damage_, [&](const auto& other) {
-      return is_current(other) && other.first.first == entry.first.first &&
-             other.first.second.get("host") == entry.first.second.get("host");
-    });
+    bool is_replaced = false;
+    for (auto other = damage_.lower_bound({target->first, {}});
+         !is_current(entry) && other != damage_.end() && other->first.first == target->first; ++other) {
+      if (is_current(*other) && other->first.second.get("host") == entry.first.second.get("host"))
+        is_replaced = true;
+    }
     return is_replaced || (entry.second.until < input.now && !target->second.is_split);
   });
   for (const auto& entry : damage_) {

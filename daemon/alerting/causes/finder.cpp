@@ -135,12 +135,18 @@ Finder::Update Finder::on_round(const Round& round) {
   const auto pause = state_changed_ ? std::min(kPauseAfterChange * members, kLongestPause)
                      : has_problem_ ? std::min(kPauseWhenUnhealthy * members, kLongestPause)
                                     : kPauseWhenHealthy;
-  return now_ - searched_ >= pause ? search() : Update();
+  return !is_pending_ && now_ - searched_ >= pause ? search() : Update();
 }
 
 Finder::Update Finder::forget(const TargetId& target) {
   peers_.forget(target);
-  return targets_.erase(target) > 0 && has_problem_ ? search() : Update();
+  if (targets_.erase(target) == 0) return {};
+  has_removed_target_ = true;
+  return has_problem_ && !is_pending_ ? search() : Update();
+}
+
+void Finder::restore(const PastEpisode& past, SteadyTime now, WallTime wall) {
+  restored_.emplace_back(past, now, wall);
 }
 
 const Observations& Finder::shared() {
@@ -153,39 +159,74 @@ const Observations& Finder::shared() {
 }
 
 Finder::Update Finder::search() {
-  searched_ = now_;
-  state_changed_ = false;
-  has_problem_ = peers_.has_failures();
+  searched_ = search_.now_ = now_;
+  search_.wall_ = wall_;
+  search_.explain_ = explain_;
+  state_changed_ = has_removed_target_ = false;
+  for (const auto& [past, now, wall] : restored_) search_.incidents_.restore(past, now, wall);
+  restored_.clear();
+
+  search_.has_problem_ = peers_.has_failures();
   members_ = 0;
   for (const auto& [id, target] : targets_) {
     members_ += target.members.size();
-    has_problem_ = has_problem_ || target.has_problem();
+    search_.has_problem_ = search_.has_problem_ || target.has_problem();
   }
+  if (members_ <= max_inline_members_ || (!has_problem_ && !search_.has_problem_)) {
+    search_.run_on(targets_, peers_);
+    return take_result();
+  }
+  search_.targets_ = targets_;
+  search_.peers_ = peers_;
+  is_pending_ = true;
+  return {.is_search_due = true};
+}
 
+Finder::Update Finder::take_result() {
+  members_ += search_.shared_observations_;
+  has_problem_ = search_.has_problem_ || search_.series_.lingers() || search_.incidents_.has_intermittent();
+  if (search_.changed_) causes_ = search_.causes_;
+  return {.changed = search_.changed_, .series = std::exchange(search_.round_, nullptr)};
+}
+
+Finder::Update Finder::finish_search() {
+  is_pending_ = false;
+  auto update = take_result();
+  if (!has_removed_target_) return update;
+  // The result may name the removed target, and no further round may come to correct that.
+  auto next = search();
+  next.changed = next.changed || update.changed;
+  if (!next.series) next.series = std::move(update.series);
+  return next;
+}
+
+void Search::run() {
+  run_on(targets_, peers_);
+  targets_.clear();
+}
+
+void Search::run_on(const TargetStates& targets, const PeerObservations& peers) {
   Causes found;
   std::vector<RivalLeader> rivals;
   std::vector<Finding> findings;
+  shared_observations_ = 0;
   if (has_problem_) {
-    Survey survey(targets_, peers_, now_, /*single_round=*/false);
-    members_ += survey.shared.size();
+    Survey survey(targets, peers, now_, /*single_round=*/false);
+    shared_observations_ = survey.shared.size();
     findings = survey.find_faults(causes_);
     settling_.withhold_unsettled(findings, now_);
     found = survey.with_effects(std::move(findings), wall_);
-    rivals = find_rival_leaders(survey.all, targets_);
+    rivals = find_rival_leaders(survey.all, targets);
   } else {
     settling_.withhold_unsettled(findings, now_);
   }
 
   incidents_.update(found, now_, wall_);
   sort_causes(found);
-  const bool changed = found != causes_;
+  changed_ = found != causes_;
   causes_ = std::move(found);
-  Update out{
-      .changed = changed,
-      .series = series_.update(
-          {.causes = &causes_, .rivals = rivals, .targets = &targets_, .explain = explain_, .now = now_})};
-  has_problem_ = has_problem_ || series_.lingers() || incidents_.has_intermittent();
-  return out;
+  round_ = series_.update(
+      {.causes = &causes_, .rivals = rivals, .targets = &targets, .explain = explain_, .now = now_});
 }
 
 Causes find_in(std::span<const Round> rounds) {

@@ -1,5 +1,6 @@
 #pragma once
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
@@ -11,12 +12,40 @@
 
 namespace qw::causes {
 
+/// The searches for causes, and the state that they pass on to each other.
+class Search {
+ public:
+  /// Works on the finder's snapshot, so any thread may call it.
+  void run();
+  /// The result's series, as in Finder::Update.
+  const RoundPtr& series() const { return round_; }
+
+ private:
+  friend class Finder;
+  void run_on(const TargetStates& targets, const PeerObservations& peers);
+
+  TargetStates targets_;
+  PeerObservations peers_;
+  SteadyTime now_;
+  WallTime wall_;
+  bool explain_ = false, has_problem_ = false;
+
+  Settling settling_;
+  Incidents incidents_;
+  CauseSeries series_;
+  Causes causes_;
+  bool changed_ = false;
+  std::size_t shared_observations_ = 0;
+  RoundPtr round_;
+};
+
 /// Finds causes in the probe rounds of all targets. The rounds also supply the time.
 class Finder {
  public:
   struct Update {
-    bool changed = false;       ///< causes() differs from before
-    RoundPtr series = nullptr;  ///< a derived round to publish; null if the previous one still holds
+    bool changed = false;        ///< causes() differs from before
+    RoundPtr series = nullptr;   ///< a derived round to publish; null if the previous one still holds
+    bool is_search_due = false;  ///< there is a new pending_search()
   };
 
   /// `causes.explain`: whether the series that fold symptoms are exported.
@@ -25,9 +54,13 @@ class Finder {
   Update on_round(const Round& round);
   /// The target is no longer probed.
   Update forget(const TargetId& target);
-  void restore(const PastEpisode& past, SteadyTime now, WallTime wall) {
-    incidents_.restore(past, now, wall);
-  }
+  void restore(const PastEpisode& past, SteadyTime now, WallTime wall);
+
+  /// A search of more members takes too long for a round's callback, and becomes a pending search.
+  void set_max_inline_members(std::size_t members) { max_inline_members_ = members; }
+  /// Run it once, and then call finish_search(). No other search begins meanwhile. Null if there is none.
+  Search* pending_search() { return is_pending_ ? &search_ : nullptr; }
+  Update finish_search();
 
   const Causes& causes() const { return causes_; }
   /// The observations for other daemons.
@@ -35,13 +68,16 @@ class Finder {
 
  private:
   Update search();
+  Update take_result();
 
   TargetStates targets_;
   PeerObservations peers_;
-  Settling settling_;
-  Incidents incidents_;
+  Search search_;
+  std::size_t max_inline_members_ = 50;
+  bool is_pending_ = false;
+  bool has_removed_target_ = false;                                      ///< since the last search began
+  std::vector<std::tuple<PastEpisode, SteadyTime, WallTime>> restored_;  ///< for the next search
   Causes causes_;
-  CauseSeries series_;
   Observations shared_;
   bool explain_ = false;
   SteadyTime now_, searched_, selected_;

@@ -14,7 +14,7 @@ namespace qw {
 
 /// Takes what rules ask for out of the store: on the loop, but in pieces, between which others get their
 /// turn. All rules of one cycle see the store as it was when the cycle began, and what several of them select
-/// is taken once.
+/// is taken once. If cycles overlap, each rule sees the store as it was when the latest of them began.
 class RuleData {
  public:
   RuleData(asio::any_io_executor executor, const Clock& clock, store::Store& store, promql::StoreIndex& index,
@@ -24,7 +24,9 @@ class RuleData {
   /// A cycle begins. Returns what was remembered of the one before, as letting go of that takes a while.
   std::shared_ptr<const void> begin();
   /// The answers to `asks`, with what the group has written in this cycle on top.
-  Task<void> gather(const rules::ActiveGroup& group, std::vector<promql::Ask> asks, promql::Gathered& into);
+  /// Returns false if `options.expired` has ended it.
+  Task<bool> gather(const rules::ActiveGroup& group, std::vector<promql::Ask> asks,
+                    const promql::Options& options, promql::Gathered& into);
   /// Gives the loop back when it was held for long enough.
   Task<void> breathe();
   /// That are remembered of this cycle.
@@ -33,12 +35,15 @@ class RuleData {
   void rested() { slice_ = clock_.steady(); }
 
  private:
+  void remember(std::string key, const promql::Source::Selection& selection);
+
   asio::any_io_executor executor_;
   const Clock& clock_;
   store::Store& store_;
   promql::StoreIndex& index_;
   Nanoseconds line_;
   SteadyTime slice_;
+  std::uint64_t cycles_ = 0;
   using Taken = std::unordered_map<std::string, promql::Source::Selection>;
   Taken taken_;
   std::size_t points_ = 0;  ///< in `taken_`

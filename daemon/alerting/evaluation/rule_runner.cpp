@@ -3,24 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/asio/this_coro.hpp>
+#include <stdexcept>
+
+#include "daemon/alerting/evaluation/rule_evaluation.hpp"
+#include "daemon/core/base/log.hpp"
 
 namespace qw {
 namespace {
 
 using std::chrono::milliseconds;
 
-/// A rule that looks at more points than this is left to a worker: a quarter of a millisecond's work.
+/// More points than this are freed by a worker.
 constexpr std::size_t kPointsOnLoop = 2'000;
-/// So is one that reads more series, at 1.5 us each.
-constexpr std::size_t kSeriesOnLoop = 500;
-/// So is one with more alerts: expanding the texts of one takes some 5 us.
+/// More alerts than this are prepared for the notifier by a worker.
 constexpr std::size_t kAlertsOnLoop = 32;
 /// Letting go of an alert takes as long as letting go of so many points.
 constexpr std::size_t kPointsOfAlert = 20;
 /// Series that are handled between two looks at the clock.
 constexpr std::size_t kPiece = 1'000;
-/// Queries of templates may depend on the answers of others this many times.
-constexpr int kMostPasses = 8;
+/// A group that takes longer runs beside the others.
+constexpr Nanoseconds kSlowGroup = milliseconds(500);
+constexpr Nanoseconds kRuleLogInterval = std::chrono::minutes(5);
 /// Values and annotations that change are passed on this often; transitions at once.
 constexpr Nanoseconds kRefreshAlerts = std::chrono::seconds(1);
 /// A smaller difference between wall and steady clock is slewing or noise; times of alerts stay as they are.
@@ -57,6 +61,7 @@ RuleRunner::RuleRunner(Parts parts, StateStore state)
       offset_(wall_now()),
       published_(parts_.clock.steady() - kRefreshAlerts) {
   pipeline_.hooks().on_due_sooner = [this] { changed_.notify_all(); };
+  pipeline_.hooks().on_search_due = [this] { search_due_.notify_all(); };
   pipeline_.hooks().on_verdict_changed = [this] { state_.want_save(); };
 }
 
@@ -79,7 +84,7 @@ void RuleRunner::configure(std::vector<rules::RuleGroup> groups, rules::GroupSet
   next_ =
       Pipeline::Configuration{std::move(groups), std::move(settings), targets, std::move(elsewhere), history};
   // Between two rules of a group nothing may change; otherwise it is as good now as later.
-  if (!evaluating_) apply_configuration();
+  if (cycles_.empty()) apply_configuration();
   changed_.notify_all();
 }
 
@@ -88,8 +93,7 @@ void RuleRunner::apply_configuration() {
   auto next = std::exchange(next_, std::nullopt);
   std::set<TargetId> before;
   for (std::size_t i = 0; i < engine_.size(); ++i) before.insert(id_of(engine_.group(i)));
-  // A worker reads the group, so it cannot be abandoned. Instead, the evaluator stops at the deadline.
-  next->settings.promql.expired = [this] { return SystemClock().steady() >= rule_deadline_; };
+  quiet_until_.clear();
   pipeline_.configure(std::move(*next), parts_.clock.steady());
   std::map<std::string, RuleMetrics::Group> groups;
   for (std::size_t i = 0; i < engine_.size(); ++i) {
@@ -121,7 +125,7 @@ void RuleRunner::let_go(const TargetId& target) {
 /// anew. Before the state file is read, the saved alerts of a target that is taken are not known yet.
 void RuleRunner::hand_over(HandOver what) {
   hand_overs_.push_back(std::move(what));
-  if (restored_ && !evaluating_) apply_hand_overs();
+  if (restored_ && cycles_.empty()) apply_hand_overs();
   changed_.notify_all();
 }
 
@@ -142,7 +146,7 @@ void RuleRunner::apply_hand_overs() {
 
 void RuleRunner::inherit(rules::SavedState alerts) {
   inherited_ = std::move(alerts);
-  if (!evaluating_) apply_inherited();
+  if (cycles_.empty()) apply_inherited();
   changed_.notify_all();
 }
 
@@ -155,26 +159,85 @@ void RuleRunner::apply_inherited() {
   state_.want_save();
 }
 
+std::optional<SteadyTime> RuleRunner::working_since() const {
+  auto oldest = working_;
+  for (const auto& [group, cycle] : cycles_)
+    oldest = std::min(cycle.step_began, oldest.value_or(cycle.step_began));
+  return oldest;
+}
+
 Task<void> RuleRunner::run() {
+  async::TaskGroup tasks(parts_.executor, [this](std::string_view task, const std::string& what) {
+    bug_ = fmt::format("{}: {}", task, what);
+    changed_.notify_all();
+  });
+  tasks.spawn("causes", search_causes());
+  std::exception_ptr thrown;
+  try {
+    co_await dispatch(tasks);
+  } catch (...) {
+    thrown = std::current_exception();
+  }
+  // Workers read the groups, so even a cancelled runner waits for its tasks.
+  co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
+  tasks.cancel();
+  co_await tasks.join();
+  if (bug_) throw std::runtime_error(*bug_);
+  if (thrown) std::rethrow_exception(thrown);
+}
+
+Task<void> RuleRunner::dispatch(async::TaskGroup& tasks) {
   working_ = parts_.clock.steady();
   co_await restore();
-  while (true) {
+  while (!bug_) {
     working_ = parts_.clock.steady();
-    apply_configuration();
-    apply_hand_overs();
-    apply_inherited();
-    if (std::exchange(publish_, false)) co_await publish_alerts(true);
-    pipeline_.publish_verdict(parts_.clock.steady());
-    const auto next = pipeline_.schedule().next();
-    if (next.at <= parts_.clock.steady()) {
-      evaluating_ = true;
-      co_await cycle(next.group);
-      evaluating_ = false;
+    if (cycles_.empty()) {
+      apply_configuration();
+      apply_hand_overs();
+      apply_inherited();
+    }
+    if (std::exchange(publish_, false)) {
+      co_await publish_alerts(true);
+      continue;
+    }
+    const auto now = parts_.clock.steady();
+    pipeline_.publish_verdict(now);
+    const auto next = next_group();
+    if (next.at <= now) {
+      const bool was_slow = pipeline_.schedule().duration(next.group) >= 2 * kSlowGroup;
+      cycles_[next.group] = {.blocks_until = was_slow ? now : now + kSlowGroup, .step_began = now};
+      tasks.spawn("rule group", cycle(next.group));
       continue;
     }
     working_.reset();
     const bool going_on = co_await changed_.wait_until(next.at);
     if (!going_on) co_return;
+  }
+}
+
+GroupSchedule::Next RuleRunner::next_group() {
+  // A change needs a moment without evaluations, which overlapping slow groups would never leave.
+  const bool has_change = next_ || inherited_ || !hand_overs_.empty();
+  const auto& schedule = pipeline_.schedule();
+  auto next = schedule.next([&](std::size_t group) {
+    return cycles_.contains(group) || (has_change && schedule.duration(group) >= kSlowGroup);
+  });
+  for (const auto& [group, cycle] : cycles_) next.at = std::max(next.at, cycle.blocks_until);
+  return next;
+}
+
+Task<void> RuleRunner::search_causes() {
+  while (true) {
+    auto* const search = pipeline_.finder().pending_search();
+    if (!search) {
+      const bool going_on = co_await search_due_.wait();
+      if (!going_on) co_return;
+      continue;
+    }
+    auto searching = async::run_borrowed(&parts_.pool, [search] { search->run(); });
+    co_await std::move(searching);
+    while (search->series() && !parts_.store.stage(search->series(), kPiece)) co_await data_.breathe();
+    pipeline_.finish_search(parts_.clock.steady());
   }
 }
 
@@ -200,54 +263,43 @@ Task<void> RuleRunner::cycle(std::size_t number) {
   throw_away(data_.begin(), points);
   const auto health = pipeline_.data_health();
   const promql::StoreSource source(parts_.index, parts_.line);
+  auto text_wait = RuleEvaluation::kTextWait;
   for (std::size_t rule = 0; rule < group.size(); ++rule) {
-    if (!group.pass_over(rule, source)) co_await evaluate(number, rule, health);
+    if (!group.pass_over(rule, source)) co_await evaluate(number, rule, *health, text_wait);
     co_await data_.breathe();
   }
   pipeline_.schedule().plan_next(number, group, at(started));
   co_await finish(number, started, missed);
+  cycles_.erase(number);
+  changed_.notify_all();
 }
 
-Task<void> RuleRunner::evaluate(std::size_t number, std::size_t rule, Health health) {
+Task<void> RuleRunner::evaluate(std::size_t number, std::size_t rule, const rules::DataHealth& health,
+                                Nanoseconds& text_wait) {
   auto& group = engine_.group(number);
-  const auto started = parts_.clock.steady();
-  working_ = started;
-  rule_deadline_ = SystemClock().steady() + parts_.pool.timeout();
-  const auto when = group.query_time();
-  const auto gathered = std::make_shared<promql::Gathered>();
-  rules::ActiveGroup::Prepared prepared;
-  auto asks = promql::asks_of(*group.group().rules[rule]->expr, {.start = when, .end = when, .step = 0},
-                              group.options());
-  // Nobody knows beforehand what the queries of templates ask: that turns out on the way.
-  for (int pass = 0; pass == 0 || (pass < kMostPasses && !asks.empty()); ++pass) {
-    co_await data_.gather(group, std::move(asks), *gathered);
-    prepared = co_await prepare(number, rule, *gathered, *health);
-    asks = gathered->take_missing();
+  const auto started = cycles_.at(number).step_began = parts_.clock.steady();
+  RuleEvaluation evaluation(group, rule, data_, parts_.pool);
+  auto prepared = co_await evaluation.run(health, text_wait);
+  if (!prepared.error.empty()) {
+    log_problem(group, rule, "rule evaluation failed", prepared.error);
+  } else if (evaluation.late_texts() > 0) {
+    log_problem(group, rule, "annotations were not ready in time",
+                fmt::format("{} alert(s) have earlier or static annotations", evaluation.late_texts()));
   }
   const auto before = group.alerts(rule) ? group.alerts(rule)->all().size() : 0;
   const auto size = (before + prepared.samples.size()) * kPointsOfAlert;
   throw_away(group.apply(rule, std::move(prepared)), size);
-  throw_away(gathered, gathered->points());
   group.set_took(rule, parts_.clock.steady() - started);
 }
 
-/// Here what is small, and by a worker what is not.
-Task<rules::ActiveGroup::Prepared> RuleRunner::prepare(std::size_t number, std::size_t rule,
-                                                       const promql::Gathered& from,
-                                                       const rules::DataHealth& health) {
-  const auto& group = std::as_const(engine_).group(number);
-  const auto& known = group.alerts(rule);
-  if (from.points() <= kPointsOnLoop && from.series() <= kSeriesOnLoop) {
-    const auto result =
-        rules::ActiveGroup::query(*group.group().rules[rule], from, group.query_time(), group.options());
-    if ((result ? result->size() : 0) + (known ? known->all().size() : 0) <= kAlertsOnLoop)
-      co_return group.prepare(rule, result, from, health);
-  }
-  rules::ActiveGroup::Prepared prepared;
-  auto preparing = async::run_borrowed(&parts_.pool, [&] { prepared = group.prepare(rule, from, health); });
-  co_await std::move(preparing);
-  data_.rested();
-  co_return prepared;
+void RuleRunner::log_problem(const rules::ActiveGroup& group, std::size_t rule, std::string_view message,
+                             const std::string& reason) {
+  const auto name = qualified_name(group);
+  const auto now = parts_.clock.steady();
+  auto& quiet_until = quiet_until_[fmt::format("{};{};{}", name, rule, message)];
+  if (now < quiet_until) return;
+  quiet_until = now + kRuleLogInterval;
+  log::warning(message, {{"group", name}, {"rule", group.group().rules[rule]->name}, {"reason", reason}});
 }
 
 Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_t missed) {
@@ -269,7 +321,8 @@ Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_
   co_await data_.breathe();
   const bool transitions = engine_.transitions() != seen_;
   seen_ = engine_.transitions();
-  const auto hold = engine_.shortest_pending_hold();
+  // Finding the shortest hold visits every problem.
+  const auto hold = transitions || !state_.is_old(0) ? std::nullopt : engine_.shortest_pending_hold();
   if (transitions || (hold && state_.is_old(*hold))) state_.want_save();
   co_await publish_alerts(transitions);
   co_await empty_trash();
@@ -282,7 +335,8 @@ void RuleRunner::throw_away(std::shared_ptr<const void> what, std::size_t size) 
 
 Task<void> RuleRunner::empty_trash() {
   if (trash_.empty()) co_return;
-  auto freeing = async::run_borrowed(&parts_.pool, [this] { trash_.clear(); });
+  auto trash = std::exchange(trash_, {});
+  auto freeing = async::run_borrowed(&parts_.pool, [&trash] { trash.clear(); });
   co_await std::move(freeing);
   data_.rested();
 }
@@ -322,6 +376,8 @@ Task<void> RuleRunner::publish_alerts(bool at_once) {
   const auto steady = parts_.clock.steady();
   if (!at_once && steady - published_ < kRefreshAlerts) co_return;
   published_ = steady;
+  const auto turn = co_await publishing_->acquire();
+  if (!turn) co_return;
   if (at_once && parts_.on_alerts) parts_.on_alerts(engine_, false);
   const auto offset = wall_now();
   if (std::chrono::abs(offset - offset_) >= kStep) {

@@ -14,6 +14,7 @@
 #include "daemon/alerting/pipeline/pipeline.hpp"
 #include "daemon/alerting/promql/store_source.hpp"
 #include "daemon/core/async/condition_variable.hpp"
+#include "daemon/core/async/slots.hpp"
 #include "daemon/core/async/worker.hpp"
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/round.hpp"
@@ -22,8 +23,9 @@
 namespace qw {
 
 /// Evaluates the rules: each group on its interval, when the `for` of an alert ends, and right after a round
-/// that it looks at and in which something began or ended. One group at a time; the loop is held for a
-/// millisecond or two at most, and what takes longer is done by a worker.
+/// that it looks at and in which something began or ended. One group at a time, but no group waits long
+/// for a slow one. The loop is held for a millisecond or two at most, and what takes longer is done by a
+/// worker.
 class RuleRunner {
  public:
   struct Parts {
@@ -68,7 +70,7 @@ class RuleRunner {
   /// As of the last evaluation.
   const rules::AlertView::Counts& counts() const { return counts_; }
   /// Since when one rule, or what follows it, is worked on; nothing: all rest.
-  std::optional<SteadyTime> working_since() const { return working_; }
+  std::optional<SteadyTime> working_since() const;
   /// The present on the time line.
   rules::Millis now() const { return at(parts_.clock.steady()); }
   /// What makes wall time of the time line now.
@@ -86,11 +88,14 @@ class RuleRunner {
   void apply_inherited();
   void apply_configuration();
   Task<void> restore();
+  Task<void> dispatch(async::TaskGroup& tasks);
+  GroupSchedule::Next next_group();
+  Task<void> search_causes();
   Task<void> cycle(std::size_t group);
-  using Health = std::shared_ptr<const rules::DataHealth>;
-  Task<void> evaluate(std::size_t group, std::size_t rule, Health health);
-  Task<rules::ActiveGroup::Prepared> prepare(std::size_t group, std::size_t rule,
-                                             const promql::Gathered& from, const rules::DataHealth& health);
+  Task<void> evaluate(std::size_t group, std::size_t rule, const rules::DataHealth& health,
+                      Nanoseconds& text_wait);
+  void log_problem(const rules::ActiveGroup& group, std::size_t rule, std::string_view message,
+                   const std::string& reason);
   Task<void> finish(std::size_t group, SteadyTime started, std::size_t missed);
   Task<void> publish_series(const rules::ActiveGroup& group, const rules::ActiveGroup::Output& output,
                             SteadyTime started);
@@ -122,14 +127,21 @@ class RuleRunner {
   bool restored_ = false;             ///< the state file was read, or there is none
   bool had_state_ = false;
   std::optional<rules::SavedState> inherited_;  ///< waits for the end of an evaluation
-  bool evaluating_ = false;
+  struct Cycle {
+    SteadyTime blocks_until;  ///< other groups start after this time
+    SteadyTime step_began;
+  };
+  std::map<std::size_t, Cycle> cycles_;  ///< those that are running, by group
+  std::optional<std::string> bug_;       ///< what one of the tasks has thrown
+  async::ConditionVariable search_due_;
+  std::shared_ptr<async::Slots> publishing_ = std::make_shared<async::Slots>(1);  ///< guards `made_`
+  std::map<std::string, SteadyTime> quiet_until_;                                 ///< by rule and log message
   bool publish_ = false;  ///< alerts changed by a new configuration
   std::shared_ptr<rules::AlertView::Made> made_ = std::make_shared<rules::AlertView::Made>();
   std::uint64_t seen_ = 0;  ///< transitions of which the notifier and the save know
   SteadyTime published_;
   rules::AlertView::Counts counts_;
   std::optional<SteadyTime> working_;
-  SteadyTime rule_deadline_ = SteadyTime::max();  ///< read by the worker while it evaluates the rule
 };
 
 }  // namespace qw

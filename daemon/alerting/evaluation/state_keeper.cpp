@@ -18,6 +18,8 @@ constexpr Nanoseconds kSaveAfter = milliseconds(50);
 /// is limited to a twentieth of `for`, and to a fifth of the uptime so that alerts still fire in a crash
 /// loop.
 constexpr int kPartOfHold = 20, kPartOfRun = 5;
+/// A save writes all alerts, and in a mass failure there is always a transition.
+constexpr Nanoseconds kSavePausePerAlert = milliseconds(5), kLongestSavePause = std::chrono::seconds(10);
 constexpr Nanoseconds kRetryAfter = std::chrono::seconds(4);
 constexpr Nanoseconds kLogAgainAfter = std::chrono::minutes(1);
 
@@ -57,6 +59,7 @@ void StateKeeper::want_save() {
 }
 
 bool StateKeeper::is_old(rules::Millis shortest_hold) const {
+  if (save_) return false;
   const auto now = parts_.clock.steady();
   const auto spared =
       std::min<Nanoseconds>(milliseconds(shortest_hold) / kPartOfHold, (now - began_) / kPartOfRun);
@@ -69,7 +72,9 @@ Task<void> StateKeeper::run() {
       const bool going_on = co_await save_requested_.wait();
       if (!going_on) co_return;
     }
-    const bool gathered = co_await async::sleep_until(parts_.clock.steady() + kSaveAfter);
+    const auto alerts = static_cast<std::int64_t>(parts_.metrics.pending + parts_.metrics.firing);
+    const auto earliest = saved_ + std::min(alerts * kSavePausePerAlert, kLongestSavePause);
+    const bool gathered = co_await async::sleep_until(std::max(parts_.clock.steady() + kSaveAfter, earliest));
     if (!gathered) co_return;
     const auto before = saved_;
     co_await save();

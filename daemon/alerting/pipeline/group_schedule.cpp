@@ -69,10 +69,13 @@ bool GroupSchedule::hurry(const std::vector<std::size_t>& groups, SteadyTime now
   return is_sooner;
 }
 
-GroupSchedule::Next GroupSchedule::next() const {
-  const auto first = std::ranges::min_element(groups_, {}, &Group::due);
-  if (first == groups_.end()) return {};
-  return {.group = static_cast<std::size_t>(first - groups_.begin()), .at = first->due};
+GroupSchedule::Next GroupSchedule::next(const std::function<bool(std::size_t)>& is_excluded) const {
+  Next first;
+  for (std::size_t i = 0; i < groups_.size(); ++i) {
+    if (groups_[i].due < first.at && !(is_excluded && is_excluded(i)))
+      first = {.group = i, .at = groups_[i].due};
+  }
+  return first;
 }
 
 std::size_t GroupSchedule::begin(std::size_t number, SteadyTime now) {

@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,13 +23,14 @@ class GroupSchedule {
   void set_groups(const rules::RuleEngine& engine, SteadyTime now);
   /// Returns whether a group is now due sooner.
   bool hurry(const std::vector<std::size_t>& groups, SteadyTime now);
-  Next next() const;
+  Next next(const std::function<bool(std::size_t)>& is_excluded = nullptr) const;
 
   /// Returns the number of intervals that the group has missed.
   std::size_t begin(std::size_t number, SteadyTime now);
   /// After the group's last rule. `at` is the time of the evaluation for the rules.
   void plan_next(std::size_t number, const rules::ActiveGroup& group, rules::Millis at);
   void set_duration(std::size_t number, Nanoseconds took) { groups_[number].took = took; }
+  Nanoseconds duration(std::size_t number) const { return groups_[number].took; }
 
  private:
   struct Group {

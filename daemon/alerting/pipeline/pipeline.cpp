@@ -53,7 +53,14 @@ void Pipeline::note_series(const Round& round, bool has_changes, SteadyTime now)
   if (has_changes || update.reachability_changed) hurry(target.groups, now);
 }
 
+void Pipeline::finish_search(SteadyTime now) {
+  const auto update = finder_.finish_search();
+  if (update.changed) engine_.verdict().on_causes(finder_.causes());
+  publish_causes(update, now);
+}
+
 void Pipeline::publish_causes(const causes::Finder::Update& update, SteadyTime now) {
+  if (update.is_search_due && hooks_.on_search_due) hooks_.on_search_due();
   if (!update.series) return;
   if (hooks_.on_cause_series) hooks_.on_cause_series(*update.series);
   store_->publish(update.series);

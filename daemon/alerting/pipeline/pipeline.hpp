@@ -25,6 +25,8 @@ class Pipeline {
     std::function<bool(const causes::Causes&)> journal_causes;
     std::function<void(const Round&)> on_cause_series;
     std::function<void()> on_due_sooner;
+    /// The finder has a pending search. The driver runs it, and then calls finish_search().
+    std::function<void()> on_search_due;
     std::function<void()> on_verdict_changed;
     /// The part of a round that is stored; by default all of it.
     std::function<RoundPtr(const RoundPtr&)> stored_part;
@@ -43,6 +45,7 @@ class Pipeline {
   void on_round(const RoundPtr& round, SteadyTime now);
   /// The last step of on_round(), for a round that is already stored.
   void note_series(const Round& round, bool has_changes, SteadyTime now);
+  void finish_search(SteadyTime now);
   void add_target(const TargetId& target);
   /// The target's last round has ended. remove_target() or let_go() must follow.
   void forget_causes(const TargetId& target, SteadyTime now);

@@ -38,6 +38,7 @@ void RulePlayer::restart(SteadyTime now, std::vector<TargetId> targets, std::vec
   }
   counters_.clear();
   published_at_.reset();
+  search_ends_ = SteadyTime::max();
   // If this run's clock was behind, catching up with the previous run could take years of evaluations.
   const auto start = now_ - now > kGap ? now : std::max(now_, now);
   wall_ += start - now_;
@@ -60,6 +61,7 @@ void RulePlayer::connect_hooks() {
   hooks.journal_causes = [this](const causes::Causes& all) {
     return journal_causes(cause_watch_.on_causes(all, wall_));
   };
+  hooks.on_search_due = [this] { search_ends_ = now_ + search_time_; };
   if (focus_ == nullptr) return;
   hooks.stored_part = std::bind_front(&RulePlayer::part_in_focus, this);
   hooks.on_cause_series = [this](const Round& series) {
@@ -137,9 +139,18 @@ bool RulePlayer::journal_round(const Round& round, const health::Problems& probl
 }
 
 void RulePlayer::run_until(SteadyTime end) {
-  for (auto next = pipeline_->schedule().next(); next.at <= end; next = pipeline_->schedule().next()) {
-    now_ = std::max(now_, next.at);
-    evaluate(next.group);
+  while (true) {
+    const auto next = pipeline_->schedule().next();
+    const auto due = std::min(next.at, search_ends_);
+    if (due > end) break;
+    now_ = std::max(now_, due);
+    if (next.at < search_ends_) {
+      evaluate(next.group);
+      continue;
+    }
+    search_ends_ = SteadyTime::max();
+    pipeline_->finder().pending_search()->run();
+    pipeline_->finish_search(now_);
   }
   now_ = std::max(now_, end);
 }

@@ -38,6 +38,9 @@ class RulePlayer {
   /// The process does not run before this time.
   void pause_until(SteadyTime end) { now_ = std::max(now_, end); }
 
+  /// How long a search for causes takes if it runs outside a round's callback.
+  void set_search_time(Nanoseconds time) { search_time_ = time; }
+
   /// The beginnings and ends of causes since the last call. Empty with a focus.
   std::vector<journal::Event> take_causes() { return std::exchange(cause_events_, {}); }
   /// What the journal would have recorded about the targets, up to kMaxEvents. Empty with a focus.
@@ -82,6 +85,8 @@ class RulePlayer {
   journal::OpenEvents open_causes_;
   std::vector<journal::Event> cause_events_, recent_causes_;
   SteadyTime started_, now_;
+  Nanoseconds search_time_ = std::chrono::milliseconds(100);
+  SteadyTime search_ends_ = SteadyTime::max();
   WallTime wall_;             ///< at the end of the last round
   std::uint64_t rounds_ = 0;  ///< that rules have written
   bool restarts_ = false;

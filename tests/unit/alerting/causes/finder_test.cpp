@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <set>
+#include <thread>
 
 #include "daemon/alerting/causes/symptoms.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -753,6 +754,43 @@ TEST_F(Estate, AReplicaThatIsPromotedByMistakeIsNotCutOff) {
     round.facts->positions.back().role = Role::leader;
   };
   run(20);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, APendingSearchUsesItsSnapshotWhileRoundsContinue) {
+  run(2);
+  fail_host("c");
+  run(1);
+  probe("one");
+  finder_.set_max_inline_members(0);
+  probe("two");
+  auto* const search = finder_.pending_search();
+  ASSERT_NE(search, nullptr);
+  {
+    const std::jthread worker([search] { search->run(); });
+    failures_.clear();
+    run(3);
+  }
+  finder_.finish_search();
+  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
+
+  run(1);
+  ASSERT_NE(finder_.pending_search(), nullptr);
+  finder_.pending_search()->run();
+  EXPECT_TRUE(finder_.finish_search().changed);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, ALateResultDoesNotBringBackRemovedTargets) {
+  run(2);
+  fail_host("c");
+  run(2);
+  finder_.set_max_inline_members(0);
+  run(1);
+  for (const auto& [name, members] : clusters_) finder_.forget({.system = "toy", .name = name});
+  ASSERT_NE(finder_.pending_search(), nullptr);
+  finder_.pending_search()->run();
+  EXPECT_TRUE(finder_.finish_search().changed);
   EXPECT_THAT(found(), IsEmpty());
 }
 

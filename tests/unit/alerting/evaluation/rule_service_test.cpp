@@ -17,7 +17,8 @@ class RuleServiceTest : public testing::Test {
   /// More than the event loop evaluates itself.
   static constexpr std::size_t kAlertCount = 40;
 
-  void start(async::WorkerPool& rule_pool, const std::string& directory) {
+  void start(async::WorkerPool& rule_pool, const std::string& directory,
+             const std::string& more_groups = "") {
     service_ = std::make_unique<RuleService>(
         RuleService::Parts{.executor = io_.get_executor(),
                            .clock = clock_,
@@ -37,9 +38,10 @@ class RuleServiceTest : public testing::Test {
     std::string expression;
     for (std::size_t i = 0; i < kAlertCount; ++i)
       expression += fmt::format(R"({}label_replace(vector(1), "n", "{}", "", ""))", i == 0 ? "" : " or ", i);
-    auto file = rules::read_rule_file(
-        "groups: [{name: g, interval: 100ms, rules: [{alert: Many, expr: '" + expression + "'}]}]", "r.yml");
-    ASSERT_EQ(file.groups.size(), 1U);
+    auto file = rules::read_rule_file("groups: [{name: g, interval: 100ms, rules: [{alert: Many, expr: '" +
+                                          expression + "'}]}" + more_groups + "]",
+                                      "r.yml");
+    ASSERT_TRUE(file.problems.empty());
     service_->configure(config::Config(), {}, std::move(file.groups), "");
     service_->start();
   }
@@ -97,6 +99,22 @@ TEST_F(RuleServiceTest, ARuleThatExceedsTheTimeoutFails) {
   EXPECT_TRUE(run_until([&health] { return health.at.has_value(); }));
   EXPECT_TRUE(health.error.contains("query timed out")) << health.error;
   EXPECT_EQ(published_, 0U);
+  finish(service_->stop());
+}
+
+TEST_F(RuleServiceTest, AStuckGroupShowsToTheWatchdogWhileOtherGroupsRun) {
+  async::WorkerPool rule_pool(1);
+  test::BlockedLane stuck(rule_pool, "rule");
+  ASSERT_NO_FATAL_FAILURE(start(rule_pool, "", ", {name: h, interval: 200ms, rules: []}"));
+  const auto& iterations = service_->metrics().groups.at("r.yml;h").iterations;
+  EXPECT_TRUE(run_until([&] { return iterations >= 1; }));
+  const auto since = service_->runner().working_since();
+  EXPECT_TRUE(since.has_value());
+  EXPECT_TRUE(run_until([&] { return iterations >= 3; }));
+  EXPECT_EQ(service_->runner().working_since(), since);
+
+  stuck.release();
+  EXPECT_TRUE(run_until([this] { return published_ == kAlertCount; })) << published_;
   finish(service_->stop());
 }
 
