@@ -97,6 +97,11 @@ void Monitor::start() {
 
   const auto first = configuration();
   player_.restart(now(), first.targets, first.elsewhere);
+  // In a large installation, the causes are found on a worker and arrive late.
+  if (environment_->scenario().phase % 2 == 1) {
+    player_.pipeline().finder().set_max_inline_members(0);
+    player_.set_search_time(std::chrono::milliseconds(1500));
+  }
   player_.pipeline().forget_unprobed();
   player_.pipeline().engine().verdict().policy().is_relieved = [this](const TargetId& target) {
     return process_->claims.is_relieved(target);
