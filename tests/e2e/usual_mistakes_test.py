@@ -10,6 +10,7 @@ import os
 import socket
 import subprocess
 import unittest
+from pathlib import Path
 
 from support.conformance.columns import COLUMNS
 from support.lab.qwlab import certificates, consul, elasticsearch, etcd, kubernetes, mongodb, mysql
@@ -269,6 +270,8 @@ class UsualMistakes(Pasting):
         for mistake, keys, fix in mistakes(setup.keys):
             self.assertNotRegex(results[-1].stdout, fix)
             self.assert_names(fix, mistake, setup, address, keys)
+        if setup.system in ("mysql", "postgres") and "tls" in setup.keys:
+            self.check_bundles(setup, address)
         if setup.wrong_port:
             self.assert_names(
                 r"\bport\b", "a wrong port", setup, f"{host}:{setup.wrong_port}", without(setup.keys, "tls")
@@ -280,6 +283,18 @@ class UsualMistakes(Pasting):
             port = node["port"] if isinstance(setup.plain, str) else setup.plain
             keys = setup.keys | {"tls": setup.keys.get("tls", True)}
             self.assert_names("remove 'tls'", "TLS on a plain port", setup, f"{host}:{port}", keys)
+
+    def check_bundles(self, setup, address):
+        """The libraries of these systems get only the first certificate of a large CA file."""
+        own, other = (Path(self.folder, "lab/certs", name).read_text() for name in ("ca.crt", "other-ca.crt"))
+        keys = setup.keys | {"tls": setup.keys["tls"] | {"ca_file": "bundle.crt"}}
+        self.write("bundle.crt", 30 * other + own)
+        result = self.probe(setup, address, keys)
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.write("bundle.crt", 30 * other)
+        result = self.probe(setup, address, keys)
+        self.assertNotEqual(result.returncode, 0, result.stdout)
+        self.assertIn("ca_file", result.stdout)
 
     def test_every_column_has_a_row(self):
         self.assertEqual(set(COLUMNS) - set(SETUPS), set(WITHOUT_SETUP))

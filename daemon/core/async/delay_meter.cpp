@@ -4,6 +4,27 @@
 #include <boost/asio/steady_timer.hpp>
 
 namespace qw::async {
+namespace {
+
+struct OverloadClock {
+  std::size_t waiting = 0;
+  SteadyTime since;
+  Nanoseconds past{};
+
+  Nanoseconds total() const { return waiting == 0 ? past : past + (SystemClock().steady() - since); }
+};
+thread_local OverloadClock overload_clock;
+
+}  // namespace
+
+OverloadWait::OverloadWait() {
+  if (overload_clock.waiting++ == 0) overload_clock.since = SystemClock().steady();
+}
+
+OverloadWait::~OverloadWait() {
+  if (overload_clock.waiting == 1) overload_clock.past = overload_clock.total();
+  --overload_clock.waiting;
+}
 
 struct DelayMeter::State {
   asio::steady_timer timer;
@@ -11,6 +32,7 @@ struct DelayMeter::State {
   Nanoseconds step;
   SteadyTime due = {};
   Nanoseconds past = {};  ///< the lateness of the timers that have fired
+  Nanoseconds earlier_overload = overload_clock.total();
 
   Nanoseconds total() const { return past + std::max<Nanoseconds>(clock->steady() - due, {}); }
 };
@@ -24,7 +46,7 @@ DelayMeter::DelayMeter(const asio::any_io_executor& executor, const Clock& clock
 DelayMeter::~DelayMeter() = default;
 
 Nanoseconds DelayMeter::total() const {
-  return state_->total();
+  return std::max(state_->total(), overload_clock.total() - state_->earlier_overload);
 }
 
 void DelayMeter::start_timer(const std::shared_ptr<State>& state) {

@@ -7,6 +7,16 @@
 
 namespace qw::async {
 
+/// While one exists, a request to a healthy server is waiting for the daemon's own resources. Every
+/// DelayMeter of the thread counts that time.
+class OverloadWait {
+ public:
+  OverloadWait();
+  ~OverloadWait();
+  OverloadWait(const OverloadWait&) = delete;
+  OverloadWait& operator=(const OverloadWait&) = delete;
+};
+
 /// Measures for how long the event loop did not run, for example because the daemon was starved of CPU or
 /// paused. It sets a timer at every `step`, and adds up how late the timer fires.
 class DelayMeter {

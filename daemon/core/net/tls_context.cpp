@@ -7,6 +7,8 @@
 #include <boost/asio/ip/address.hpp>
 #include <fstream>
 
+#include "daemon/core/net/trust_store.hpp"
+
 namespace qw::net {
 namespace {
 
@@ -24,17 +26,12 @@ Result<void> readable(const std::string& file) {
 }
 
 Result<void> load_authorities(asio::ssl::context& context, const std::string& file) {
-  boost::system::error_code error;
   // As curl and Go do it: whatever certificate is trusted ends the chain, whoever signed it.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
-  if (file.empty()) {
-    context.set_default_verify_paths(error);
-    if (error) return bad_file("system certificates", "cannot be loaded", error);
-    return {};
-  }
-  if (auto open = readable(file); !open) return open;
-  context.load_verify_file(file, error);
-  if (error) return bad_file(file, "contains no PEM certificate", error);
+  if (auto open = file.empty() ? Result<void>() : readable(file); !open) return open;
+  const auto store = TrustStore::load(file);
+  if (!store) return std::unexpected(store.error());
+  SSL_CTX_set1_cert_store(context.native_handle(), (*store)->native());
   return {};
 }
 

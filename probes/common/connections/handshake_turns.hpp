@@ -11,6 +11,11 @@ namespace qw::probes {
 /// for it: not the member's round, not a reload, and not the end of the process.
 class HandshakeTurns {
  public:
+  /// The whole process has this many threads for each lane.
+  static constexpr std::size_t kThreadsPerLane = 32;
+  /// Servers that have timed out get a lane of their own, so that they cannot keep healthy ones waiting.
+  enum class Lane : std::uint8_t { healthy, hanging };
+
   HandshakeTurns();
   ~HandshakeTurns();  ///< does not wait
   HandshakeTurns(const HandshakeTurns&) = delete;
@@ -18,8 +23,10 @@ class HandshakeTurns {
 
   /// Runs `turn` on a thread of its own and resumes the caller on its loop. Cancelled, the caller is resumed
   /// at once with system_error(operation_aborted), and the turn goes on at a low priority; it owns all
-  /// that it touches. Error: too many turns are going on that nobody waits for.
-  Task<Result<void>> run(std::function<void()> turn);
+  /// that it touches. Error: too many turns are going on that nobody waits for, or no thread was free by
+  /// `start_by` (a timeout).
+  Task<Result<void>> run(std::function<void()> turn, Lane lane = Lane::healthy,
+                         SteadyTime start_by = SteadyTime::max());
 
  private:
   class Turn;

@@ -19,6 +19,7 @@
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/socket_error.hpp"
+#include "daemon/core/net/trust_store.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
 #include "probes/common/connections/socket_bytes.hpp"
@@ -144,6 +145,12 @@ wire::SqlRow read_mysql_row(MYSQL_RES* result, MYSQL_ROW row) {
   return out;
 }
 
+bool connector_uses_openssl() {
+  const char* library = nullptr;
+  mariadb_get_infov(nullptr, MARIADB_TLS_LIBRARY, &library);
+  return library != nullptr && std::string_view(library).starts_with("OpenSSL");
+}
+
 /// This thread's login with TLS. The library's callbacks have no argument for user data.
 struct MysqlHandshake {
   std::string name;  ///< expected in the certificate
@@ -230,6 +237,7 @@ struct MysqlConnection::Handle {
     mysql_handshake = nullptr;
   }
 
+  net::LibraryTrust trust;
   MYSQL* mysql = mysql_init(nullptr);
   int awaited = 0;  ///< what the pending call waits for; 0: no call is pending
   std::function<int(int)> go_on;
@@ -365,7 +373,9 @@ void MysqlConnection::set_options(Handle& handle) const {
   if (tls_.insecure_skip_verify) return;
   // With a CA file, the library verifies the chain even without this option.
   if (verifies_name_) set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &yes);
-  set_file(MYSQL_OPT_SSL_CA, tls_.ca_file);
+  if (!connector_uses_openssl()) return set_file(MYSQL_OPT_SSL_CA, tls_.ca_file);
+  handle.trust = net::LibraryTrust(tls_.ca_file.value);
+  if (!handle.trust.file().empty()) set(MYSQL_OPT_SSL_CA, handle.trust.file().c_str());
 }
 
 Task<Result<void>> MysqlConnection::open_at(std::string address, std::string statement, SteadyTime deadline) {
@@ -385,8 +395,11 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   if (tls_.enabled) {
     const MysqlHandshake handshake{
         server_name(), std::chrono::steady_clock::now() + (deadline - clock_.steady()), &h.stalled};
-    done = co_await turns_->run(
-        [handle, handshake, port = to_.port] { handle->log_in_with_tls(port, handshake); });
+    const auto log_in = [handle, handshake, port = to_.port] {
+      handle->trust.run([&] { handle->log_in_with_tls(port, handshake); });
+    };
+    // The server counts a login that we abort, so none begins just before its deadline.
+    done = co_await turns_->run(log_in, *lane_, deadline - ((deadline - clock_.steady()) / 4));
     if (h.connected == nullptr && h.stalled >= 0) {
       const Error timeout(ErrorKind::timeout, "timed out while connecting");
       co_return std::unexpected(login_timed_out(std::exchange(h.stalled, -1), std::move(statement),
@@ -400,6 +413,7 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
           login_timed_out(duplicate_socket(mysql_get_socket(h.mysql)), std::move(statement), done.error()));
   }
   if (!done) co_return fail_at(ErrorStep::login, done.error());
+  *lane_ = HandshakeTurns::Lane::healthy;
   if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
 
   for (auto* backoff : backoffs_->all()) backoff->succeeded();
@@ -414,6 +428,7 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
 }
 
 Error MysqlConnection::login_timed_out(int socket, std::string statement, const Error& cause) {
+  *lane_ = HandshakeTurns::Lane::hanging;
   const bool greeted = bytes_received(socket) > 0;
   auto timeout = cause.at(greeted || is_socket_connected(socket) ? ErrorStep::login : ErrorStep::connect);
   // Without a greeting, the host is down or the server is frozen, which the connection limit covers.
@@ -468,6 +483,7 @@ Task<Result<void>> MysqlConnection::finish_statement(Handle& handle, SteadyTime 
   const bool is_cancelled_write = done.error().kind() == ErrorKind::canceled && backoffs_ == write_backoffs_;
   if (!is_cancelled_write && done.error().kind() != ErrorKind::timeout) co_return done;
 
+  *lane_ = HandshakeTurns::Lane::hanging;
   const auto timeout = net::deadline_error("reading the reply")
                            .within(mysql_statement_name(handle.text))
                            .at(ErrorStep::request);

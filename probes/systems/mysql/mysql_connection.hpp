@@ -73,6 +73,9 @@ class MysqlConnection {
   /// Write connections are replaced after each failure, so they share their pauses.
   std::shared_ptr<Backoffs> backoffs_, write_backoffs_;
   std::shared_ptr<Handle> handle_;
+  /// Shared by all connections to the member.
+  std::shared_ptr<HandshakeTurns::Lane> lane_ =
+      std::make_shared<HandshakeTurns::Lane>(HandshakeTurns::Lane::healthy);
   SteadyTime opened_;
   bool may_renew_ = true;
   std::shared_ptr<HandshakeTurns> turns_ = std::make_shared<HandshakeTurns>();

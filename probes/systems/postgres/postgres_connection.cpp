@@ -9,6 +9,7 @@
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/socket_error.hpp"
+#include "daemon/core/net/trust_store.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
@@ -74,6 +75,7 @@ struct PostgresConnection::Handle {
                   postgres_field(said, PG_DIAG_SOURCE_FUNCTION) == "ProcessInterrupts";
   }
 
+  net::LibraryTrust trust;
   PGconn* conn;
   PostgresPollingStatusType polled = PGRES_POLLING_WRITING;
   bool told_to_end = false;
@@ -226,10 +228,14 @@ Task<Result<void>> PostgresConnection::open_at(std::string address, std::string 
   }
   const auto admitted = co_await limit_->admit(address, request_name(), deadline);
   if (!admitted) co_return admitted;
-  const PostgresParameters parameters(login_, database, to_, address);
+  auto trust = login_.ca_file.empty() ? net::LibraryTrust() : net::LibraryTrust(login_.ca_file);
+  auto login = login_;
+  login.ca_file = trust.file();
+  const PostgresParameters parameters(login, database, to_, address);
   auto* const conn = PQconnectStartParams(parameters.keys().data(), parameters.values().data(), 0);
   if (conn == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
   auto handle = std::make_shared<Handle>(conn);
+  handle->trust = std::move(trust);
   peer_ = address;
   step_ = ErrorStep::connect;
   PQsetErrorVerbosity(conn, PQERRORS_VERBOSE);
@@ -263,7 +269,8 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
       socket.assign(duplicate);
     // libpq and OpenSSL look at nothing but what is there, but hashing a password takes milliseconds, and as
     // long as the server likes.
-    auto turn = turns_.run([handle] { handle->polled = PQconnectPoll(handle->conn); });
+    auto turn =
+        turns_.run([handle] { handle->trust.run([&] { handle->polled = PQconnectPoll(handle->conn); }); });
     abandoned_ = handle;
     const auto polled = co_await async::with_deadline(std::move(turn), deadline);
     // The thread may still be at it: what belongs to libpq is not to be touched then.
