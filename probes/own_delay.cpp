@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <expected>
+#include <map>
 
 namespace qw::probes {
 namespace {
@@ -18,7 +19,27 @@ bool check_timed_out(const ServiceResult& result) {
   return result.outcome == ServiceOutcome::unavailable && !result.reported;
 }
 
+bool has_two_unfenced_leaders(const Facts& facts) {
+  if (facts.traits.fencing == Fencing::fenced) return false;
+  std::map<std::string_view, std::string_view> leaders;
+  return std::ranges::any_of(facts.claims, [&leaders](const LeadershipClaim& claim) {
+    return claim.claim == Claim::leader && !claim.fences_itself &&
+           leaders.try_emplace(claim.scope, claim.member).first->second != claim.member;
+  });
+}
+
 }  // namespace
+
+bool doubt_timeouts(Facts& facts, const std::set<std::string>& failed_before) {
+  const bool has_new_timeout = std::ranges::any_of(facts.unanswered, [&](const Unanswered& member) {
+    return member_timed_out(member) && !failed_before.contains(member.member);
+  });
+  // A split brain cannot wait for the delay to end.
+  const bool is_urgent = facts.responded.size() > facts.unanswered.size() && has_two_unfenced_leaders(facts);
+  if (facts.responded.empty() || (has_new_timeout && !is_urgent)) return false;
+  std::erase_if(facts.service, check_timed_out);
+  return true;
+}
 
 bool has_timeout(const Result<Facts>& facts) {
   if (!facts) return facts.error().kind() == ErrorKind::timeout;

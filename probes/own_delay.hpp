@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -11,11 +12,16 @@ namespace qw::probes {
 /// Whether the daemon itself was delayed during a probe round, which can make any request time out.
 enum class OwnDelay : std::uint8_t {
   none,
-  recent,   ///< A round with a timeout is discarded.
+  recent,   ///< Timeouts are doubted: see doubt_timeouts().
   lasting,  ///< Discarding more rounds could hide an outage, so timeouts count, and they mention the delay.
 };
 
 bool has_timeout(const Result<Facts>& facts);
+
+/// Prepares the facts of a delayed round, so that its replies count and its timeouts prove nothing new.
+/// `failed_before` has the members that failed in the last round without a delay. Returns false if the
+/// replies cannot be judged without blaming another member, which may be the leader or part of the quorum.
+bool doubt_timeouts(Facts& facts, const std::set<std::string>& failed_before);
 
 /// The text of a timeout, followed by the remark that the daemon was delayed.
 std::string with_own_delay(std::string_view timeout);

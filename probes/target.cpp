@@ -169,8 +169,16 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
   const auto question = first_question();
   auto first = co_await probe_->ask(question, started_ + (deadline - started_) / 100 * kFirstLookPercent);
   const auto delay = has_timeout(first) ? own_delay() : OwnDelay::none;
-  if (delay == OwnDelay::recent) co_return std::nullopt;
-  if (delay == OwnDelay::lasting) mention_own_delay(first);
+  if (first) {
+    const auto before = std::exchange(failed_members_, {});
+    for (const auto& failure : first->unanswered) {
+      if (delay != OwnDelay::recent || before.contains(failure.member))
+        failed_members_.insert(failure.member);
+    }
+  }
+  if (delay == OwnDelay::recent && !(first && doubt_timeouts(*first, failed_members_)))
+    co_return std::nullopt;
+  if (delay != OwnDelay::none) mention_own_delay(first);
 
   if (first) {
     prepare_first(round, *first);

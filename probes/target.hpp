@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -42,7 +43,7 @@ class Target {
   /// before `deadline`), and returns the whole round. Never fails: what went wrong is in the round.
   Task<Round> measure(SteadyTime deadline);
   /// Like measure(), but calls `own_delay` if a request has timed out, because that may be the daemon's own
-  /// fault. After a recent delay, the signals do not see the facts and there is no round.
+  /// fault. There is no round if doubt_timeouts() leaves nothing to judge.
   Task<std::optional<Round>> measure_unless_delayed(SteadyTime deadline, std::function<OwnDelay()> own_delay);
   /// The last round is not published, so the next one gets its number.
   void discard_round() { --rounds_; }
@@ -108,6 +109,7 @@ class Target {
   RisksByTarget stores_;
   std::optional<SteadyTime> fresh_since_;
   SteadyTime requested_until_;
+  std::set<std::string> failed_members_;  ///< in the last round that was not doubted, and ever since
   Samples samples_;
   TuningPtr tuning_;
   PodHosts pod_hosts_;

@@ -56,10 +56,10 @@ class Scheduler {
   static constexpr std::size_t kMaxInFlight = 512;
   /// How far a round may outlive its deadline before it is cancelled: its probe has a bug then.
   static constexpr Nanoseconds kGrace = std::chrono::milliseconds(100);
-  /// A round with a timeout counts as missed if the daemon itself was delayed for a quarter of the timeout,
+  /// The timeouts of a round are doubted if the daemon itself was delayed for a quarter of the timeout,
   /// and at least this long.
   static constexpr Nanoseconds kLeastDelay = std::chrono::milliseconds(500);
-  /// After this long, such rounds count again, so that an overloaded host cannot hide an outage.
+  /// After this long, they count again, so that an overloaded host cannot hide an outage.
   static constexpr Nanoseconds kLongestDoubt = std::chrono::minutes(3);
 
   Scheduler(asio::any_io_executor executor, const Clock& clock, Observer& observer,

@@ -90,9 +90,36 @@ TEST(DelayStreak, LastsUntilARoundIsNotMarked) {
   EXPECT_EQ(streak.length(), milliseconds(0));
 }
 
-TEST_F(DelayedDaemon, DiscardsRoundsWithAnyKindOfTimeout) {
-  EXPECT_EQ(count_discarded({Reply::times_out, Reply::write_times_out, Reply::locks_time_out, Reply::never}),
-            4);
+TEST_F(DelayedDaemon, KeepsTheRepliesButNotACheckThatTimedOut) {
+  timeout_ = milliseconds(2000);
+  EXPECT_EQ(count_discarded({Reply::write_times_out}), 0);
+  EXPECT_TRUE(first_round().success);
+  EXPECT_TRUE(first_round().facts->service.empty());
+}
+
+TEST_F(DelayedDaemon, KeepsTheRepliesBesideAGapAndMentionsTheDelay) {
+  timeout_ = milliseconds(2000);
+  EXPECT_EQ(count_discarded({Reply::locks_time_out}), 0);
+  EXPECT_TRUE(first_round().facts->warnings.at(0).text.contains("quorumwatch itself was delayed"));
+}
+
+TEST(DoubtedTimeouts, RepliesCountBesideAKnownFailureOrWithASplitBrain) {
+  Facts facts;
+  facts.traits.fencing = Fencing::unfenced;
+  facts.unanswered.push_back({.member = "c", .asked = {}, .error = Error(ErrorKind::timeout, "failed")});
+  EXPECT_FALSE(probes::doubt_timeouts(facts, {"c"}));
+  facts.responded = {{"a"}, {"b"}};
+  EXPECT_TRUE(probes::doubt_timeouts(facts, {"c"}));
+  for (const auto* member : {"a", "b"}) {
+    EXPECT_FALSE(probes::doubt_timeouts(facts, {}));
+    facts.claims.emplace_back().member = member;
+    facts.claims.back().claim = Claim::leader;
+  }
+  EXPECT_TRUE(probes::doubt_timeouts(facts, {}));
+}
+
+TEST_F(DelayedDaemon, DiscardsRoundsThatWouldBlameAHealthyMember) {
+  EXPECT_EQ(count_discarded({Reply::times_out, Reply::times_out, Reply::never}), 3);
   EXPECT_TRUE(first_round().success);
   EXPECT_EQ(first_round().number, 1U);
 }
