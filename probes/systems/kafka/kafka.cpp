@@ -26,6 +26,7 @@
 #include "probes/systems/kafka/kafka_ends.hpp"
 #include "probes/systems/kafka/kafka_events.hpp"
 #include "probes/systems/kafka/kafka_groups.hpp"
+#include "probes/systems/kafka/kafka_listing.hpp"
 #include "probes/systems/kafka/kafka_named_controller.hpp"
 #include "probes/systems/kafka/kafka_options.hpp"
 #include "probes/systems/kafka/kafka_reads.hpp"
@@ -57,8 +58,6 @@ constexpr std::size_t kLargeMetadataBytes = 256U << 10U;
 constexpr Nanoseconds kKafkaDisksInterval = std::chrono::minutes(2);
 /// Kafka hides topics without notice, but refuses this absent one unless the user may describe every topic.
 constexpr std::string_view kAbsentTopic = "0-quorumwatch-no-such-topic";
-constexpr ListingSubject kKafkaSubject{
-    .part = GapPart::consumer_groups, .things = "consumer groups", .remedy = "select fewer with 'groups'"};
 
 Task<Result<void>> check_kafka_connection(std::shared_ptr<KafkaConnection> connection, SteadyTime deadline) {
   const auto opened = co_await connection->open(deadline);
@@ -81,6 +80,7 @@ class Kafka final : public Probe {
         groups_filter_(options.groups),
         kept_(context.memory.keep<Kept>("", context, options)),
         brokers_(access_, options.bootstrap_at),
+        listing_(context, access_, options.groups, options.topics),
         broker_names_(context, "brokers"),
         controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory),
         connection_check_(context, ConnectionCheck::pace(access_.tls || !access_.login->mechanism.empty()),
@@ -121,7 +121,8 @@ class Kafka final : public Probe {
         co_await read_events(facts, deadline);
       }
       if (question.risks) co_await add_risks(facts);
-      facts.traits.listing_deferred = defers_groups_;
+      facts.traits.listing_deferred = defers_groups_ && !lists_in_background_;
+      if (lists_in_background_) co_await list_in_background(facts, deadline);
       pace_.report(kKafkaSubject, facts);
       add_own_readings(facts);
       brokers_.add_warnings(facts);
@@ -228,8 +229,31 @@ class Kafka final : public Probe {
   Task<void> ask_offsets(const Question& question, Facts& facts, SteadyTime deadline) {
     brokers_.begin_round();
     KafkaEnds ends(cluster_, brokers_, rights_);
+    const auto responsive = brokers_.well(0);
     co_await ends.ask_at(question.offsets, facts, deadline);
+    excuse_timeouts(responsive);
     brokers_.add_unanswered(facts);
+  }
+
+  /// In a large cluster, brokers that have just responded may only have had too little time. Returns whether
+  /// any of them timed out.
+  bool excuse_timeouts(const std::vector<KafkaBroker*>& responsive) const {
+    bool any = false;
+    for (auto* broker : responsive) {
+      if (!is_large_ || !broker->trouble || broker->trouble->error.kind() != ErrorKind::timeout) continue;
+      broker->trouble.reset();
+      any = broker->well = true;
+    }
+    return any;
+  }
+
+  Task<void> list_in_background(Facts& facts, SteadyTime deadline) {
+    std::vector<net::HostPort> responsive;
+    for (const auto* broker : brokers_.well(cluster_.round()))
+      responsive.push_back(broker->connection.address());
+    if (pace_.is_due(clock_.steady())) listing_.start(std::move(responsive), pace_.cost());
+    // The rest of the round is for the connection check and the signals.
+    return listing_.report(pace_, facts, part(deadline, 50));
   }
 
   /// Brokers that did not answer last time are tried beside all that, so that nobody waits for them.
@@ -242,8 +266,8 @@ class Kafka final : public Probe {
     std::uint64_t ill = 0;
     for (const auto* broker : all) ill += broker->well ? 0 : stable_hash(broker->name());
     pace_.note_round(clock_.steady(), ill);
-    defers_groups_ = !pace_.is_due(clock_.steady());
-    if (!defers_groups_) {
+    defers_groups_ = lists_in_background_ || !pace_.is_due(clock_.steady());
+    if (!defers_groups_ || lists_in_background_) {
       cluster_.begin_listing();
       rights_.begin_round();
     }
@@ -285,6 +309,7 @@ class Kafka final : public Probe {
       facts.topics.clear();
       facts.traits.listing_deferred = false;
       pace_.make_due();
+      listing_.forget();
       return;
     }
     brokers_.add_readings(cluster_, facts);
@@ -326,6 +351,7 @@ class Kafka final : public Probe {
     // Who was learnt only now, and who has come back.
     co_await greet_all(groups, facts, late_until, false);
     const auto listing_started = clock_.steady();
+    const auto responsive = brokers_.well(0);
     std::vector<Task<bool>> tasks;
     tasks.push_back(groups.ask(adviser(), groups_until));
     tasks.push_back(reassignments_.query(cluster_, brokers_, part(groups_until, kReassignmentsPercent)));
@@ -339,12 +365,17 @@ class Kafka final : public Probe {
       if (told) co_await ends.ask_moved(deadline);
     }
     const auto took = clock_.steady() - listing_started;
+    if (!defers_groups_) {
+      is_large_ = has_large_metadata_ || groups.size() >= kManyKafkaGroups;
+      lists_in_background_ = excuse_timeouts(responsive);
+    }
     const bool large = has_large_metadata_ || pace_.cost() > Nanoseconds{};
     co_await async::run_borrowed(large ? pool_ : nullptr, [&] {
+      if (lists_in_background_) return;
       groups.move_to(facts);
       cluster_.add_logs(facts);
     });
-    if (!defers_groups_)
+    if (!defers_groups_ && !lists_in_background_)
       pace_.note_listing(listing_started, facts.groups.size() < kManyKafkaGroups ? Nanoseconds{} : took);
     if (cluster_.is_fresh()) {
       cluster_.add_readings(facts, [this](std::int32_t id) { return brokers_.name_of(id); });
@@ -418,7 +449,7 @@ class Kafka final : public Probe {
         case Asks::metadata:
           return take_metadata(reply);
         case Asks::groups:
-          return take_groups(broker, reply, groups);
+          return groups.read_list(broker, reply);
         case Asks::visibility:
           return take_visibility(reply);
         case Asks::disks:
@@ -456,16 +487,6 @@ class Kafka final : public Probe {
     if (!read) return {};
     for (const auto& [path, used, size] : read->directories)
       add_headroom(facts, broker.name(), "disk", used, size, sanitize(path));
-    return {};
-  }
-
-  Result<void> take_groups(KafkaBroker& broker, const KafkaReply& reply, KafkaGroups& groups) {
-    const auto read = kafka::ListGroupsReply::read(reply.body, reply.version);
-    if (!read) return std::unexpected(read.error());
-    if (read->error != kafka::ErrorCode::none)
-      brokers_.refused(broker, "listing groups", reply.asked, kafka::to_error(read->error));
-    // Some of them may be there while others are still being loaded.
-    groups.take_list(broker, *read);
     return {};
   }
 
@@ -560,6 +581,9 @@ class Kafka final : public Probe {
   KafkaCluster& cluster_ = kept_->cluster;
   KafkaRights& rights_ = kept_->rights;
   KafkaBrokers brokers_;
+  KafkaListing listing_;
+  bool lists_in_background_ = false;  ///< since a large listing ran out of time
+  bool is_large_ = false;
   Bookmarks broker_names_;
   KafkaNamedController named_controller_;
   KafkaReassignments reassignments_;

@@ -57,6 +57,22 @@ void KafkaGroups::take_list(KafkaBroker& broker, const kafka::ListGroupsReply& r
   }
 }
 
+Result<void> KafkaGroups::read_list(KafkaBroker& broker, const KafkaReply& reply) {
+  const auto read = kafka::ListGroupsReply::read(reply.body, reply.version);
+  if (!read) return std::unexpected(read.error());
+  if (read->error != kafka::ErrorCode::none)
+    brokers_.refused(broker, "listing groups", reply.asked, kafka::to_error(read->error));
+  // Some of them may be there while others are still being loaded.
+  take_list(broker, *read);
+  return {};
+}
+
+std::size_t KafkaGroups::size() const {
+  std::size_t sum = 0;
+  for (const auto& share : shares_) sum += share->groups.size();
+  return sum;
+}
+
 void KafkaGroups::index(Share& share) {
   share.by_name.clear();
   share.by_name.reserve(share.groups.size());

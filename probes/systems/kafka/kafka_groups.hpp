@@ -44,6 +44,10 @@ class KafkaGroups {
 
   /// Takes over which groups a broker coordinates, as ListGroups has it.
   void take_list(KafkaBroker& broker, const wire::kafka::ListGroupsReply& reply);
+  /// The same from the undecoded reply.
+  Result<void> read_list(KafkaBroker& broker, const KafkaReply& reply);
+  /// The number of groups that the brokers have listed.
+  std::size_t size() const;
   /// Asks every coordinator about its groups. `adviser` tells the coordinator of those that two brokers list.
   Task<bool> ask(KafkaBroker* adviser, SteadyTime deadline);
   /// The groups whose commits are known; after the ends of the logs, which share groups need.
