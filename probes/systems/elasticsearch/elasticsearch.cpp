@@ -54,7 +54,8 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
         positions_(options.shard_interval),
         read_check_(context.clock, options.read_check),
         write_check_(context, options.write_check),
-        connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {}
+        connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)),
+        held_(std::make_shared<HeldRequests>(context)) {}
 
  private:
   /// The cluster state does not identify the node that sent it, so the second request is needed for the claim
@@ -62,9 +63,11 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   Task<Result<Answer<Status>>> query_member(HttpMember& member, bool /*is_confirmation*/,
                                             SteadyTime deadline) override {
     auto state = co_await request_state(member, deadline);
+    if (!state || nodes_.is_balancer(member.name())) held_->release(member.name());
     if (!state) co_return std::unexpected(state.error());
-    auto node =
-        co_await request(member, wire::elasticsearch::kNodePath, &wire::elasticsearch::parse_node, deadline);
+    held_->observe(member.name(), state->value.master + " " + std::to_string(state->value.nodes.size()));
+    auto node = co_await request(member, wire::elasticsearch::kNodePath, &wire::elasticsearch::parse_node,
+                                 deadline, held_.get());
     if (!node) co_return std::unexpected(node.error());
     Status status{.cluster = std::move(state->value), .node = node->value, .clock = std::nullopt};
     if (node->value.time) {
@@ -114,7 +117,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     co_await health_.poll(client_of(*best), *best, deadline);
     health_.add_readings(into);
     const auto data_nodes = find_data_nodes(answers, best->state.cluster.cluster_uuid);
-    co_await positions_.poll(data_nodes, clock().steady(), deadline);
+    co_await positions_.poll(data_nodes, *held_, clock().steady(), deadline);
     positions_.add_facts(data_nodes, into);
   }
 
@@ -140,7 +143,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
                              write_check_.is_enabled() ? half_way(deadline) : deadline);
 
     const WriteCheck::Connect connect = [this](const std::string& node) -> WriteCheck::Write {
-      return std::bind_front(&check_write, client_of(node).sibling(), privileges_);
+      return std::bind_front(&check_write, client_of(node).sibling(), privileges_, held_);
     };
     co_await write_check_.run(WriteRoute::any_of(std::move(coordinators)), connect, into, deadline);
 
@@ -151,7 +154,8 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
 
     // Last, because it hangs with the master.
     if (clusters.size() != 1) co_return;
-    co_await disks_.poll(find_data_nodes(answers, *clusters.begin()), clock().steady(), half_way(deadline));
+    co_await disks_.poll(find_data_nodes(answers, *clusters.begin()), *held_, clock().steady(),
+                         half_way(deadline));
     disks_.add_facts(into);
   }
 
@@ -184,6 +188,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   ReadCheck read_check_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
+  std::shared_ptr<HeldRequests> held_;
   std::shared_ptr<WritePrivileges> privileges_ = std::make_shared<WritePrivileges>();
 };
 

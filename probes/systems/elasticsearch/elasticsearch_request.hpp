@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "probes/common/connections/http_member.hpp"
+#include "probes/systems/elasticsearch/elasticsearch_held_requests.hpp"
 #include "probes/systems/elasticsearch/wire/elasticsearch_reply.hpp"
 
 namespace qw::probes::elasticsearch {
@@ -19,10 +20,14 @@ struct Reply {
 /// Like HttpMember::get(), but with the wall times, and with only the reason of the server's long errors.
 template <class T>
 Task<Result<Reply<T>>> request(HttpMember& member, std::string_view path,
-                               Result<T> (*parse)(std::string_view), SteadyTime deadline) {
+                               Result<T> (*parse)(std::string_view), SteadyTime deadline,
+                               HeldRequests* held = nullptr) {
   const std::string api(
       path.substr(0, path.starts_with("/_cluster/state") ? path.find("/version") : path.find('?')));
-  auto reply = co_await member.exchange(net::HttpRequest("GET", std::string(path)), deadline);
+  net::HttpRequest get("GET", std::string(path));
+  auto sending =
+      held ? held->exchange(member, std::move(get), deadline) : member.exchange(std::move(get), deadline);
+  auto reply = co_await std::move(sending);
   if (!reply) co_return std::unexpected(reply.error().within(api));
   if (reply->status != 200) {
     if (auto reason = wire::elasticsearch::parse_error_reason(reply->body)) reply->body = std::move(*reason);

@@ -66,25 +66,26 @@ Task<CheckResult> check_read(HttpMember* node, SteadyTime deadline) {
 }
 
 Task<CheckResult> check_write(std::shared_ptr<HttpMember> node, std::shared_ptr<WritePrivileges> privileges,
-                              SteadyTime deadline) {
+                              std::shared_ptr<HeldRequests> held, SteadyTime deadline) {
   if (privileges->may_delete) {
-    auto reply = co_await node->exchange(check_index_request("DELETE", "/_doc/1?timeout=3s"), deadline);
+    auto reply =
+        co_await held->exchange(*node, check_index_request("DELETE", "/_doc/1?timeout=3s"), deadline);
     if (has_error(reply, "index_not_found_exception")) {
-      reply =
-          co_await node->exchange(check_index_request("PUT", "?timeout=3s", kCheckIndexSettings), deadline);
+      reply = co_await held->exchange(*node, check_index_request("PUT", "?timeout=3s", kCheckIndexSettings),
+                                      deadline);
       if (!reply || (reply->status != 200 && !has_error(reply, "resource_already_exists_exception"))) {
         const auto failure = result_of_write(*node, std::move(reply));
         co_return CheckResult::impossible(GapReason::missing,
                                           "cannot create the check's index: " + failure.reason);
       }
-      reply = co_await node->exchange(check_index_request("DELETE", "/_doc/1?timeout=3s"), deadline);
+      reply = co_await held->exchange(*node, check_index_request("DELETE", "/_doc/1?timeout=3s"), deadline);
     }
     if (!has_error(reply, "security_exception") || reply->status != 403)
       co_return result_of_write(*node, std::move(reply));
   }
 
-  auto reply = co_await node->exchange(check_index_request("PUT", "/_doc/1?timeout=3s&pipeline=_none", "{}"),
-                                       deadline);
+  auto reply = co_await held->exchange(
+      *node, check_index_request("PUT", "/_doc/1?timeout=3s&pipeline=_none", "{}"), deadline);
   privileges->may_delete = has_error(reply, "security_exception");
   co_return result_of_write(*node, std::move(reply));
 }

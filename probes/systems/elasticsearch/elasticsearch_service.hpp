@@ -3,6 +3,7 @@
 #include <string>
 
 #include "probes/common/service/http_checks.hpp"
+#include "probes/systems/elasticsearch/elasticsearch_held_requests.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
 
 namespace qw::probes::elasticsearch {
@@ -19,6 +20,6 @@ struct WritePrivileges {
 /// Deletes an absent document, which every copy of the shard records in its translog. An account that has
 /// only the privilege `index` replaces the document instead.
 Task<CheckResult> check_write(std::shared_ptr<HttpMember> node, std::shared_ptr<WritePrivileges> privileges,
-                              SteadyTime deadline);
+                              std::shared_ptr<HeldRequests> held, SteadyTime deadline);
 
 }  // namespace qw::probes::elasticsearch

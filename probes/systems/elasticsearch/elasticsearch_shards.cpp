@@ -102,7 +102,8 @@ void ShardHealth::complete_claims(Facts& facts) const {
   }
 }
 
-Task<void> ShardPositions::poll(std::vector<HttpMember*> data_nodes, SteadyTime now, SteadyTime deadline) {
+Task<void> ShardPositions::poll(std::vector<HttpMember*> data_nodes, HeldRequests& held, SteadyTime now,
+                                SteadyTime deadline) {
   if (interval_ == Nanoseconds{} || (polled_ && now - *polled_ < interval_)) co_return;
   replicas_.clear();
   gaps_.clear();
@@ -112,8 +113,8 @@ Task<void> ShardPositions::poll(std::vector<HttpMember*> data_nodes, SteadyTime 
   std::vector<Task<Result<Reply<Shards>>>> tasks;
   tasks.reserve(data_nodes.size());
   for (auto* const member : data_nodes)
-    tasks.push_back(
-        request(*member, wire::elasticsearch::kShardsPath, &wire::elasticsearch::parse_shards, deadline));
+    tasks.push_back(request(*member, wire::elasticsearch::kShardsPath, &wire::elasticsearch::parse_shards,
+                            deadline, &held));
   const auto replies = co_await async::all(std::move(tasks));
 
   // A primary that is relocating is on two nodes.
@@ -155,13 +156,14 @@ void ShardPositions::add_facts(const std::vector<HttpMember*>& data_nodes, Facts
   }
 }
 
-Task<void> ShardDisks::poll(std::vector<HttpMember*> data_nodes, SteadyTime now, SteadyTime deadline) {
+Task<void> ShardDisks::poll(std::vector<HttpMember*> data_nodes, HeldRequests& held, SteadyTime now,
+                            SteadyTime deadline) {
   namespace es = wire::elasticsearch;
   if (now < next_poll_) co_return;
   std::vector<Task<Result<Reply<es::Node>>>> tasks;
   tasks.reserve(data_nodes.size());
   for (auto* const member : data_nodes)
-    tasks.push_back(request(*member, es::kDiskPath, &es::parse_node, deadline));
+    tasks.push_back(request(*member, es::kDiskPath, &es::parse_node, deadline, &held));
   const auto replies = co_await async::all(std::move(tasks));
 
   nodes_.clear();

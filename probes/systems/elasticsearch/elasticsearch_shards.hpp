@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "probes/common/connections/http_member.hpp"
+#include "probes/systems/elasticsearch/elasticsearch_held_requests.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
 
 namespace qw::probes::elasticsearch {
@@ -38,7 +39,8 @@ class ShardPositions {
   /// An interval of 0 disables the request.
   explicit ShardPositions(Nanoseconds interval) : interval_(interval) {}
 
-  Task<void> poll(std::vector<HttpMember*> data_nodes, SteadyTime now, SteadyTime deadline);
+  Task<void> poll(std::vector<HttpMember*> data_nodes, HeldRequests& held, SteadyTime now,
+                  SteadyTime deadline);
   /// Of the last poll(), for those of its members that are still among `data_nodes`.
   void add_facts(const std::vector<HttpMember*>& data_nodes, Facts& facts) const;
 
@@ -53,7 +55,8 @@ class ShardPositions {
 /// privilege that older accounts lack, so a failure only leaves the figure unknown.
 class ShardDisks {
  public:
-  Task<void> poll(std::vector<HttpMember*> data_nodes, SteadyTime now, SteadyTime deadline);
+  Task<void> poll(std::vector<HttpMember*> data_nodes, HeldRequests& held, SteadyTime now,
+                  SteadyTime deadline);
   /// Of the last poll().
   void add_facts(Facts& facts) const;
 
