@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <ostream>
 #include <span>
 #include <vector>
@@ -19,6 +20,9 @@ namespace {
 
 /// The daemon lists the worst incidents first. The table of targets shows the effects of the others.
 constexpr std::size_t kMaxIncidentsOnScreen = 5;
+/// With more targets, the output is cut to 24 lines. The daemon lists the worst targets first.
+constexpr std::size_t kMaxTargetsInFull = 20;
+constexpr std::size_t kIncidentsInBrief = 1, kTargetsInBrief = 8;
 
 std::string printable_field(wire::JsonReader& object, std::string_view key) {
   return sanitize(object.text(key), kMaxDaemonResponseBytes);
@@ -51,7 +55,7 @@ std::string incident_paragraph(wire::JsonReader& incident, std::string_view url,
   return out;
 }
 
-std::string target_table(std::vector<wire::JsonReader> targets, bool color) {
+std::string target_table(std::span<wire::JsonReader> targets, bool color) {
   TextTable table({"TARGET", "SYSTEM", "STATE", "UP", "LEADER", "PROBLEM"});
   const auto or_dash = [](const std::string& text) { return text.empty() ? "-" : text; };
   for (auto& target : targets) {
@@ -66,6 +70,15 @@ std::string target_table(std::vector<wire::JsonReader> targets, bool color) {
   return targets.empty() ? "" : "\n" + table.print(color);
 }
 
+std::string omitted_targets(std::span<wire::JsonReader> targets) {
+  std::map<std::string, std::size_t> by_state;
+  for (auto& target : targets) ++by_state[printable_field(target, "state")];
+  std::string counts;
+  for (const auto& [state, count] : by_state)
+    counts += fmt::format("{}{} {}", counts.empty() ? "" : ", ", count, state);
+  return fmt::format("\n{} more targets: {}. Use --json to list all.\n", targets.size(), counts);
+}
+
 }  // namespace
 
 Result<StatusScreen> status_screen(std::string_view body, std::string_view url, bool color) {
@@ -76,12 +89,15 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
                           printable_field(verdict, "summary"));
 
   auto incidents = health.list("incidents");
-  const auto shown = std::min(incidents.size(), kMaxIncidentsOnScreen);
+  auto targets = health.list("targets");
+  const bool is_brief = targets.size() > kMaxTargetsInFull;
+  const auto shown = std::min(incidents.size(), is_brief ? kIncidentsInBrief : kMaxIncidentsOnScreen);
   for (auto& incident : std::span(incidents).first(shown)) text += incident_paragraph(incident, url, color);
   if (shown < incidents.size())
-    text += fmt::format("\nAll {} open incidents are listed at {}/incidents\n", incidents.size(), url);
+    text += fmt::format("\nAll {} open incidents are listed at {}/incident/\n", incidents.size(), url);
 
-  text += target_table(health.list("targets"), color);
+  text += target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color);
+  if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));
   return health.finish(StatusScreen{.state = state, .text = std::move(text)});
 }
 

@@ -35,5 +35,24 @@ TEST(StatusScreen, RejectsTheResponseOfAnotherProgram) {
     EXPECT_FALSE(status_screen(body, "http://daemon", false)) << body;
 }
 
+TEST(StatusScreen, AThousandTargetsFitOneScreen) {
+  std::string incidents, targets;
+  for (int i = 0; i < 1000; ++i) {
+    const std::string comma = i == 0 ? "" : ",";
+    incidents +=
+        comma + R"({"severity": "critical", "headline": "Down", "targets": ["a"], "duration_seconds": 1,
+                             "cause": "A host is down.", "first_step": "Start it.", "path": "/incident/7"})";
+    targets +=
+        comma + R"({"name": "a", "system": "redis", "state": ")" + (i < 900 ? "critical" : "healthy") + "\"}";
+  }
+  const auto screen = status_screen(R"({"verdict": {"state": "critical"}, "incidents": [)" + incidents +
+                                        R"(], "targets": [)" + targets + "]}",
+                                    "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  EXPECT_LE(std::ranges::count(screen->text, '\n'), 24);
+  EXPECT_TRUE(screen->text.contains("992 more targets: 892 critical, 100 healthy.")) << screen->text;
+  EXPECT_TRUE(screen->text.contains("listed at http://daemon/incident/\n"));
+}
+
 }  // namespace
 }  // namespace qw
