@@ -12,8 +12,10 @@ constexpr std::size_t kMaxLoopPoints = 2'000, kMaxLoopSeries = 500, kMaxLoopAler
 constexpr Nanoseconds kMaxLoopTime = std::chrono::milliseconds(2);
 /// Queries of templates may depend on the results of others this many times.
 constexpr int kMaxQueryPasses = 8;
-/// A late batch is lost, so the first ones are small.
-constexpr std::size_t kFirstTextBatch = 4, kMaxTextBatch = 256;
+/// A late batch is lost, so the first is small. Each batch waits several times for a busy event loop.
+constexpr std::size_t kFirstTextBatch = 16, kTextBatch = 512;
+/// For a rule whose group has used up its shared wait.
+constexpr Nanoseconds kShortestTextWait = std::chrono::milliseconds(300);
 
 /// Workers read the time too, so this is not the daemon's injected clock.
 SteadyTime evaluation_clock() {
@@ -94,7 +96,7 @@ Task<bool> RuleEvaluation::find_alerts(SteadyTime deadline) {
 }
 
 Task<void> RuleEvaluation::expand_annotations(SteadyTime deadline) {
-  for (auto size = kFirstTextBatch; texts_.remaining() > 0; size = std::min(4 * size, kMaxTextBatch)) {
+  for (auto size = kFirstTextBatch; texts_.remaining() > 0; size = kTextBatch) {
     promql::Gathered source;
     Step step = [&](const promql::Options& options) { texts_.expand_batch(size, source, options); };
     const bool in_time = co_await compute_with_queries(std::move(step), source, deadline);
@@ -114,7 +116,7 @@ Task<rules::ActiveGroup::Prepared> RuleEvaluation::run(const rules::DataHealth& 
     const auto began = evaluation_clock();
     // A large expression can have few alerts, whose texts need not wait for a worker.
     const bool is_large = std::exchange(needs_worker_, texts_.remaining() > kMaxLoopAlerts);
-    co_await expand_annotations(began + (has_many ? shared_wait : kTextWait));
+    co_await expand_annotations(began + (has_many ? std::max(shared_wait, kShortestTextWait) : kTextWait));
     needs_worker_ = needs_worker_ || is_large;
     if (has_many) shared_wait -= evaluation_clock() - began;
   }

@@ -46,6 +46,14 @@ std::size_t alerts_of(const rules::RuleEngine& engine) {
   return sum;
 }
 
+bool has_new_alert_among_few(const rules::ActiveGroup& group, std::size_t rule) {
+  const auto& states = group.alerts(rule);
+  return states && states->all().size() <= rules::AlertTexts::kFewAlerts &&
+         std::ranges::any_of(states->all(), [&](const auto& entry) {
+           return entry.alert->fired_at == group.evaluation_time();
+         });
+}
+
 }  // namespace
 
 RuleRunner::RuleRunner(Parts parts, StateStore state)
@@ -290,6 +298,9 @@ Task<void> RuleRunner::evaluate(std::size_t number, std::size_t rule, const rule
   const auto size = (before + prepared.samples.size()) * kPointsOfAlert;
   throw_away(group.apply(rule, std::move(prepared)), size);
   group.set_took(rule, parts_.clock.steady() - started);
+  // In a mass failure, the rest of the group can take seconds.
+  if (has_new_alert_among_few(group, rule) && alerts_of(engine_) > rules::AlertTexts::kFewAlerts)
+    co_await publish_alerts(true);
 }
 
 void RuleRunner::log_problem(const rules::ActiveGroup& group, std::size_t rule, std::string_view message,

@@ -9,6 +9,9 @@ using std::chrono::milliseconds;
 
 /// With many targets there are always changes, so a group rests this many times as long as it took.
 constexpr int kRests = 20;
+/// A longer rest would delay pages in a mass failure, so it applies only with the smaller factor.
+constexpr Nanoseconds kLongRest = std::chrono::seconds(2);
+constexpr int kFewestRests = 3;
 /// A group with more alerts is evaluated only on its own interval and after changes.
 constexpr std::size_t kFewAlerts = 32;
 
@@ -61,8 +64,9 @@ bool GroupSchedule::hurry(const std::vector<std::size_t>& groups, SteadyTime now
   bool is_sooner = false;
   for (const auto number : groups) {
     auto& group = groups_[number];
-    const auto wanted =
-        group.last ? std::max(now, *group.last + std::max(kLeastGap, kRests * group.took)) : now;
+    const auto rest =
+        std::max(std::clamp(kRests * group.took, kLeastGap, kLongRest), kFewestRests * group.took);
+    const auto wanted = group.last ? std::max(now, *group.last + rest) : now;
     is_sooner = is_sooner || wanted < group.due;
     group.due = std::min(group.due, wanted);
   }
