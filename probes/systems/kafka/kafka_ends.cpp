@@ -1,6 +1,9 @@
 #include "probes/systems/kafka/kafka_ends.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 
 #include "probes/systems/kafka/wire/kafka_configs.hpp"
@@ -147,7 +150,9 @@ Task<bool> KafkaEnds::ask_share(KafkaBroker& broker, const std::vector<Placed>& 
     requests.push_back(broker.connection.prepare(request));
     whats.push_back(what);
   };
+  const auto executor = co_await asio::this_coro::executor;
   for (std::size_t i = 0; i < partitions.size(); i += kPartitionsAtOnce) {
+    if (i > 0) co_await asio::post(executor, asio::use_awaitable);
     const auto some = std::span(partitions).subspan(i, std::min(kPartitionsAtOnce, partitions.size() - i));
     for (const What what : {kStableEnd, kEnd, kStart}) add(some, what);
   }
