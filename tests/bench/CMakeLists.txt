@@ -7,8 +7,11 @@ foreach(source ${bench_sources})
 endforeach()
 target_sources(exposition_bench PRIVATE ../unit/web/metrics/collectable.cpp)
 # The Kafka round is measured against the scripted brokers of the unit tests.
-target_sources(kafka_round_bench PRIVATE ../unit/systems/kafka/scripted_kafka.cpp ../unit/systems/kafka/scripted_kafka_answers.cpp)
-target_link_libraries(kafka_round_bench PRIVATE GTest::gtest)
+add_library(qw_scripted_kafka STATIC ../unit/systems/kafka/scripted_kafka.cpp ../unit/systems/kafka/scripted_kafka_answers.cpp)
+target_link_libraries(qw_scripted_kafka PUBLIC qw_probes GTest::gtest)
+target_link_libraries(kafka_round_bench PRIVATE qw_scripted_kafka)
+add_executable(storm_kafka storm_kafka.cpp)
+target_link_libraries(storm_kafka PRIVATE qw_scripted_kafka)
 target_link_libraries(promql_bench PRIVATE qw_promql_scripts)
 # What tests/bench/rtt_error holds against the delay line's own record.
 add_executable(rtt_samples rtt_samples.cpp)
