@@ -3,17 +3,28 @@
 groups:
   - name: quorumwatch-clock
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:clock_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:clock_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:clock_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:clock_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       - alert: QuorumwatchHostClockSkewed
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clock_skewed"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:clock_problem{code="clock_skewed"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A host's clock disagrees with the majority of hosts.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
-            $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
-            $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
       # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
       - record: quorumwatch:folded:critical
@@ -21,10 +32,13 @@ groups:
           quorumwatch_cause_symptom_seconds{kind="clock"}
           and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
         labels: {kind: clock}
-      - alert: QuorumwatchClockSkewed
+      - record: quorumwatch:scraped:clock_skewed
         expr: >-
           quorumwatch_clock_state{state="proved_skewed"} == 1
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"}
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchClockSkewed
+        expr: quorumwatch:scraped:clock_skewed
         for: 10s
         labels: {severity: critical}
         annotations:
@@ -39,10 +53,13 @@ groups:
             Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
             Do not step the clock under a running database.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
-      - alert: QuorumwatchClocksApart
+      - record: quorumwatch:scraped:clocks_apart
         expr: >-
           quorumwatch_clock_skew_state{state="proved_skewed"} == 1
-          unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""}
+          unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchClocksApart
+        expr: quorumwatch:scraped:clocks_apart
         for: 10s
         labels: {severity: critical}
         annotations:

@@ -3,8 +3,12 @@
 groups:
   - name: quorumwatch-consumers
     rules:
+      - record: quorumwatch:scraped:consumer_stopped
+        expr: >-
+          quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchConsumerStopped
-        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="stopped"}) == 1
+        expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_stopped{status="stopped"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -114,8 +118,12 @@ groups:
             {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
       # Has no default: only a team knows which lag is worth a page.
+      - record: quorumwatch:scraped:consumer_lag_long
+        expr: >-
+          quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchConsumerLagLong
-        expr: max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds)
+        expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_lag_long)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -136,11 +144,15 @@ groups:
             and making progress. If they are only too slow, add consumers.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
       # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
-      - alert: QuorumwatchRetentionOvertakes
+      - record: quorumwatch:scraped:retention_overtakes
         expr: >-
-          min without (instance, node, pod) (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
+          (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
           or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
-          and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+          and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+          or quorumwatch:scraped:retention_overtakes
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchRetentionOvertakes
+        expr: min without (instance, node, pod) (quorumwatch:scraped:retention_overtakes)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -173,8 +185,12 @@ groups:
             {{- else }}Raise the limits of {{ $labels.topic }}{{ end }},
             if there is enough space, to stop the loss. Then tell the owner of the data.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
+      - record: quorumwatch:scraped:topic_truncated
+        expr: >-
+          quorumwatch_consumer_status{status="truncated"} == 1 or quorumwatch:scraped:topic_truncated
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchTopicTruncated
-        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1
+        expr: max without (instance, node, pod) (quorumwatch:scraped:topic_truncated{status="truncated"}) == 1
         labels: {severity: critical}
         annotations:
           summary: Consumer group's committed offset is beyond the log end offset.
@@ -199,36 +215,47 @@ groups:
 
   - name: quorumwatch-kafka
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:kafka_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:kafka_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:kafka_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:kafka_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       - alert: QuorumwatchPartitionsLeaderless
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Partitions or shards are offline (no leader).
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             This affects {{ .Value }} partition(s) or shard(s).{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
       - alert: QuorumwatchPartitionsUnderMinIsr
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_min_isr"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code="under_min_isr"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Kafka partitions are below min ISR and reject acks=all writes.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             This affects {{ .Value }} partition(s).{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
       - alert: QuorumwatchPartitionsUnderReplicated
         expr: >-

@@ -2,115 +2,126 @@
 groups:
   - name: quorumwatch-daemon
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:daemon_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:daemon_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:daemon_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:daemon_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       - alert: QuorumwatchMonitorIsolated
-        expr: max without (code) (quorumwatch_problem{code="monitor_isolated"}) == 2
+        expr: max without (code) (quorumwatch:scraped:daemon_problem{code="monitor_isolated"}) == 2
         labels: {severity: critical}
         annotations:
           summary: quorumwatch cannot reach most other hosts.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
             $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
             $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
       # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
       - alert: QuorumwatchHostUnreachable
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="host_unreachable"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_unreachable"}) == 2
         labels: {severity: warning}
         annotations:
           summary: A host is unreachable.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='host_unreachable',host=%q})"
-            $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='host_unreachable',host=%q})"
-            $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
       # Critical, because clients that still reach the host get stale data or write to a former leader.
       - alert: QuorumwatchHostPartitioned
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="host_partitioned"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_partitioned"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A host is cut off from its peers (network partition).
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='host_partitioned',host=%q})"
-            $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='host_partitioned',host=%q})"
-            $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
       - alert: QuorumwatchLinkFault
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_failing"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A network path loses more than 20% of its packets.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-            $labels.host $labels.peer | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-            $labels.host $labels.peer | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchLinkFault
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_degraded"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
         labels: {severity: warning}
         annotations:
           summary: A network path is cut, unstable or degraded.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-            $labels.host $labels.peer | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-            $labels.host $labels.peer | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchDiskFault
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="leader_disk_fault"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A disk is faulty on a host that runs a leader.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-            $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-            $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchDiskFault
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="disk_fault"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
         labels: {severity: warning}
         annotations:
           summary: A disk is faulty.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-            $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-            $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchProbingBlocked
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="probing_blocked"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
         labels: {severity: critical}
         annotations:
           summary: quorumwatch cannot probe its targets.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-            $labels.cause $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-            $labels.cause $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       - alert: QuorumwatchProbingBlocked
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="probing_at_risk"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
         labels: {severity: warning}
         annotations:
           summary: quorumwatch may soon be unable to probe its targets.
           description: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-            $labels.cause $labels.host | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-            $labels.cause $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
       # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
@@ -130,24 +141,28 @@ groups:
           and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
           or quorumwatch:folded:warning{cause=~"host_unreachable|process_unresponsive", kind=~"reachability|redundancy", member!=""}
       # The targets in the second clause have no clients, so the alert for their host is enough.
+      - record: quorumwatch:scraped:folded_targets
+        expr: >-
+          quorumwatch:folded:warning{cause="host_unreachable", member=""} or quorumwatch:scraped:folded_targets
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchTargetDown
         expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code=~"target_down|target_unobserved"}
-          unless on (instance, system, target) quorumwatch:folded:warning{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
+          max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"target_down|target_unobserved"}
+          unless on (instance, system, target) quorumwatch:scraped:folded_targets{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
         labels: {severity: critical}
         annotations:
           summary: All members of the target are unreachable.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'target_down|target_unobserved',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'target_down|target_unobserved',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
       - alert: QuorumwatchMemberUnanswered
         expr: >-
@@ -289,11 +304,14 @@ groups:
             times are not affected, because they use a monotonic clock.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped
       # A page if all Alertmanagers of a daemon fail, and otherwise a warning.
-      - alert: QuorumwatchNotificationsFail
+      - record: quorumwatch:scraped:notifications_fail
         expr: >-
           rate(quorumwatch_notifications_errors_total[5m]) > 0 and quorumwatch_notifications_queue_length > 0
-          unless ignoring (alertmanager) (quorumwatch_notifications_queue_length
-          unless (rate(quorumwatch_notifications_errors_total[5m]) > 0 and quorumwatch_notifications_queue_length > 0))
+          unless ignoring (alertmanager) (quorumwatch_notifications_queue_length unless (rate(quorumwatch_notifications_errors_total[5m]) > 0
+          and quorumwatch_notifications_queue_length > 0)) or quorumwatch:scraped:notifications_fail
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchNotificationsFail
+        expr: quorumwatch:scraped:notifications_fail
         for: 1m
         labels: {severity: critical}
         annotations:

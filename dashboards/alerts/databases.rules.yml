@@ -2,18 +2,29 @@
 groups:
   - name: quorumwatch-databases
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:databases_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:databases_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:databases_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:databases_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       - alert: QuorumwatchMetadataSplit
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="metadata_split"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="metadata_split"}) == 2
         labels: {severity: critical}
         annotations:
           summary: RabbitMQ cluster is partitioned (split brain).
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
       # One alert per network partition, although both sides see it.
@@ -66,32 +77,32 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
       - alert: QuorumwatchNoMajority
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="no_majority"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="no_majority"}) == 2
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has lost quorum (no primary component).
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
       - alert: QuorumwatchGroupSplit
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="group_split"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="group_split"}) == 2
         labels: {severity: critical}
         annotations:
           summary: MySQL cluster has several primary components (split brain).
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
       # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -167,18 +178,18 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
       - alert: QuorumwatchRangesUnavailable
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="ranges_unavailable"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="ranges_unavailable"}) == 2
         labels: {severity: critical}
         annotations:
           summary: CockroachDB ranges are unavailable.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             This affects at least {{ .Value }} range(s).{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
       # A leftover replica of a merged range trips its breaker in a healthy cluster.

@@ -2,11 +2,25 @@
 groups:
   - name: quorumwatch-infrastructure
     rules:
-      # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
-      - alert: QuorumwatchUnfencedTakeover
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:infrastructure_problem
         expr: >-
-          quorumwatch_pacemaker_unfenced_takeover == 1
-          unless on (system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
+          quorumwatch_problem == 2 or quorumwatch:scraped:infrastructure_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:infrastructure_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:infrastructure_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
+      # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
+      - record: quorumwatch:scraped:unfenced_takeover
+        expr: >-
+          quorumwatch_pacemaker_unfenced_takeover == 1 unless on (instance, system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
+          or quorumwatch:scraped:unfenced_takeover
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchUnfencedTakeover
+        expr: quorumwatch:scraped:unfenced_takeover
         labels: {severity: critical}
         annotations:
           summary: Pacemaker resource may be running on two nodes (takeover without fencing).
@@ -22,8 +36,12 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
       # The default fencing timeout is 1 minute. A partition without quorum does not fence.
+      - record: quorumwatch:scraped:node_unclean
+        expr: >-
+          quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1 or quorumwatch:scraped:node_unclean
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchNodeUnclean
-        expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1) > 0
+        expr: max without (instance, node, pod, member) (quorumwatch:scraped:node_unclean) > 0
         for: 90s
         labels: {severity: critical}
         annotations:
@@ -39,17 +57,17 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
       - alert: QuorumwatchCloneStopped
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clone_stopped"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="clone_stopped"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Pacemaker clone is not running on any node.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
-            $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
-            $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
       # Only a warning, because a partition with quorum keeps running.
@@ -95,17 +113,17 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
       - alert: QuorumwatchBackendDown
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="backend_down"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="backend_down"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Load balancer backend cannot serve requests.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
-            $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
-            $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
       # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -175,25 +193,27 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
       - alert: QuorumwatchDnsNameMissing
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="name_missing"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="name_missing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: DNS name does not resolve.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
-            $labels.system $labels.target $labels.name | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
-            $labels.system $labels.target $labels.name | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
       # No `for`, because the value is already a proven duration.
-      - alert: QuorumwatchDnsBehind
+      - record: quorumwatch:scraped:dns_behind
         expr: >-
-          max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
-          > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
-          unless on (system, target, name) quorumwatch_dns_name_missing == 1
+          quorumwatch_dns_behind_seconds > on (instance, system, target, name) group_left () max by (instance, system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
+          unless on (instance, system, target, name) quorumwatch_dns_name_missing == 1 or quorumwatch:scraped:dns_behind
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchDnsBehind
+        expr: max without (instance, node, pod) (quorumwatch:scraped:dns_behind)
         labels: {severity: critical}
         annotations:
           summary: DNS name still resolves to the old address.
@@ -240,10 +260,14 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
 
       # 10% of the certificate's lifetime and at most 2 days, so that healthy 1-hour certificates do not fire.
-      - alert: QuorumwatchCertificateExpires
+      - record: quorumwatch:scraped:certificate_expires
         expr: >-
-          min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
-          unless on (system, target) quorumwatch_certificate_refused_seconds{reason="expired"} > 0
+          quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800)
+          unless on (instance, system, target) quorumwatch_certificate_refused_seconds{reason="expired"} > 0
+          or quorumwatch:scraped:certificate_expires
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchCertificateExpires
+        expr: min without (instance, node, pod) (quorumwatch:scraped:certificate_expires)
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -258,8 +282,12 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
       # QuorumwatchCertificateExpires covers expired certificates. Members are checked every minute.
+      - record: quorumwatch:scraped:certificate_invalid
+        expr: >-
+          quorumwatch_certificate_invalid{reason!="expired"} or quorumwatch:scraped:certificate_invalid
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchCertificateInvalid
-        expr: max without (instance, node, pod) (quorumwatch_certificate_invalid{reason!="expired"}) == 1
+        expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_invalid) == 1
         for: 90s
         labels: {severity: critical}
         annotations:
@@ -292,11 +320,13 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
       # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
-      - alert: QuorumwatchCertificateRefused
+      - record: quorumwatch:scraped:certificate_refused
         expr: >-
-          max without (instance, node, pod) ((quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or
-          quorumwatch_certificate_refused_seconds > 900)
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"})
+          (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:certificate_refused
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchCertificateRefused
+        expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_refused)
         # Leaves time for QuorumwatchHostClockSkewed to fire first.
         for: 15s
         labels: {severity: critical}
@@ -328,8 +358,12 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
       # Controllers fail over within 30 s. Until then, only standby paths remain.
+      - record: quorumwatch:scraped:paths_lost
+        expr: >-
+          quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths or quorumwatch:scraped:paths_lost
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchPathsLost
-        expr: quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths
+        expr: quorumwatch:scraped:paths_lost
         for: 30s
         labels: {severity: critical}
         annotations:

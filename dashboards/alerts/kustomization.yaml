@@ -13,4 +13,5 @@ configMapGenerator:
       - queues.rules.yml
       - replication.rules.yml
       - round_trip.rules.yml
+      - scrapes.rules.yml
       - service.rules.yml

@@ -5,27 +5,38 @@
 groups:
   - name: quorumwatch-leadership
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:leadership_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:leadership_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:leadership_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:leadership_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       - alert: QuorumwatchSplitBrain
-        expr: max without (code) (quorumwatch_problem{code="split_brain"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Two leaders are accepting writes at the same time (split brain).
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
       # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
       # from some daemon, which a stale scrape during a failover does not cause. `for` outlasts a scrape interval of 30 s.
-      # Daemons may differ in `daemon`, `instance`, `node` and `pod`. Any other scrape label separates installations.
-      - alert: QuorumwatchSplitBrainAcrossDaemons
+      # Daemons may differ in `daemon`, `instance`, `node` and `pod`. Any other label separates sites.
+      - record: quorumwatch:scraped:rivals
         expr: >-
           count without (member) (
           max without (daemon, instance, node, pod) (quorumwatch_leader_unfenced)
@@ -33,6 +44,24 @@ groups:
           or max without (daemon, instance, node, pod, peer) (quorumwatch_rival_leader)
           ) > 1
           unless max without (daemon, instance, node, pod, kind) (quorumwatch_split_brain{kind="unfenced"}) == 1
+      - record: quorumwatch:scraped:rivals_since
+        expr: quorumwatch:scraped:rivals_since and quorumwatch:scraped:rivals or 0 * quorumwatch:scraped:rivals + time()
+      # The claims of a conflict that has lasted for the alert's `for`, once every leader's claim has been scraped again.
+      - record: quorumwatch:scraped:rival_claims
+        expr: >-
+          group without (member, peer) (quorumwatch_leader_unfenced or quorumwatch_rival_leader)
+          * ignoring (daemon, instance, node, pod) group_left () (quorumwatch:scraped:rivals
+          and quorumwatch:scraped:rivals_since <= time() - 29 < min without (member) (
+          max without (daemon, instance, node, pod, peer) (timestamp(quorumwatch_leader_unfenced) or timestamp(quorumwatch_rival_leader))))
+          or quorumwatch:scraped:rival_claims
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # An unconfirmed conflict makes the alert pending, but ends before the alert fires.
+      - record: quorumwatch:scraped:split_across_daemons
+        expr: >-
+          quorumwatch:scraped:rivals and quorumwatch:scraped:rivals_since > time() - 29
+          or max without (daemon, instance, node, pod) (quorumwatch:scraped:rival_claims)
+      - alert: QuorumwatchSplitBrainAcrossDaemons
+        expr: quorumwatch:scraped:split_across_daemons
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -40,10 +69,11 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ $value }} members are leaders at the same time, and none is fenced.
+            {{- $site := printf "scope=%q" $labels.scope }}
+            {{- range $name, $is := $labels }}{{ if ne $name "__name__" }}{{ $site = printf "%s,%s=%q" $site $name $is }}{{ end }}{{ end }}
             {{- range printf `(count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s})
             or ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
-            and on (member) quorumwatch_leader_claim{%[1]s} == 1`
-            (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
+            and on (member) quorumwatch_leader_claim{%[1]s} == 1` $site | query | sortByLabel "member" }}
             {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
             {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
             If both sides take writes, their data will differ, and the writes of one side will be lost.
@@ -57,34 +87,34 @@ groups:
 
       # A daemon on the minority side of a partition cannot see whether the leader was replaced.
       - alert: QuorumwatchIsolatedLeader
-        expr: max without (code) (quorumwatch_problem{code="isolated_leader"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code="isolated_leader"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A leader accepts writes while it is cut off from the majority.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
       - alert: QuorumwatchClusterIdentitySplit
-        expr: max without (code) (quorumwatch_problem{code="identity_split"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code="identity_split"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Members of one target report different cluster IDs.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
@@ -124,13 +154,13 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
       - alert: QuorumwatchQuorumLost
-        expr: max without (code) (quorumwatch_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Cluster has lost quorum.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
@@ -138,20 +168,27 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-      # In Prometheus, the description also says whether another daemon sees a leader.
+      # In Prometheus, the description also says whether another daemon of the site sees a leader. That daemon's scrape must be at least
+      # 10 s (a probe round and its timeout) newer than the problem.
+      - record: quorumwatch:scraped:recent_claims
+        expr: >-
+          quorumwatch_leader_claim == 1 and timestamp(quorumwatch_leader_claim) - 10 >= ignoring (daemon, instance, node, pod, member, code) group_left ()
+          max without (daemon, instance, node, pod, code, exported_code, text, first_step, severity) (
+          timestamp(quorumwatch_problem_info{code=~"no_leader|lock_not_held"}) - quorumwatch_problem_info)
       - alert: QuorumwatchNoLeader
-        expr: max without (code) (quorumwatch_problem{code=~"no_leader|lock_not_held"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"no_leader|lock_not_held"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Cluster has no leader.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf `sort_desc(topk(1, quorumwatch_problem_info{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q})
-            or -topk(1, quorumwatch_leader_claim{%[1]s,instance!=%[2]q} == 1))`
+            {{ range printf `sort_desc(topk(1, quorumwatch:scraped:leadership_text{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q})
+            or -topk(1, quorumwatch:scraped:recent_claims{%[1]s,instance!=%[2]q} == 1
+            and ignoring (daemon, instance, node, pod, member, code, exported_code) quorumwatch_problem{%[1]s,instance=%[2]q}))`
             (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance | query }}
             {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
             {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
@@ -160,13 +197,17 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
       # Above 10 per minute, leadership changes faster than clients can follow.
+      - record: quorumwatch:scraped:election_storm
+        expr: >-
+          quorumwatch_leader_elections_recent{window="1m"} > 10 or quorumwatch:scraped:election_storm
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchElectionStorm
-        expr: quorumwatch_leader_elections_recent{window="1m"} > 10
+        expr: quorumwatch:scraped:election_storm
         labels: {severity: critical}
         annotations:
           summary: Cluster has more than 10 leader elections per minute.
@@ -294,45 +335,45 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
       - alert: QuorumwatchNoFailOver
-        expr: max without (code) (quorumwatch_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Redis Sentinel cannot perform a failover.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
       - alert: QuorumwatchAlarmActive
-        expr: max without (code) (quorumwatch_problem{code=~"alarm_active|shard_alarm_active"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"alarm_active|shard_alarm_active"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
             $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
             $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
       - alert: QuorumwatchSlotsUnserved
-        expr: max without (code) (quorumwatch_problem{code="slots_unserved"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code="slots_unserved"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Redis Cluster hash slots have no master.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
             This affects {{ .Value }} of 16384 slots.{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
@@ -371,14 +412,22 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
       # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
+      - record: quorumwatch:scraped:lock_lapses
+        expr: >-
+          quorumwatch_lock_risk{reason="lapses"} or quorumwatch:scraped:lock_lapses
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:leader_without_lock
+        expr: >-
+          quorumwatch_leader_without_lock == 1 or quorumwatch:scraped:leader_without_lock
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchLeaderWithoutLock
-        expr: quorumwatch_leader_without_lock == 1
+        expr: quorumwatch:scraped:leader_without_lock
         labels: {severity: critical}
         annotations:
           summary: An instance is acting as leader without holding its lock.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader
-            {{- if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
+            {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
             lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
             longer than the renewal interval.
             {{- else }} but does not hold the lock {{ $labels.scope }}. Stop this instance, because its work may be done twice.{{ end }}
@@ -386,27 +435,27 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
+            {{ if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
             Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance.
             {{- else }}Check whether another instance holds the lock and is working. Only then restart {{ $labels.member }}.
             Do not delete the lock.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
       - alert: QuorumwatchLocksUnavailable
-        expr: max without (code) (quorumwatch_problem{code="locks_unavailable"}) == 2
+        expr: max without (code) (quorumwatch:scraped:leadership_problem{code="locks_unavailable"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Lock reads are failing or timing out.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='locks_unavailable',system=%q,target=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='locks_unavailable',system=%q,target=%q,instance=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
@@ -423,10 +472,13 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
 
       # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
-      - alert: QuorumwatchLeaderStalled
+      - record: quorumwatch:scraped:leader_stalled
         expr: >-
-          quorumwatch_leader_stalled_seconds > quorumwatch_threshold_leader_stalled_seconds
-          or (quorumwatch_leader_stalled_seconds > 300 unless quorumwatch_threshold_leader_stalled_seconds)
+          quorumwatch_leader_stalled_seconds > quorumwatch_threshold_leader_stalled_seconds or (quorumwatch_leader_stalled_seconds > 300
+          unless quorumwatch_threshold_leader_stalled_seconds) or quorumwatch:scraped:leader_stalled
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchLeaderStalled
+        expr: quorumwatch:scraped:leader_stalled
         labels: {severity: critical}
         annotations:
           summary: Leader is not making progress.

@@ -2,6 +2,17 @@
 groups:
   - name: quorumwatch-queues
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:queues_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:queues_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:queues_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:queues_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       # The signal has already seen 5 deliveries.
       - alert: QuorumwatchConsumerPoisoned
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="poison"}) == 1
@@ -49,17 +60,17 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
       - alert: QuorumwatchQueueUnavailable
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="queue_unavailable"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:queues_problem{code="queue_unavailable"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Queue, consumer or mirror is down.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
       # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.

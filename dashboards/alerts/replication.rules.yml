@@ -4,6 +4,17 @@
 groups:
   - name: quorumwatch-replication
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:replication_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:replication_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:replication_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:replication_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       # A member that is cut off from its peers is reported by the next alert, which folds its lag and the reduced failure tolerance.
       # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
       - record: quorumwatch:folded:warning:link
@@ -42,28 +53,35 @@ groups:
           summary: Replication lag exceeds the warning threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-            {{ range printf "sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1)"
+            {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
             (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-            {{ if .Labels.member }}unreachable, and is{{ else }}at least{{ end }} {{ end }}{{ $value | humanizeDuration }} behind its leader.
+            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
+            {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
             and on (system, target, host) quorumwatch_member_up{member=%q})`
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
-      - alert: QuorumwatchReplicationLagLong
+      - record: quorumwatch:scraped:replication_lag_long
         expr: >-
-          max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+          (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
           or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"})
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchReplicationLagLong
+        expr: max without (instance, node, pod) (quorumwatch:scraped:replication_lag_long)
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: Replication lag exceeds the critical threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-            {{ range printf "sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1)"
+            {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
             (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-            {{ if .Labels.member }}unreachable, and is{{ else }}at least{{ end }} {{ end }}{{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
+            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
+            {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ else }} and may have to be rebuilt{{ end }}.
           first_step: >-
             Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
             and do not fail over to it.
@@ -71,39 +89,39 @@ groups:
 
       # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
       - alert: QuorumwatchDivergedWrites
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="diverged_writes"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="diverged_writes"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Writes reached only one side of a split brain.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='diverged_writes',system=%q,target=%q,scope=%q})"
-            $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}
             They amount to {{ .Value | humanize }}B.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='diverged_writes',system=%q,target=%q,scope=%q})"
-            $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
       - alert: QuorumwatchCommitsHang
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="commits_hang"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="commits_hang"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Commits on the database primary are hanging.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q})"
-            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q})"
-            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
       # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
       - alert: QuorumwatchSemiSyncFallback
@@ -119,8 +137,12 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
             fails now, its latest commits may be lost.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
+      - record: quorumwatch:scraped:slot_lost
+        expr: >-
+          quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchSlotLost
-        expr: max without (instance, node, pod) (quorumwatch_postgres_slot_lost) == 1
+        expr: max without (instance, node, pod) (quorumwatch:scraped:slot_lost) == 1
         labels: {severity: critical}
         annotations:
           summary: WAL required by a PostgreSQL replication slot has been removed.

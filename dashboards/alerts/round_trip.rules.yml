@@ -22,10 +22,13 @@ groups:
             {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
       # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
-      - alert: QuorumwatchHeavyPacketLoss
+      - record: quorumwatch:scraped:heavy_packet_loss
         expr: >-
           quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"}
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - alert: QuorumwatchHeavyPacketLoss
+        expr: quorumwatch:scraped:heavy_packet_loss
         for: 1m
         labels: {severity: critical}
         annotations:

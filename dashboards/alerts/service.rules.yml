@@ -3,6 +3,17 @@
 groups:
   - name: quorumwatch-service
     rules:
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:service_problem
+        expr: >-
+          quorumwatch_problem == 2 or quorumwatch:scraped:service_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:service_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:service_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
       # No shipped rule reads this series. It stays for users' rules and dashboards.
       - record: quorumwatch:writes:interrupted
         expr: >-
@@ -11,21 +22,21 @@ groups:
           unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
 
       - alert: QuorumwatchWritesFailing
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="writes_failing"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Writes to the cluster fail.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchWritesFailing
@@ -43,21 +54,21 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchReadsFailing
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="reads_failing"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="reads_failing"}) == 2
         labels: {severity: critical}
         annotations:
           summary: The cluster responds, but reads fail.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       - alert: QuorumwatchReadsFailing
@@ -132,32 +143,32 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
       - alert: QuorumwatchClusterReset
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="cluster_reset"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="cluster_reset"}) == 2
         labels: {severity: critical}
         annotations:
           summary: The cluster has a new identity or has lost its log.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
-            $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}
             This was detected {{ .Value | humanizeDuration }} ago.{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
-            $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
       - alert: QuorumwatchMemberDiverged
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_diverged"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="member_diverged"}) == 2
         labels: {severity: critical}
         annotations:
           summary: A member holds different data than its peers.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
       # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.

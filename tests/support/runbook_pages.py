@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 
+from support import shipped_rules
 from support.paths import ROOT
 
 FOLDER = os.path.join(ROOT, "dashboards", "runbooks")
@@ -90,25 +91,18 @@ def pages():
 
 
 def alerts():
-    """What the rules say of each alert: expr, for, severity, summary, runbook_url, file. Reads the style of our own files only."""
+    """What the rules say of each alert: expr, for, severity, summary, runbook_url, file."""
     found = {}
-    for path in sorted(glob.glob(RULES)):
-        with open(path, encoding="utf-8") as file:
-            text = file.read()
-        for part in re.split(r"^ *- alert: ", text, flags=re.M)[1:]:
-            name, _, rest = part.partition("- record: ")[0].partition("\n")
-            folded = re.search(r"expr: >-\n((?: {10}.*\n)+)", rest)
-            plain = re.search(r"expr: (.*)\n", rest)
-            wait, url = re.search(r"\n +for: (\S+)", rest), re.search(r"runbook_url: (\S+)", rest)
-            # A second rule of the same name is the warning for a single member.
-            found.setdefault(name.strip(), {
-                "expr": " ".join(folded[1].split()) if folded else plain[1].strip(),
-                "for": wait[1] if wait else "",
-                "severity": re.search(r"severity: (\w+)", rest)[1],
-                "summary": re.search(r"summary: (.*)", rest)[1],
-                "runbook_url": url[1] if url else "",
-                "file": os.path.basename(path),
-            })
+    for rule in shipped_rules.alerts():
+        # A second rule of the same name is the warning for a single member.
+        found.setdefault(rule["alert"], {
+            "expr": rule["expr"],
+            "for": rule.get("for", ""),
+            "severity": rule["labels"]["severity"],
+            "summary": rule["annotations"]["summary"],
+            "runbook_url": rule["annotations"].get("runbook_url", ""),
+            "file": rule["file"],
+        })
     codes = (HEALTH / "codes.cpp").read_text(encoding="utf-8")
     for rule in found.values():
         if code := re.match(r'[^{<]*quorumwatch_problem\{code=~?"(\w+)', rule["expr"]):

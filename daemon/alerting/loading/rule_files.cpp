@@ -12,6 +12,7 @@
 #include "config/files.hpp"
 #include "daemon/alerting/loading/builtin_rules.hpp"
 #include "daemon/alerting/loading/rule_overrides.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
 
 namespace qw {
 namespace {
@@ -22,10 +23,15 @@ std::vector<std::string> patterns_of(const config::Config& config) {
   return patterns;
 }
 
-void add_builtin_rules(LoadedRules& into) {
+rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file) {
+  return evaluator == RulesFor::daemon ? rules::read_rule_file(text, file)
+                                       : rules::read_rule_file_for_prometheus(text, file);
+}
+
+void add_builtin_rules(LoadedRules& into, RulesFor evaluator) {
   std::vector<rules::RuleGroup> groups;
   for (const auto& [name, text] : builtin_rule_files()) {
-    auto read = rules::read_rule_file(text, fmt::format("builtin/{}", name));
+    auto read = read_rules_for(evaluator, text, fmt::format("builtin/{}", name));
     std::ranges::move(read.problems, std::back_inserter(into.problems));
     std::ranges::move(read.groups, std::back_inserter(groups));
   }
@@ -44,7 +50,9 @@ std::vector<std::string> expand_pattern(const std::string& pattern) {
   return out;
 }
 
-LoadedRules load_rules(const std::vector<std::string>& patterns) {
+namespace {
+
+LoadedRules read_rule_files(const std::vector<std::string>& patterns, RulesFor evaluator) {
   LoadedRules out;
   std::set<std::string> seen;
   for (const auto& pattern : patterns) {
@@ -60,7 +68,7 @@ LoadedRules load_rules(const std::vector<std::string>& patterns) {
             {.file = file, .line = 0, .column = 0, .path = "", .text = text.error().message()});
         continue;
       }
-      auto read = rules::read_rule_file(*text, file);
+      auto read = read_rules_for(evaluator, *text, file);
       out.problems.insert(out.problems.end(), read.problems.begin(), read.problems.end());
       const auto holds_rules = [](const rules::RuleGroup& group) { return !group.rules.empty(); };
       if (read.problems.empty() && std::ranges::none_of(read.groups, holds_rules)) out.idle.push_back(file);
@@ -68,6 +76,18 @@ LoadedRules load_rules(const std::vector<std::string>& patterns) {
     }
   }
   return out;
+}
+
+LoadedRules rules_for(RulesFor evaluator, LoadedRules all) {
+  if (evaluator == RulesFor::daemon)
+    std::erase_if(all.groups, [](const auto& group) { return group.name == rules::kScrapesGroup; });
+  return all;
+}
+
+}  // namespace
+
+LoadedRules load_rules(const std::vector<std::string>& patterns, RulesFor evaluator) {
+  return rules_for(evaluator, read_rule_files(patterns, evaluator));
 }
 
 std::string idle_text(const std::vector<std::string>& idle) {
@@ -89,8 +109,8 @@ std::size_t line_of_rules(const config::Config& config, const std::string& path)
   return 0;
 }
 
-LoadedRules load_rules(const config::Config& config) {
-  auto out = load_rules(patterns_of(config));
+LoadedRules load_rules(const config::Config& config, RulesFor evaluator) {
+  auto out = read_rule_files(patterns_of(config), evaluator);
   // What cannot even be read is a mistake of the line that names it.
   for (auto& problem : out.problems) {
     const auto line = problem.line == 0 ? line_of_rules(config, problem.file) : 0;
@@ -100,10 +120,10 @@ LoadedRules load_rules(const config::Config& config) {
     problem.column = 1;
     problem.path = "rules.files";
   }
-  if (config.rules.builtin) add_builtin_rules(out);
+  if (config.rules.builtin) add_builtin_rules(out, evaluator);
   // An override may name an alert in a file that failed to load.
   if (out.problems.empty()) out.problems = apply_overrides(config, out.groups);
-  return out;
+  return rules_for(evaluator, std::move(out));
 }
 
 std::vector<config::Problem> rule_warnings(const config::Config& config,

@@ -18,9 +18,11 @@ struct LoadedRules {
   std::vector<config::Problem> problems;
   std::vector<std::string> idle;  ///< patterns that no file matches, and files without a rule
 };
-LoadedRules load_rules(const std::vector<std::string>& patterns);
+/// Only Prometheus gets the rules about scrapes.
+enum class RulesFor : std::uint8_t { daemon, prometheus };
+LoadedRules load_rules(const std::vector<std::string>& patterns, RulesFor evaluator = RulesFor::daemon);
 /// The effective rules: the built-in rules and `rules.files`, with `rules.overrides` applied.
-LoadedRules load_rules(const config::Config& config);
+LoadedRules load_rules(const config::Config& config, RulesFor evaluator = RulesFor::daemon);
 
 /// Valid but probably unintended: Alertmanagers without any alerting rule, and duplicate rules.
 std::vector<config::Problem> rule_warnings(const config::Config& config,

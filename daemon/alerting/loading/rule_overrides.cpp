@@ -10,6 +10,7 @@
 #include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -48,6 +49,18 @@ void set_expression(rules::Rule& rule, std::string text) {
   rule.text = std::move(text);
 }
 
+/// Also recognises a rule for Prometheus, which reads the verdict through an earlier rule of its group.
+std::vector<const health::Code*> verdict_codes(const rules::Rule& rule,
+                                               const std::vector<rules::RulePtr>& group) {
+  if (!rule.alerting || !rule.text.contains(rules::kScrapedPrefix)) return rules::codes_of(rule);
+  rules::RuleGroup inlined;
+  std::ranges::copy_if(group, std::back_inserter(inlined.rules),
+                       [](const auto& other) { return !other->alerting; });
+  inlined.rules.push_back(std::make_shared<const rules::Rule>(rule));
+  rules::inline_scraped_series(inlined);
+  return rules::codes_of(*inlined.rules.back());
+}
+
 /// A page is folded only under a page, and a warning under any alert.
 void fold_by_severity(rules::Rule& rule, std::string_view severity) {
   const bool is_page = severity == "critical";
@@ -60,11 +73,22 @@ void fold_by_severity(rules::Rule& rule, std::string_view severity) {
   set_expression(rule, std::move(text));
 }
 
+/// In the rules for Prometheus, the condition of a page is in a recording rule.
+void fold_conditions(const rules::Rule& alert, std::string_view severity,
+                     std::vector<rules::RulePtr>& group) {
+  for (auto& rule : group) {
+    if (!rule->name.starts_with(rules::kScrapedPrefix) || !alert.text.contains(rule->name)) continue;
+    auto folded = std::make_shared<rules::Rule>(*rule);
+    fold_by_severity(*folded, severity);
+    rule = std::move(folded);
+  }
+}
+
 /// The page and the warning for a cause become one rule if an override gives them the same labels. As two
 /// rules, one could resolve the alert of the other.
 void add_or_merge(std::vector<rules::RulePtr>& all, rules::RulePtr rule) {
-  const auto is_of_cause = [](const rules::Rule& candidate) {
-    const auto codes = rules::codes_of(candidate);
+  const auto is_of_cause = [&all](const rules::Rule& candidate) {
+    const auto codes = verdict_codes(candidate, all);
     return !codes.empty() && codes.front()->group == health::Group::cause;
   };
   if (all.empty() || all.back()->name != rule->name || !is_of_cause(*all.back()) || !is_of_cause(*rule) ||
@@ -77,12 +101,16 @@ void add_or_merge(std::vector<rules::RulePtr>& all, rules::RulePtr rule) {
   all.back() = std::move(merged);
 }
 
-rules::RulePtr with_override(const rules::Rule& rule, const config::RuleOverride& change) {
+rules::RulePtr with_override(const rules::Rule& rule, const config::RuleOverride& change,
+                             std::vector<rules::RulePtr>& earlier) {
   auto out = std::make_shared<rules::Rule>(rule);
   if (change.hold) out->hold = std::chrono::duration_cast<std::chrono::milliseconds>(*change.hold).count();
-  if (change.hold && !rules::codes_of(rule).empty()) out->verdict_wait = std::exchange(out->hold, 0);
+  if (change.hold && !verdict_codes(rule, earlier).empty()) out->verdict_wait = std::exchange(out->hold, 0);
   for (const auto& [name, value] : change.labels) {
-    if (name == "severity") fold_by_severity(*out, value);
+    if (name == "severity") {
+      fold_by_severity(*out, value);
+      fold_conditions(rule, value, earlier);
+    }
     std::erase_if(out->labels, [&name](const auto& label) { return label.name == name; });
     // apply_overrides() reports invalid templates.
     out->labels.push_back({.name = name,
@@ -102,7 +130,7 @@ bool has_code_label(const config::TargetConfig& target) {
 /// The verdict's gauges rename a user's label `code`, by which Alertmanager may route.
 void restore_code_label(rules::RuleGroup& group) {
   for (auto& rule : group.rules) {
-    if (rules::codes_of(*rule).empty()) continue;
+    if (verdict_codes(*rule, group.rules).empty()) continue;
     auto restored = std::make_shared<rules::Rule>(*rule);
     set_expression(
         *restored,
@@ -160,7 +188,7 @@ std::vector<config::Problem> apply_overrides(const config::Config& config,
       if (found == overrides.end()) {
         group.rules.push_back(rule);
       } else if (found->second.enabled) {
-        add_or_merge(group.rules, with_override(*rule, found->second));
+        add_or_merge(group.rules, with_override(*rule, found->second, group.rules));
       }
     }
     if (uses_code) restore_code_label(group);

@@ -7,6 +7,7 @@
 
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
 #include "daemon/alerting/rules/yaml_fields.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -174,8 +175,14 @@ class Reader {
 
 }  // namespace
 
-RuleFile read_rule_file(std::string_view text, const std::string& file) {
+RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file) {
   return Reader(text, file).read();
+}
+
+RuleFile read_rule_file(std::string_view text, const std::string& file) {
+  auto out = read_rule_file_for_prometheus(text, file);
+  if (out.problems.empty()) std::ranges::for_each(out.groups, inline_scraped_series);
+  return out;
 }
 
 std::string print_labels_of(const Rule& rule) {

@@ -8,6 +8,7 @@
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/rule_group.hpp"
 #include "daemon/alerting/rules/rule_test_file.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
 #include "daemon/alerting/rules/scripted_source.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -234,7 +235,7 @@ std::vector<RuleGroup> load_groups(const RuleTestFile& test, const std::string& 
             {.file = file, .line = 0, .column = 0, .path = "rule_files", .text = text.error().message()});
         continue;
       }
-      auto read = read_rule_file(*text, name);
+      auto read = read_rule_file_for_prometheus(*text, name);
       outcome.problems.insert(outcome.problems.end(), read.problems.begin(), read.problems.end());
       for (auto& group : read.groups) groups.push_back(std::move(group));
     }

@@ -217,3 +217,18 @@ tests:
               description: "etcd broken would not survive the loss of a or b. Without a: no quorum; add a voter."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure"
               summary: "Cluster would not survive the loss of one host."
+  - name: the page for a standby with paused replay names the pause
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_replication_lag_seconds{system="postgres",target="dump",member="db2"}', values: "700x2"}
+      - {series: 'quorumwatch_postgres_replay_paused{system="postgres",target="dump",member="db2"}', values: "1x2"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLagLong
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: postgres, target: dump, member: db2}
+            exp_annotations:
+              description: "postgres dump: db2 is 11m 40s behind its leader, and its WAL replay is paused."
+              first_step: "Check whether db2 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
+              summary: "Replication lag exceeds the critical threshold."

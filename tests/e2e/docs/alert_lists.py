@@ -31,7 +31,7 @@ TOPICS: dict[str, tuple[str, str]] = {
     "Network": ("round_trip", ""),
     "Clocks": ("clock", "ClockNearMaxOffset"),
     "Load balancers, DNS, certificates and multipath": ("infrastructure", ""),
-    "quorumwatch itself": ("daemon", ""),
+    "quorumwatch itself": ("daemon scrapes", ""),
 }
 
 # Alert: the general alert that reports the same fault.

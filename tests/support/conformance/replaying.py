@@ -10,17 +10,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
-import yaml
-
+from support import shipped_rules
 from support.paths import DAEMON, ROOT
 
-_ALL_RULES = [
-    rule
-    for file in sorted(Path(ROOT).glob("dashboards/alerts/*.rules.yml"))
-    for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"]
-    for rule in group["rules"]
-    if "alert" in rule
-]
+_ALL_RULES = [rule for rule in shipped_rules.alerts() if rule["file"] != shipped_rules.ONLY_IN_PROMETHEUS]
 RULES = {rule["alert"]: rule for rule in reversed(_ALL_RULES)}
 # A second rule of the same name is the warning for a single member.
 MEMBER_RULES = {rule["alert"]: rule for rule in _ALL_RULES if rule is not RULES[rule["alert"]]}

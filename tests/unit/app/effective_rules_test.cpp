@@ -6,6 +6,7 @@
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/rule_writer.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/app/inputs.hpp"
 #include "tests/support/cpp/source_dir.hpp"
@@ -53,6 +54,27 @@ TEST_F(EffectiveRules, TheBuiltInRulesAreTheShippedFiles) {
   ASSERT_GT(count_rules(shipped.groups), 100U);
   EXPECT_EQ(rules::write_rule_file(read("").rules), rules::write_rule_file(shipped.groups));
   EXPECT_EQ(count_rules(read_inputs("", "").rules), count_rules(shipped.groups));
+}
+
+TEST_F(EffectiveRules, OnlyPrometheusEvaluatesTheRulesAboutScrapes) {
+  const auto inputs = read(R"(rules:
+  overrides:
+    TargetDown: {for: 2m}
+    DaemonNotScraped: {for: 10m}
+    LinkFault: {labels: {severity: warning}}
+    HeavyPacketLoss: {labels: {severity: warning}})");
+  ASSERT_TRUE(inputs.problems.empty());
+  const auto own = rules::write_rule_file(inputs.rules);
+  EXPECT_FALSE(own.contains(rules::kScrapedPrefix) || own.contains("quorumwatch:daemon:"));
+  EXPECT_EQ(rule(inputs, "QuorumwatchSplitBrain")->text,
+            R"(max without (code) (quorumwatch_problem{code="split_brain"}) == 2)");
+
+  auto exported = load_rules(inputs.config, RulesFor::prometheus).groups;
+  EXPECT_TRUE(rules::write_rule_file(exported).contains(rules::kScrapedPrefix));
+  EXPECT_EQ(std::erase_if(exported, [](const auto& group) { return group.name == rules::kScrapesGroup; }),
+            1U);
+  std::ranges::for_each(exported, rules::inline_scraped_series);
+  EXPECT_EQ(rules::write_rule_file(exported), own) << "the overrides apply to both forms alike";
 }
 
 TEST_F(EffectiveRules, FilesReplaceTheBuiltInRulesUnlessBothAreRequested) {

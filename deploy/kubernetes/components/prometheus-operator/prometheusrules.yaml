@@ -12,17 +12,28 @@ spec:
   groups:
     - name: quorumwatch-clock
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:clock_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:clock_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:clock_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:clock_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         - alert: QuorumwatchHostClockSkewed
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clock_skewed"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:clock_problem{code="clock_skewed"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A host's clock disagrees with the majority of hosts.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
-              $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='clock_skewed',host=%q})"
-              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
         # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
         - record: quorumwatch:folded:critical
@@ -30,10 +41,13 @@ spec:
             quorumwatch_cause_symptom_seconds{kind="clock"}
             and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
           labels: {kind: clock}
-        - alert: QuorumwatchClockSkewed
+        - record: quorumwatch:scraped:clock_skewed
           expr: >-
             quorumwatch_clock_state{state="proved_skewed"} == 1
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"}
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchClockSkewed
+          expr: quorumwatch:scraped:clock_skewed
           for: 10s
           labels: {severity: critical}
           annotations:
@@ -48,10 +62,13 @@ spec:
               Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
               Do not step the clock under a running database.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
-        - alert: QuorumwatchClocksApart
+        - record: quorumwatch:scraped:clocks_apart
           expr: >-
             quorumwatch_clock_skew_state{state="proved_skewed"} == 1
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""}
+            unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchClocksApart
+          expr: quorumwatch:scraped:clocks_apart
           for: 10s
           labels: {severity: critical}
           annotations:
@@ -156,8 +173,12 @@ spec:
   groups:
     - name: quorumwatch-consumers
       rules:
+        - record: quorumwatch:scraped:consumer_stopped
+          expr: >-
+            quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchConsumerStopped
-          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="stopped"}) == 1
+          expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_stopped{status="stopped"}) == 1
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -267,8 +288,12 @@ spec:
               {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
         # Has no default: only a team knows which lag is worth a page.
+        - record: quorumwatch:scraped:consumer_lag_long
+          expr: >-
+            quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchConsumerLagLong
-          expr: max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds)
+          expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_lag_long)
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -289,11 +314,15 @@ spec:
               and making progress. If they are only too slow, add consumers.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
         # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
-        - alert: QuorumwatchRetentionOvertakes
+        - record: quorumwatch:scraped:retention_overtakes
           expr: >-
-            min without (instance, node, pod) (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
+            (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
             or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
-            and on (system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+            and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+            or quorumwatch:scraped:retention_overtakes
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchRetentionOvertakes
+          expr: min without (instance, node, pod) (quorumwatch:scraped:retention_overtakes)
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -326,8 +355,12 @@ spec:
               {{- else }}Raise the limits of {{ $labels.topic }}{{ end }},
               if there is enough space, to stop the loss. Then tell the owner of the data.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
+        - record: quorumwatch:scraped:topic_truncated
+          expr: >-
+            quorumwatch_consumer_status{status="truncated"} == 1 or quorumwatch:scraped:topic_truncated
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchTopicTruncated
-          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="truncated"}) == 1
+          expr: max without (instance, node, pod) (quorumwatch:scraped:topic_truncated{status="truncated"}) == 1
           labels: {severity: critical}
           annotations:
             summary: Consumer group's committed offset is beyond the log end offset.
@@ -352,36 +385,47 @@ spec:
 
     - name: quorumwatch-kafka
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:kafka_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:kafka_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:kafka_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:kafka_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         - alert: QuorumwatchPartitionsLeaderless
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Partitions or shards are offline (no leader).
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               This affects {{ .Value }} partition(s) or shard(s).{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
         - alert: QuorumwatchPartitionsUnderMinIsr
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_min_isr"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code="under_min_isr"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Kafka partitions are below min ISR and reject acks=all writes.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               This affects {{ .Value }} partition(s).{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='under_min_isr',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
         - alert: QuorumwatchPartitionsUnderReplicated
           expr: >-
@@ -439,115 +483,126 @@ spec:
   groups:
     - name: quorumwatch-daemon
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:daemon_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:daemon_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:daemon_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:daemon_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         - alert: QuorumwatchMonitorIsolated
-          expr: max without (code) (quorumwatch_problem{code="monitor_isolated"}) == 2
+          expr: max without (code) (quorumwatch:scraped:daemon_problem{code="monitor_isolated"}) == 2
           labels: {severity: critical}
           annotations:
             summary: quorumwatch cannot reach most other hosts.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
               $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='monitor_isolated',host=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
               $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
         # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
         - alert: QuorumwatchHostUnreachable
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="host_unreachable"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_unreachable"}) == 2
           labels: {severity: warning}
           annotations:
             summary: A host is unreachable.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='host_unreachable',host=%q})"
-              $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='host_unreachable',host=%q})"
-              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
         # Critical, because clients that still reach the host get stale data or write to a former leader.
         - alert: QuorumwatchHostPartitioned
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="host_partitioned"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_partitioned"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A host is cut off from its peers (network partition).
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='host_partitioned',host=%q})"
-              $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='host_partitioned',host=%q})"
-              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
         - alert: QuorumwatchLinkFault
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_failing"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A network path loses more than 20% of its packets.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-              $labels.host $labels.peer | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-              $labels.host $labels.peer | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchLinkFault
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_degraded"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
           labels: {severity: warning}
           annotations:
             summary: A network path is cut, unstable or degraded.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-              $labels.host $labels.peer | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'link_failing|link_degraded',host=%q,peer=%q})"
-              $labels.host $labels.peer | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchDiskFault
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="leader_disk_fault"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A disk is faulty on a host that runs a leader.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-              $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchDiskFault
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="disk_fault"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
           labels: {severity: warning}
           annotations:
             summary: A disk is faulty.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-              $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'leader_disk_fault|disk_fault',host=%q})"
-              $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchProbingBlocked
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="probing_blocked"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
           labels: {severity: critical}
           annotations:
             summary: quorumwatch cannot probe its targets.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-              $labels.cause $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-              $labels.cause $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         - alert: QuorumwatchProbingBlocked
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="probing_at_risk"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
           labels: {severity: warning}
           annotations:
             summary: quorumwatch may soon be unable to probe its targets.
             description: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-              $labels.cause $labels.host | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q})"
-              $labels.cause $labels.host | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
         # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
@@ -567,24 +622,28 @@ spec:
             and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
             or quorumwatch:folded:warning{cause=~"host_unreachable|process_unresponsive", kind=~"reachability|redundancy", member!=""}
         # The targets in the second clause have no clients, so the alert for their host is enough.
+        - record: quorumwatch:scraped:folded_targets
+          expr: >-
+            quorumwatch:folded:warning{cause="host_unreachable", member=""} or quorumwatch:scraped:folded_targets
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchTargetDown
           expr: >-
-            max without (code, instance, node, pod) (quorumwatch_problem{code=~"target_down|target_unobserved"}
-            unless on (instance, system, target) quorumwatch:folded:warning{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
+            max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"target_down|target_unobserved"}
+            unless on (instance, system, target) quorumwatch:scraped:folded_targets{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
           labels: {severity: critical}
           annotations:
             summary: All members of the target are unreachable.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'target_down|target_unobserved',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'target_down|target_unobserved',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
         - alert: QuorumwatchMemberUnanswered
           expr: >-
@@ -726,11 +785,14 @@ spec:
               times are not affected, because they use a monotonic clock.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped
         # A page if all Alertmanagers of a daemon fail, and otherwise a warning.
-        - alert: QuorumwatchNotificationsFail
+        - record: quorumwatch:scraped:notifications_fail
           expr: >-
             rate(quorumwatch_notifications_errors_total[5m]) > 0 and quorumwatch_notifications_queue_length > 0
-            unless ignoring (alertmanager) (quorumwatch_notifications_queue_length
-            unless (rate(quorumwatch_notifications_errors_total[5m]) > 0 and quorumwatch_notifications_queue_length > 0))
+            unless ignoring (alertmanager) (quorumwatch_notifications_queue_length unless (rate(quorumwatch_notifications_errors_total[5m]) > 0
+            and quorumwatch_notifications_queue_length > 0)) or quorumwatch:scraped:notifications_fail
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchNotificationsFail
+          expr: quorumwatch:scraped:notifications_fail
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -803,18 +865,29 @@ spec:
   groups:
     - name: quorumwatch-databases
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:databases_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:databases_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:databases_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:databases_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         - alert: QuorumwatchMetadataSplit
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="metadata_split"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="metadata_split"}) == 2
           labels: {severity: critical}
           annotations:
             summary: RabbitMQ cluster is partitioned (split brain).
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='metadata_split',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
         # One alert per network partition, although both sides see it.
@@ -867,32 +940,32 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
         - alert: QuorumwatchNoMajority
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="no_majority"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="no_majority"}) == 2
           labels: {severity: critical}
           annotations:
             summary: MySQL cluster has lost quorum (no primary component).
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='no_majority',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
         - alert: QuorumwatchGroupSplit
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="group_split"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="group_split"}) == 2
           labels: {severity: critical}
           annotations:
             summary: MySQL cluster has several primary components (split brain).
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='group_split',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
         # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -968,18 +1041,18 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
         - alert: QuorumwatchRangesUnavailable
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="ranges_unavailable"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="ranges_unavailable"}) == 2
           labels: {severity: critical}
           annotations:
             summary: CockroachDB ranges are unavailable.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               This affects at least {{ .Value }} range(s).{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='ranges_unavailable',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
         # A leftover replica of a merged range trips its breaker in a healthy cluster.
@@ -1020,11 +1093,25 @@ spec:
   groups:
     - name: quorumwatch-infrastructure
       rules:
-        # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
-        - alert: QuorumwatchUnfencedTakeover
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:infrastructure_problem
           expr: >-
-            quorumwatch_pacemaker_unfenced_takeover == 1
-            unless on (system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
+            quorumwatch_problem == 2 or quorumwatch:scraped:infrastructure_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:infrastructure_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:infrastructure_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
+        # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
+        - record: quorumwatch:scraped:unfenced_takeover
+          expr: >-
+            quorumwatch_pacemaker_unfenced_takeover == 1 unless on (instance, system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
+            or quorumwatch:scraped:unfenced_takeover
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchUnfencedTakeover
+          expr: quorumwatch:scraped:unfenced_takeover
           labels: {severity: critical}
           annotations:
             summary: Pacemaker resource may be running on two nodes (takeover without fencing).
@@ -1040,8 +1127,12 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
         # The default fencing timeout is 1 minute. A partition without quorum does not fence.
+        - record: quorumwatch:scraped:node_unclean
+          expr: >-
+            quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1 or quorumwatch:scraped:node_unclean
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchNodeUnclean
-          expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_unclean_nodes and quorumwatch_pacemaker_quorate == 1) > 0
+          expr: max without (instance, node, pod, member) (quorumwatch:scraped:node_unclean) > 0
           for: 90s
           labels: {severity: critical}
           annotations:
@@ -1057,17 +1148,17 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean
 
         - alert: QuorumwatchCloneStopped
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="clone_stopped"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="clone_stopped"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Pacemaker clone is not running on any node.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
-              $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='clone_stopped',system=%q,target=%q,scope=%q})"
-              $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
         # Only a warning, because a partition with quorum keeps running.
@@ -1113,17 +1204,17 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
         - alert: QuorumwatchBackendDown
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="backend_down"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="backend_down"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Load balancer backend cannot serve requests.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
-              $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q})"
-              $labels.system $labels.target $labels.member $labels.backend | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
         # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -1193,25 +1284,27 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
         - alert: QuorumwatchDnsNameMissing
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="name_missing"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="name_missing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: DNS name does not resolve.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
-              $labels.system $labels.target $labels.name | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='name_missing',system=%q,target=%q,name=%q})"
-              $labels.system $labels.target $labels.name | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
         # No `for`, because the value is already a proven duration.
-        - alert: QuorumwatchDnsBehind
+        - record: quorumwatch:scraped:dns_behind
           expr: >-
-            max without (instance, node, pod) (quorumwatch_dns_behind_seconds)
-            > on (system, target, name) group_left () max by (system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
-            unless on (system, target, name) quorumwatch_dns_name_missing == 1
+            quorumwatch_dns_behind_seconds > on (instance, system, target, name) group_left () max by (instance, system, target, name) (quorumwatch_dns_failover_budget_seconds) + 10
+            unless on (instance, system, target, name) quorumwatch_dns_name_missing == 1 or quorumwatch:scraped:dns_behind
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchDnsBehind
+          expr: max without (instance, node, pod) (quorumwatch:scraped:dns_behind)
           labels: {severity: critical}
           annotations:
             summary: DNS name still resolves to the old address.
@@ -1258,10 +1351,14 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
 
         # 10% of the certificate's lifetime and at most 2 days, so that healthy 1-hour certificates do not fire.
-        - alert: QuorumwatchCertificateExpires
+        - record: quorumwatch:scraped:certificate_expires
           expr: >-
-            min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
-            unless on (system, target) quorumwatch_certificate_refused_seconds{reason="expired"} > 0
+            quorumwatch_certificate_expiry_seconds < clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800)
+            unless on (instance, system, target) quorumwatch_certificate_refused_seconds{reason="expired"} > 0
+            or quorumwatch:scraped:certificate_expires
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchCertificateExpires
+          expr: min without (instance, node, pod) (quorumwatch:scraped:certificate_expires)
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -1276,8 +1373,12 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
         # QuorumwatchCertificateExpires covers expired certificates. Members are checked every minute.
+        - record: quorumwatch:scraped:certificate_invalid
+          expr: >-
+            quorumwatch_certificate_invalid{reason!="expired"} or quorumwatch:scraped:certificate_invalid
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchCertificateInvalid
-          expr: max without (instance, node, pod) (quorumwatch_certificate_invalid{reason!="expired"}) == 1
+          expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_invalid) == 1
           for: 90s
           labels: {severity: critical}
           annotations:
@@ -1310,11 +1411,13 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
         # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
-        - alert: QuorumwatchCertificateRefused
+        - record: quorumwatch:scraped:certificate_refused
           expr: >-
-            max without (instance, node, pod) ((quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or
-            quorumwatch_certificate_refused_seconds > 900)
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"})
+            (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:certificate_refused
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchCertificateRefused
+          expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_refused)
           # Leaves time for QuorumwatchHostClockSkewed to fire first.
           for: 15s
           labels: {severity: critical}
@@ -1346,8 +1449,12 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
         # Controllers fail over within 30 s. Until then, only standby paths remain.
+        - record: quorumwatch:scraped:paths_lost
+          expr: >-
+            quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths or quorumwatch:scraped:paths_lost
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchPathsLost
-          expr: quorumwatch_multipath_usable_paths == quorumwatch_multipath_standby_paths
+          expr: quorumwatch:scraped:paths_lost
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -1396,27 +1503,38 @@ spec:
   groups:
     - name: quorumwatch-leadership
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:leadership_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:leadership_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:leadership_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:leadership_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         - alert: QuorumwatchSplitBrain
-          expr: max without (code) (quorumwatch_problem{code="split_brain"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Two leaders are accepting writes at the same time (split brain).
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
         # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
         # from some daemon, which a stale scrape during a failover does not cause. `for` outlasts a scrape interval of 30 s.
-        # Daemons may differ in `daemon`, `instance`, `node` and `pod`. Any other scrape label separates installations.
-        - alert: QuorumwatchSplitBrainAcrossDaemons
+        # Daemons may differ in `daemon`, `instance`, `node` and `pod`. Any other label separates sites.
+        - record: quorumwatch:scraped:rivals
           expr: >-
             count without (member) (
             max without (daemon, instance, node, pod) (quorumwatch_leader_unfenced)
@@ -1424,6 +1542,24 @@ spec:
             or max without (daemon, instance, node, pod, peer) (quorumwatch_rival_leader)
             ) > 1
             unless max without (daemon, instance, node, pod, kind) (quorumwatch_split_brain{kind="unfenced"}) == 1
+        - record: quorumwatch:scraped:rivals_since
+          expr: quorumwatch:scraped:rivals_since and quorumwatch:scraped:rivals or 0 * quorumwatch:scraped:rivals + time()
+        # The claims of a conflict that has lasted for the alert's `for`, once every leader's claim has been scraped again.
+        - record: quorumwatch:scraped:rival_claims
+          expr: >-
+            group without (member, peer) (quorumwatch_leader_unfenced or quorumwatch_rival_leader)
+            * ignoring (daemon, instance, node, pod) group_left () (quorumwatch:scraped:rivals
+            and quorumwatch:scraped:rivals_since <= time() - 29 < min without (member) (
+            max without (daemon, instance, node, pod, peer) (timestamp(quorumwatch_leader_unfenced) or timestamp(quorumwatch_rival_leader))))
+            or quorumwatch:scraped:rival_claims
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # An unconfirmed conflict makes the alert pending, but ends before the alert fires.
+        - record: quorumwatch:scraped:split_across_daemons
+          expr: >-
+            quorumwatch:scraped:rivals and quorumwatch:scraped:rivals_since > time() - 29
+            or max without (daemon, instance, node, pod) (quorumwatch:scraped:rival_claims)
+        - alert: QuorumwatchSplitBrainAcrossDaemons
+          expr: quorumwatch:scraped:split_across_daemons
           for: 30s
           labels: {severity: critical}
           annotations:
@@ -1431,10 +1567,11 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ $value }} members are leaders at the same time, and none is fenced.
+              {{- $site := printf "scope=%q" $labels.scope }}
+              {{- range $name, $is := $labels }}{{ if ne $name "__name__" }}{{ $site = printf "%s,%s=%q" $site $name $is }}{{ end }}{{ end }}
               {{- range printf `(count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s})
               or ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
-              and on (member) quorumwatch_leader_claim{%[1]s} == 1`
-              (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) | query | sortByLabel "member" }}
+              and on (member) quorumwatch_leader_claim{%[1]s} == 1` $site | query | sortByLabel "member" }}
               {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
               {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
               If both sides take writes, their data will differ, and the writes of one side will be lost.
@@ -1448,34 +1585,34 @@ spec:
 
         # A daemon on the minority side of a partition cannot see whether the leader was replaced.
         - alert: QuorumwatchIsolatedLeader
-          expr: max without (code) (quorumwatch_problem{code="isolated_leader"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code="isolated_leader"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A leader accepts writes while it is cut off from the majority.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
         - alert: QuorumwatchClusterIdentitySplit
-          expr: max without (code) (quorumwatch_problem{code="identity_split"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code="identity_split"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Members of one target report different cluster IDs.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
@@ -1515,13 +1652,13 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
         - alert: QuorumwatchQuorumLost
-          expr: max without (code) (quorumwatch_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Cluster has lost quorum.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
@@ -1529,20 +1666,27 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
-        # In Prometheus, the description also says whether another daemon sees a leader.
+        # In Prometheus, the description also says whether another daemon of the site sees a leader. That daemon's scrape must be at least
+        # 10 s (a probe round and its timeout) newer than the problem.
+        - record: quorumwatch:scraped:recent_claims
+          expr: >-
+            quorumwatch_leader_claim == 1 and timestamp(quorumwatch_leader_claim) - 10 >= ignoring (daemon, instance, node, pod, member, code) group_left ()
+            max without (daemon, instance, node, pod, code, exported_code, text, first_step, severity) (
+            timestamp(quorumwatch_problem_info{code=~"no_leader|lock_not_held"}) - quorumwatch_problem_info)
         - alert: QuorumwatchNoLeader
-          expr: max without (code) (quorumwatch_problem{code=~"no_leader|lock_not_held"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"no_leader|lock_not_held"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Cluster has no leader.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf `sort_desc(topk(1, quorumwatch_problem_info{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q})
-              or -topk(1, quorumwatch_leader_claim{%[1]s,instance!=%[2]q} == 1))`
+              {{ range printf `sort_desc(topk(1, quorumwatch:scraped:leadership_text{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q})
+              or -topk(1, quorumwatch:scraped:recent_claims{%[1]s,instance!=%[2]q} == 1
+              and ignoring (daemon, instance, node, pod, member, code, exported_code) quorumwatch_problem{%[1]s,instance=%[2]q}))`
               (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance | query }}
               {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
               {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
@@ -1551,13 +1695,17 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
         # Above 10 per minute, leadership changes faster than clients can follow.
+        - record: quorumwatch:scraped:election_storm
+          expr: >-
+            quorumwatch_leader_elections_recent{window="1m"} > 10 or quorumwatch:scraped:election_storm
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchElectionStorm
-          expr: quorumwatch_leader_elections_recent{window="1m"} > 10
+          expr: quorumwatch:scraped:election_storm
           labels: {severity: critical}
           annotations:
             summary: Cluster has more than 10 leader elections per minute.
@@ -1685,45 +1833,45 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
         - alert: QuorumwatchNoFailOver
-          expr: max without (code) (quorumwatch_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Redis Sentinel cannot perform a failover.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
         - alert: QuorumwatchAlarmActive
-          expr: max without (code) (quorumwatch_problem{code=~"alarm_active|shard_alarm_active"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"alarm_active|shard_alarm_active"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
               $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
               $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
         - alert: QuorumwatchSlotsUnserved
-          expr: max without (code) (quorumwatch_problem{code="slots_unserved"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code="slots_unserved"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Redis Cluster hash slots have no master.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
               This affects {{ .Value }} of 16384 slots.{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
@@ -1762,14 +1910,22 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
         # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
+        - record: quorumwatch:scraped:lock_lapses
+          expr: >-
+            quorumwatch_lock_risk{reason="lapses"} or quorumwatch:scraped:lock_lapses
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:leader_without_lock
+          expr: >-
+            quorumwatch_leader_without_lock == 1 or quorumwatch:scraped:leader_without_lock
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchLeaderWithoutLock
-          expr: quorumwatch_leader_without_lock == 1
+          expr: quorumwatch:scraped:leader_without_lock
           labels: {severity: critical}
           annotations:
             summary: An instance is acting as leader without holding its lock.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader
-              {{- if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
+              {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
               lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
               longer than the renewal interval.
               {{- else }} but does not hold the lock {{ $labels.scope }}. Stop this instance, because its work may be done twice.{{ end }}
@@ -1777,27 +1933,27 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if printf "quorumwatch_lock_risk{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
+              {{ if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
               Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance.
               {{- else }}Check whether another instance holds the lock and is working. Only then restart {{ $labels.member }}.
               Do not delete the lock.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
         - alert: QuorumwatchLocksUnavailable
-          expr: max without (code) (quorumwatch_problem{code="locks_unavailable"}) == 2
+          expr: max without (code) (quorumwatch:scraped:leadership_problem{code="locks_unavailable"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Lock reads are failing or timing out.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='locks_unavailable',system=%q,target=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='locks_unavailable',system=%q,target=%q,instance=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
@@ -1814,10 +1970,13 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
 
         # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
-        - alert: QuorumwatchLeaderStalled
+        - record: quorumwatch:scraped:leader_stalled
           expr: >-
-            quorumwatch_leader_stalled_seconds > quorumwatch_threshold_leader_stalled_seconds
-            or (quorumwatch_leader_stalled_seconds > 300 unless quorumwatch_threshold_leader_stalled_seconds)
+            quorumwatch_leader_stalled_seconds > quorumwatch_threshold_leader_stalled_seconds or (quorumwatch_leader_stalled_seconds > 300
+            unless quorumwatch_threshold_leader_stalled_seconds) or quorumwatch:scraped:leader_stalled
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchLeaderStalled
+          expr: quorumwatch:scraped:leader_stalled
           labels: {severity: critical}
           annotations:
             summary: Leader is not making progress.
@@ -1859,6 +2018,17 @@ spec:
   groups:
     - name: quorumwatch-queues
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:queues_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:queues_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:queues_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:queues_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         # The signal has already seen 5 deliveries.
         - alert: QuorumwatchConsumerPoisoned
           expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="poison"}) == 1
@@ -1906,17 +2076,17 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
         - alert: QuorumwatchQueueUnavailable
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="queue_unavailable"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:queues_problem{code="queue_unavailable"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Queue, consumer or mirror is down.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
         # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
@@ -1989,6 +2159,17 @@ spec:
   groups:
     - name: quorumwatch-replication
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:replication_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:replication_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:replication_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:replication_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         # A member that is cut off from its peers is reported by the next alert, which folds its lag and the reduced failure tolerance.
         # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
         - record: quorumwatch:folded:warning:link
@@ -2027,28 +2208,35 @@ spec:
             summary: Replication lag exceeds the warning threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-              {{ range printf "sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1)"
+              {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
               (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-              {{ if .Labels.member }}unreachable, and is{{ else }}at least{{ end }} {{ end }}{{ $value | humanizeDuration }} behind its leader.
+              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
+              {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
-        - alert: QuorumwatchReplicationLagLong
+        - record: quorumwatch:scraped:replication_lag_long
           expr: >-
-            max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+            (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
             or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"})
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchReplicationLagLong
+          expr: max without (instance, node, pod) (quorumwatch:scraped:replication_lag_long)
           for: 30s
           labels: {severity: critical}
           annotations:
             summary: Replication lag exceeds the critical threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-              {{ range printf "sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1)"
+              {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
               (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-              {{ if .Labels.member }}unreachable, and is{{ else }}at least{{ end }} {{ end }}{{ $value | humanizeDuration }} behind its leader and may have to be rebuilt.
+              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
+              {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ else }} and may have to be rebuilt{{ end }}.
             first_step: >-
               Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
               and do not fail over to it.
@@ -2056,39 +2244,39 @@ spec:
 
         # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
         - alert: QuorumwatchDivergedWrites
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="diverged_writes"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="diverged_writes"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Writes reached only one side of a split brain.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='diverged_writes',system=%q,target=%q,scope=%q})"
-              $labels.system $labels.target $labels.scope | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}
               They amount to {{ .Value | humanize }}B.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='diverged_writes',system=%q,target=%q,scope=%q})"
-              $labels.system $labels.target $labels.scope | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
         - alert: QuorumwatchCommitsHang
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="commits_hang"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="commits_hang"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Commits on the database primary are hanging.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q})"
-              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q})"
-              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
         - alert: QuorumwatchSemiSyncFallback
@@ -2104,8 +2292,12 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
               fails now, its latest commits may be lost.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
+        - record: quorumwatch:scraped:slot_lost
+          expr: >-
+            quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
         - alert: QuorumwatchSlotLost
-          expr: max without (instance, node, pod) (quorumwatch_postgres_slot_lost) == 1
+          expr: max without (instance, node, pod) (quorumwatch:scraped:slot_lost) == 1
           labels: {severity: critical}
           annotations:
             summary: WAL required by a PostgreSQL replication slot has been removed.
@@ -2197,10 +2389,13 @@ spec:
               {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
         # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
-        - alert: QuorumwatchHeavyPacketLoss
+        - record: quorumwatch:scraped:heavy_packet_loss
           expr: >-
             quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"}
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - alert: QuorumwatchHeavyPacketLoss
+          expr: quorumwatch:scraped:heavy_packet_loss
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -2297,6 +2492,68 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
+  name: quorumwatch-scrapes
+  namespace: quorumwatch
+  labels: {app.kubernetes.io/name: quorumwatch}
+spec:
+  # Prometheus watches the daemons. If the daemons send their own alerts, load only this file into Prometheus. The daemon skips this group.
+  # The daemons of one site differ only in `daemon`, `instance`, `node` and `pod`.
+  groups:
+    - name: quorumwatch-scrapes
+      rules:
+        # The start time of each daemon as of 30 s ago. The other files hold a daemon's pages while its last scrape lacks this value, that is,
+        # if the scrape failed or the daemon has just restarted. The series ends 9 minutes after the last scrape, when a dead daemon's own
+        # alerts expire, or a minute after another instance has taken the daemon's name.
+        - record: quorumwatch:daemon:start
+          expr: >-
+            (last_over_time(process_start_time_seconds[9m] offset 30s) or last_over_time(process_start_time_seconds[1m]))
+            and (quorumwatch_targets or last_over_time(quorumwatch_targets[9m])
+            unless ignoring (instance, node, pod) (quorumwatch_targets{daemon!=""} and quorumwatch_targets offset 1m))
+
+        # 1 if the daemon probes clusters, 0 if it measures only nodes, and -1 if it has never been scraped. The value is remembered for as long
+        # as the daemon is a scrape target.
+        - record: quorumwatch:daemon:probes_clusters
+          expr: >-
+            up == 1 and on (job, instance) last_over_time(quorumwatch_probe_success{system!~"host|nodes|clocks"}[1h])
+            or 0 * quorumwatch_targets and up
+            or last_over_time(quorumwatch:daemon:probes_clusters[1h]) and up
+            or (up{job=~".*quorumwatch.*"} == 0) - 1
+
+        # A site whose daemons have all left service discovery pages for an hour, because Pods that cannot be scheduled look the same.
+        # A daemon that has never been scraped counts if it is a replica of the chart, or if no daemon of its site is scraped.
+        - alert: QuorumwatchDaemonNotScraped
+          expr: >-
+            group without (daemon, instance, node, pod) (last_over_time(quorumwatch:daemon:probes_clusters[1h]) == 1
+            or quorumwatch:daemon:probes_clusters{pod=~".+-clusters-[0-9]+"} == -1
+            or quorumwatch:daemon:probes_clusters == -1 unless ignoring (daemon, instance, node, pod) quorumwatch_targets)
+            unless ignoring (daemon, instance, node, pod) (quorumwatch:daemon:probes_clusters == 1 and up == 1)
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: Prometheus cannot scrape any daemon that probes clusters.
+            description: >-
+              For 5 minutes, Prometheus has not scraped any daemon of the job {{ $labels.job }} that probes this site's clusters.
+              The state of the clusters is unknown to Prometheus.
+            first_step: >-
+              Read the scrape error on the Targets page of Prometheus, and check whether the daemons are running.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped
+
+        # 5 minutes outlast a restart or a reboot. A replaced Pod or a removed node has no `up` series.
+        - alert: QuorumwatchDaemonNotScraped
+          expr: up == 0 and quorumwatch:daemon:probes_clusters
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: Prometheus cannot scrape a daemon.
+            description: >-
+              Scrapes of the daemon {{ with $labels.daemon }}{{ . }} {{ end }}at {{ $labels.instance }} have failed for 5 minutes.
+            first_step: >-
+              Read the scrape error on the Targets page of Prometheus, and check whether the daemon is running.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
   name: quorumwatch-service
   namespace: quorumwatch
   labels: {app.kubernetes.io/name: quorumwatch}
@@ -2306,6 +2563,17 @@ spec:
   groups:
     - name: quorumwatch-service
       rules:
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:service_problem
+          expr: >-
+            quorumwatch_problem == 2 or quorumwatch:scraped:service_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:service_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:service_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
         # No shipped rule reads this series. It stays for users' rules and dashboards.
         - record: quorumwatch:writes:interrupted
           expr: >-
@@ -2314,21 +2582,21 @@ spec:
             unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
 
         - alert: QuorumwatchWritesFailing
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="writes_failing"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Writes to the cluster fail.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='writes_failing',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchWritesFailing
@@ -2346,21 +2614,21 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchReadsFailing
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="reads_failing"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="reads_failing"}) == 2
           labels: {severity: critical}
           annotations:
             summary: The cluster responds, but reads fail.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='reads_failing',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         - alert: QuorumwatchReadsFailing
@@ -2435,32 +2703,32 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
         - alert: QuorumwatchClusterReset
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="cluster_reset"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="cluster_reset"}) == 2
           labels: {severity: critical}
           annotations:
             summary: The cluster has a new identity or has lost its log.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
-              $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}
               This was detected {{ .Value | humanizeDuration }} ago.{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q})"
-              $labels.system $labels.target $labels.scope $labels.reason | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
         - alert: QuorumwatchMemberDiverged
-          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_diverged"}) == 2
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="member_diverged"}) == 2
           labels: {severity: critical}
           annotations:
             summary: A member holds different data than its peers.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_diverged',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
         # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
