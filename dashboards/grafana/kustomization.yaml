@@ -6,6 +6,7 @@ generatorOptions:
   labels: {grafana_dashboard: "1"}
 configMapGenerator:
   - {name: quorumwatch-dashboard-clock-skew, namespace: quorumwatch, files: [clock-skew.json]}
+  - {name: quorumwatch-dashboard-cluster, namespace: quorumwatch, files: [cluster.json]}
   - {name: quorumwatch-dashboard-consumer-lag, namespace: quorumwatch, files: [consumer-lag.json]}
   - {name: quorumwatch-dashboard-databases, namespace: quorumwatch, files: [databases.json]}
   - {name: quorumwatch-dashboard-infrastructure, namespace: quorumwatch, files: [infrastructure.json]}

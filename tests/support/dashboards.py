@@ -77,7 +77,7 @@ class Metric:
 
 
 # What Prometheus itself adds to every series.
-SCRAPED = {"job", "instance"}
+SCRAPED = {"job", "instance", "cluster"}
 ALERTS = {"alertname", "alertstate", "severity", "system", "target", "scope", "member", "consumer_group", "topic"}
 
 

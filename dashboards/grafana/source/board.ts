@@ -1,7 +1,7 @@
 // What all dashboards share: variables, annotations, links, and how rows are laid out.
 import * as dashboard from "@grafana/grafana-foundation-sdk/dashboard";
 import { type Panel, SOURCE, link } from "./panels";
-import { ALERT_LABELS, FIRING, INCIDENTS, happened } from "./query";
+import { ALERT_LABELS, FIRING, INCIDENTS, SITE, happened } from "./query";
 
 const TAG = "quorumwatch";
 /** Where the daemon's status page and its runbooks are, unless the viewer says otherwise. */
@@ -21,6 +21,8 @@ export interface Board {
   variables?: dashboard.QueryVariableBuilder[];
   /** Whether the graphs mark incidents. The marks for single alerts are then off by default. */
   incidents?: boolean;
+  /** Whether exactly one system and one target are selected. */
+  oneTarget?: boolean;
   rows: Row[];
 }
 
@@ -52,7 +54,7 @@ export function build(board: Board): dashboard.Dashboard {
     .timezone("browser")
     .refresh("30s")
     .links(links())
-    .variables([...variables(), ...(board.variables ?? []), statusUrl()])
+    .variables([...variables(board), ...(board.variables ?? []), statusUrl()])
     .annotations(annotations(board));
   for (const row of board.rows) {
     builder.withRow(new dashboard.RowBuilder(row.title));
@@ -67,14 +69,20 @@ function numbered(board: dashboard.Dashboard): dashboard.Dashboard {
   return board;
 }
 
-function variables() {
+function variables(board: Board) {
+  const target = [
+    choice("system", "System", `quorumwatch_probe_success{${SITE}}`),
+    choice("target", "Target", `quorumwatch_probe_success{${SITE},system=~"$system"}`),
+  ];
+  if (board.oneTarget) for (const variable of target) variable.multi(false).includeAll(false).current({ text: "", value: "" });
   return [
     new dashboard.DatasourceVariableBuilder("datasource")
       .label("Data source")
       .type("prometheus")
       .current({ text: "default", value: "default" }),
-    choice("system", "System", "quorumwatch_probe_success"),
-    choice("target", "Target", 'quorumwatch_probe_success{system=~"$system"}'),
+    choice("cluster", "Site", "quorumwatch_probe_success"),
+    choice("job", "Job", 'quorumwatch_probe_success{cluster=~"$cluster"}'),
+    ...target,
   ];
 }
 

@@ -7,6 +7,7 @@ import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/sta
 import { PanelBuilder as StatesBuilder } from "@grafana/grafana-foundation-sdk/statetimeline";
 import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { PanelBuilder as LinesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
+import { of } from "./query";
 import { type Rule, countThresholds, thresholds } from "./rules";
 
 export type Panel = StatBuilder | LinesBuilder | StatesBuilder | TableBuilder | heat.PanelBuilder;
@@ -14,6 +15,8 @@ export type Panel = StatBuilder | LinesBuilder | StatesBuilder | TableBuilder | 
 export const SOURCE: common.DataSourceRef = { type: "prometheus", uid: "${datasource}" };
 /** What stands where a number would, when nothing is known. */
 const UNKNOWN = "unknown";
+/** An empty result does not show which of the two applies. */
+const EMPTY = "not monitored, or no data";
 /** The fill of a state that is neither good nor bad. The colour "text" would be the strongest one on the page. */
 const GREY = "#808080";
 
@@ -83,6 +86,12 @@ export function verdict(about: About, words: Word[], ...queries: Query[]): StatB
   return stat(about, ...queries).mappings([...mappings(words), missing("text")]);
 }
 
+/** A signal that is never negative. If it is absent although all selected targets are healthy, it is not monitored. */
+export function signal(about: About, [expression, legend]: Query, words: Word[] = []): StatBuilder {
+  const healthy = `max(${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")}) == 0`;
+  return verdict(about, [...words, [-1, "not monitored", "text"]], [`${expression} or (${healthy}) - 1`, legend]).noValue(UNKNOWN);
+}
+
 /** Lines over time. A gap is what was not known. */
 export function lines(about: About, ...queries: Query[]): LinesBuilder {
   const panel = dressed(new LinesBuilder(), about)
@@ -140,12 +149,35 @@ export function table(about: About, columns: string[], expression: string): Tabl
     });
 }
 
+/** A line for each series, with the highest value first. The value is shown as a coloured word, and the last column takes the spare width. */
+export function ranking(about: About, words: Word[], columns: string[], expression: string): TableBuilder {
+  const panel = dressed(new TableBuilder(), about)
+    .targets([query(expression, "", 0).instant().format(PromQueryFormat.Table)])
+    .mappings(mappings(words))
+    .colorScheme(fixed("transparent"))
+    .noValue(UNKNOWN)
+    .withOverride(LABEL_COLUMNS)
+    .withOverride(VALUE_COLUMNS)
+    .withTransformation({ id: "sortBy", options: { sort: [{ field: "Value", desc: true }] } })
+    .withTransformation({
+      id: "organize",
+      options: {
+        excludeByName: { Time: true },
+        indexByName: Object.fromEntries(["Value", ...columns].map((name, index) => [name, index])),
+        renameByName: { Value: "state", cluster: "site" },
+      },
+    });
+  for (const name of ["Value", ...columns.slice(0, -1)]) panel.overrideByName(name, [{ id: "custom.width", value: 105 }]);
+  return panel;
+}
+
 /** A cell for each pair of two labels. Without alerts, the colour only compares the cells, so it must not suggest good or bad. */
 export function matrix(about: About, row: string, column: string, expression: string): TableBuilder {
   return dressed(new TableBuilder(), about)
     .targets([query(expression, "", 0).instant().format(PromQueryFormat.Table)])
     .colorScheme(scheme(about.alerts?.length ? dashboard.FieldColorModeId.Thresholds : dashboard.FieldColorModeId.ContinuousBlues))
     .mappings([missing("transparent")])
+    .noValue(UNKNOWN)
     .withOverride(LABEL_COLUMNS)
     .withOverride(VALUE_COLUMNS)
     .withTransformation({
@@ -182,7 +214,7 @@ function dressed<P extends Panel>(panel: P, about: About): P {
     .datasource(SOURCE)
     .span(about.width ?? 12)
     .height(about.height ?? 8)
-    .noValue(UNKNOWN)
+    .noValue(EMPTY)
     .thresholds(new dashboard.ThresholdsConfigBuilder().mode(dashboard.ThresholdsMode.Absolute).steps(steps))
     .links([...(about.more ? [drillDown(about.more)] : []), ...[...alerts, ...(counts ? [counts] : []), ...runbooks].map(runbook)]);
   if (about.unit !== undefined) panel.unit(about.unit);

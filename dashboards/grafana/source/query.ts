@@ -1,7 +1,10 @@
 // The few forms that our queries have. Several daemons may watch one target: the worst that one of them says counts.
 
+/** "All" is `.*`, which also matches series without these labels. */
+export const SITE = 'cluster=~"$cluster",job=~"$job"';
+
 /** What every series about a target is narrowed down by. */
-export const CHOSEN = 'system=~"$system",target=~"$target"';
+export const CHOSEN = `${SITE},system=~"$system",target=~"$target"`;
 
 /** The family's series of the chosen targets; `more`: further matchers. */
 export function of(family: string, more = ""): string {
@@ -42,7 +45,7 @@ export function stateOf(family: string, label: string, states: string[], more: s
 
 /** Of the daemons themselves, which have no system and no target. */
 export function daemons(family: string, more = ""): string {
-  return `${family}{instance=~"$instance"${more && ","}${more}}`;
+  return `${family}{${SITE},instance=~"$instance"${more && ","}${more}}`;
 }
 
 /** What an alert is about, as far as it is about anything. */
@@ -51,7 +54,7 @@ export const ALERT_LABELS = ["severity", "alertname", "system", "target", "scope
 /** The shipped alerts that fire. The daemon and Prometheus may both say so of one; "|": alerts about no target. */
 export const FIRING =
   `max by (${ALERT_LABELS.join(", ")}) ` +
-  '(ALERTS{alertname=~"Quorumwatch.*",alertstate="firing",system=~"$system|",target=~"$target|"})';
+  `(ALERTS{${SITE},alertname=~"Quorumwatch.*",alertstate="firing",system=~"$system|",target=~"$target|"})`;
 
 const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
 const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;

@@ -26,12 +26,13 @@ const LIMITS: Record<string, string> = {
 export function readRules(folder: string): Map<string, Rule> {
   const rules = new Map<string, Rule>();
   for (const file of readdirSync(folder).filter((name) => name.endsWith(".rules.yml"))) {
-    const [, ...texts] = readFileSync(join(folder, file), "utf8").split("- alert: ");
+    const content = readFileSync(join(folder, file), "utf8");
+    const [, ...texts] = content.split("- alert: ");
     for (const text of texts) {
       const name = text.split("\n")[0].trim();
       // A second rule of the same name is the warning for a single member.
       if (rules.has(name)) continue;
-      const written = /\bexpr: (?:>-)?([^]*?)\n +(?:for|keep_firing_for|labels):/.exec(text)?.[1] ?? "";
+      const written = withSources(/\bexpr: (?:>-)?([^]*?)\n +(?:for|keep_firing_for|labels):/.exec(text)?.[1] ?? "", content);
       const expression = LIMITS[name.replace("Quorumwatch", "")] ?? (/^[^{<]*quorumwatch_problem\{/.test(written) ? "> 0" : written);
       // Quotes may hold anything; what is in braces or brackets is no comparison.
       const compared = /([<>]=?|==) *(-?[\d.]+)/.exec(withoutExceptions(expression.replace(/\{.*?\}/g, "")));
@@ -42,6 +43,15 @@ export function readRules(folder: string): Map<string, Rule> {
     }
   }
   return rules;
+}
+
+/** Replaces each scraped series with its source, as the daemon does (../../alerts/README.md). */
+function withSources(expression: string, file: string): string {
+  return expression.replace(/(quorumwatch:scraped:\w+)(\{?)/g, (_, name: string, brace: string) => {
+    const recorded = file.split(`record: ${name}\n`)[1].replace(/^ *expr: (>-)?\s*/, "");
+    const source = withSources(recorded.split(/\s\w+ quorumwatch:scraped:|\n +[-#] /)[0], file);
+    return brace ? source.split(/[^\w:]/)[0] + brace : source;
+  });
 }
 
 /** Removes each `unless (...)`, because a comparison in it is not the rule's threshold. */

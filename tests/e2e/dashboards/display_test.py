@@ -183,6 +183,25 @@ class Panels(unittest.TestCase):
         )
         self.assertEqual(items[2].links, [f"{STATUS_URL}/runbooks/QuorumwatchNoLeader"])
 
+    def test_the_first_screen_has_the_verdict_the_signals_and_the_incidents(self):
+        for board in ("overview", "cluster"):
+            # A row of the grid is 38 pixels high.
+            panels = [p for p in dashboards.panels(BOARDS[board]) if p["gridPos"]["y"] + p["gridPos"]["h"] <= 16]
+            self.assertEqual([panel["type"] for panel in panels[:8]], ["stat"] * 7 + ["table"])
+            for panel in panels[1:7]:
+                self.assertEqual(self.shown(panel, series(-1)), [("not monitored", "text")])
+
+    def test_the_worst_incident_comes_first(self):
+        rows = [series(2, text="lag"), series(5, text="split"), series(3, text="host")]
+        self.assertEqual(
+            self.shown(find("overview", "Current incidents", "table"), *rows),
+            [("CRITICAL", "red"), ("cause", "blue"), ("warning", "orange"), ("split", ""), ("host", ""), ("lag", "")],
+        )
+
+    def test_a_cluster_links_to_its_dashboard(self):
+        items = self.items(find("overview", "Clusters", "table"), series(0, system="etcd", target="eu/main"))
+        self.assertIn("/d/quorumwatch-cluster?var-system=etcd&var-target=eu%2Fmain&", items[-1].links[0])
+
     def test_a_leader_links_to_its_target(self):
         items = self.items(
             find("overview", "Leaders", "table"), series(1, system="etcd", target="eu/main", member="a:2379")

@@ -41,13 +41,15 @@ EXPECTED = {
     ],
     "redis-split": [
         ("overview", "Verdict", "redis sessions / data", "CONFIRMED", "red"),
+        ("overview", "Health", "health", "CRITICAL", "red"),
+        ("overview", "Clusters", "4 / target", "sessions", ""),
         ("overview", "Split brain", "split brain", "YES", "red"),
         ("overview", "Firing alerts", "critical / alertname", "QuorumwatchSplitBrain", ""),
         ("split-brain", "Split brain by kind", "redis sessions unfenced", "SPLIT", "red"),
     ],
     "postgres-split": [
         ("split-brain", "Diverged writes", "postgres .*", r"[\d.]+ (B|KiB|MiB)", "red"),
-        ("overview", "Current incidents", ".*", "critical postgres orders: .* accept writes.*", ""),
+        ("overview", "Current incidents", "5 / text", ".* accept writes.*", ""),
         ("overview", "Incidents", "Incident", "critical postgres orders: .* accept writes.*", "orange"),
     ],
     "kafka-stall": [("consumer-lag", "Status", ".* shipping .*", "stalled", "orange")],
@@ -92,7 +94,7 @@ class LivePanels:
                     f"{name}: {panel['title']}: {item.name}: no word for {item.text}"
                     for item in _values_without_word(panel, items)
                 ]
-                links |= {link for item in items for link in item.links}
+                links |= {link for item in items for link in item.links if not link.startswith("/d/")}
         assert not problems, "\n".join(problems)
         for link in sorted(links):
             assert link.startswith(self.status_url) and "$" not in link, f"the link {link} does not lead to the daemon"
@@ -136,6 +138,8 @@ class LivePanels:
 
 def _values_without_word(panel, items):
     """In a panel that has words for its values, the items that are displayed as a number. In a table, only the coloured cells are values."""
+    if panel["type"] == "stat" and panel["fieldConfig"]["defaults"].get("unit"):
+        return []
     return [
         item
         for item in items

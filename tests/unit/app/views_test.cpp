@@ -44,7 +44,7 @@ promql::ExprPtr overview_query(std::string_view title) {
   for (const auto& panel : dashboard.at("panels").as_array()) {
     if (panel.at("title").as_string() == title) query = panel.at("targets").at(0).at("expr").as_string();
   }
-  for (const std::string_view variable : {"$system", "$target"}) {
+  for (const std::string_view variable : {"$cluster", "$job", "$system", "$target"}) {
     while (query.contains(variable)) query.replace(query.find(variable), variable.size(), ".*");
   }
   return promql::parse(query).value();
@@ -216,13 +216,17 @@ class ViewsOfRecording {
     }
   }
 
+  promql::Vector samples_of(const promql::Expr& query) {
+    const auto at = latest_.time_since_epoch() / std::chrono::milliseconds(1);
+    return std::get<promql::Vector>(
+        promql::evaluate(query, promql::StoreSource(series_, {}), at + 1, {}).value().value);
+  }
+
   /// The values of a query, by the values of two labels.
   std::map<std::string, double> evaluate(const promql::Expr& query, std::string_view first,
-                                         std::string_view second = "") {
-    const auto at = latest_.time_since_epoch() / std::chrono::milliseconds(1);
-    const auto answer = promql::evaluate(query, promql::StoreSource(series_, {}), at + 1, {}).value();
+                                         std::string_view second) {
     std::map<std::string, double> out;
-    for (const auto& sample : std::get<promql::Vector>(answer.value))
+    for (const auto& sample : samples_of(query))
       out[fmt::format("{}/{}", sample.labels.get(first), sample.labels.get(second))] = sample.value;
     return out;
   }
@@ -230,7 +234,12 @@ class ViewsOfRecording {
   void compare_grafana(const Round& round) {
     static const auto kIncidents = overview_query("Current incidents"), kVerdict = overview_query("Verdict");
     std::string table;
-    for (const auto& [row, count] : evaluate(*kIncidents, "reason")) table += row + "\n";
+    constexpr double kCriticalRank = 4;
+    for (const auto& sample : samples_of(*kIncidents)) {
+      table +=
+          fmt::format("{}{} {}: {}\n", sample.value >= kCriticalRank ? "critical " : "",
+                      sample.labels.get("system"), sample.labels.get("target"), sample.labels.get("text"));
+    }
     const auto row = fmt::format("{} {}", round.target.system, round.target.name);
     bool is_listed = false, is_critical = false;
     std::map<std::string, double> levels;

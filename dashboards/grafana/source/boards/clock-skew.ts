@@ -1,6 +1,6 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states } from "../panels";
-import { happened, of, stateOf, worst } from "../query";
+import { SITE, happened, of, stateOf, worst } from "../query";
 import type { Find } from "../rules";
 
 const STATES = ["proved_in_sync", "cannot_prove", "proved_skewed"];
@@ -19,7 +19,7 @@ export const clockSkew = (rule: Find): Board => ({
   name: "clock-skew",
   title: "Clock skew",
   question: "Which clock is wrong, by how much, and with what error bound?",
-  variables: [choice("member", "Member", 'quorumwatch_clock_state{system=~"$system",target=~"$target"}')],
+  variables: [choice("member", "Member", of("quorumwatch_clock_state"))],
   rows: [
     {
       title: "Current state",
@@ -115,7 +115,7 @@ export const clockSkew = (rule: Find): Board => ({
             alerts: [rule("ClockStepped"), rule("WallClockJumped")],
           },
           [happened("quorumwatch_clock_steps_total", HERE, "member", "direction"), `${MEMBER} {{direction}}`],
-          ["max by (instance) (increase(quorumwatch_wall_clock_jumps_total[$__rate_interval]))", "{{instance}} quorumwatch host"],
+          [`max by (instance) (increase(quorumwatch_wall_clock_jumps_total{${SITE}}[$__rate_interval]))`, "{{instance}} quorumwatch host"],
         ),
         states(
           {

@@ -18,7 +18,7 @@ export const consumerLag = (rule: Find): Board => ({
   name: "consumer-lag",
   title: "Consumer lag",
   question: "How far behind is each consumer group, in messages and in seconds, and why?",
-  variables: [choice("consumer_group", "Group", 'quorumwatch_consumer_members{system=~"$system",target=~"$target"}')],
+  variables: [choice("consumer_group", "Group", of("quorumwatch_consumer_members"))],
   rows: [
     {
       title: "Current state",

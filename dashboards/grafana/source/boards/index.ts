@@ -2,6 +2,7 @@
 import type { Board } from "../board";
 import type { Find, Rule } from "../rules";
 import { clockSkew } from "./clock-skew";
+import { cluster } from "./cluster";
 import { consumerLag } from "./consumer-lag";
 import { leaderElections } from "./leader-elections";
 import { databases } from "./databases";
@@ -20,5 +21,5 @@ export function boards(rules: Map<string, Rule>): Board[] {
     if (!rule) throw new Error(`no rule is called Quorumwatch${name}`);
     return rule;
   };
-  return [overview, leaderElections, splitBrain, locks, queues, databases, infrastructure, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
+  return [overview, cluster, leaderElections, splitBrain, locks, queues, databases, infrastructure, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
 }

@@ -10,7 +10,7 @@ export const leaderElections = (rule: Find): Board => ({
   name: "leader-elections",
   title: "Leader elections",
   question: "How often does leadership change, and was it planned?",
-  variables: [choice("member", "Member", 'quorumwatch_leader_claim{system=~"$system",target=~"$target"}')],
+  variables: [choice("member", "Member", of("quorumwatch_leader_claim"))],
   rows: [
     {
       title: "Current state",

@@ -1,7 +1,8 @@
 import type { Board } from "../board";
 import { NO_YES, bars, grid, lines, link, matrix, stat, states, table, verdict } from "../panels";
-import { ALERT_LABELS, CHOSEN, FIRING, INCIDENTS, happened, least, of, worst } from "../query";
+import { ALERT_LABELS, CHOSEN, FIRING, SITE, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
+import { clusters, summary } from "../summary";
 
 const MEMBERS_UP = `min by (host, system, target) (${of("quorumwatch_member_up", 'host!=""')})`;
 
@@ -32,21 +33,10 @@ export const overview = (rule: Find): Board => ({
   question: "Is anything wrong, and which dashboard has the details?",
   incidents: true,
   rows: [
+    { title: "Summary", panels: [...summary(rule, true, 16), clusters(8)] },
     {
-      title: "Incidents and hosts",
+      title: "Impacts and hosts",
       panels: [
-        table(
-          {
-            title: "Current incidents", unit: "none", width: 24, height: 5,
-            is: "Each problem that the daemon reports, in the words of its alert, and each known cause. Each row links to the daemon's list of incidents, which leads to the evidence.",
-            absent: "the daemon is not scraped.",
-            runbooks: ["HostUnreachable", "HostPartitioned", "LinkFault", "DiskFault", "HostClockSkewed", "MonitorIsolated", "ProbingBlocked"].map(rule),
-          },
-          ["reason"],
-          `${INCIDENTS} or on () label_replace(max(${of("quorumwatch_probe_success")}), "reason", "No current incident.", "", "")`,
-        ).overrideByName("reason", [
-          { id: "links", value: [link("Incidents", "${status_url:raw}/incident/", "").targetBlank(true).build()] },
-        ]),
         grid(
           {
             title: "Verdict", width: 24,
@@ -76,7 +66,7 @@ export const overview = (rule: Find): Board => ({
             absent: "no selected target has a member on a known host.",
             runbooks: [rule("SinglePointOfFailure")],
           },
-          [[0, "yes", "green"], [1, "unknown", "orange"], [2, "no", "yellow"]],
+          [[0, "yes", "green"], [1, "unknown", "yellow"], [2, "no", "orange"]],
           "host", "column",
           `label_replace(${STOP_RISK}, "column", "for the selected targets", "", "")`,
         ),
@@ -94,67 +84,21 @@ export const overview = (rule: Find): Board => ({
     {
       title: "Current state",
       panels: [
-        verdict(
-          {
-            title: "Split brain",
-            is: "Whether any target has two confirmed simultaneous leaders that both accept writes, or members from different clusters. Two leadership claims alone do not count. Unknown while a member that may be a leader does not respond.",
-            absent: "no selected target has elections, or none is reachable.",
-            width: 3, alerts: [rule("SplitBrain")], runbooks: [rule("ClusterIdentitySplit"), rule("MembersOfAnotherCluster")], more: "split-brain",
-          },
-          [...NO_YES, [0.5, "unknown", "orange"]],
-          [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")})`, "split brain"],
-        ),
         stat(
           {
             title: "Longest without a leader", unit: "s",
             is: "The longest time that any target has currently been without a leader. 0 while all targets have one.",
             absent: "no selected target has elections, or none is reachable.",
-            width: 3, alerts: [rule("NoLeader")], more: "leader-elections",
+            width: 8, alerts: [rule("NoLeader")], more: "leader-elections",
           },
           [`max(${of("quorumwatch_leader_absent_seconds")})`, "without a leader"],
-        ),
-        stat(
-          {
-            title: "Unplanned elections", unit: "short", decimals: 0,
-            is: "Unplanned and failed elections of the worst target in the last 15 minutes. Counted from epoch differences, so none are missed between probes.",
-            absent: "no selected target has elections, or the daemon has just started.",
-            width: 3, alerts: [rule("UnplannedElections")], more: "leader-elections",
-          },
-          [`max(sum by (instance, system, target, scope) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
-        ),
-        stat(
-          {
-            title: "Max replication lag", unit: "s",
-            is: "Time since the leader passed the position of its slowest replica.",
-            absent: "no selected target has replicas, or no leader has been probed yet.",
-            width: 3, alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
-          },
-          [`max(${of("quorumwatch_replication_lag_seconds")})`, "lag"],
-        ),
-        stat(
-          {
-            title: "Max consumer lag", unit: "s",
-            is: "Age of the oldest unconsumed message of any consumer group.",
-            absent: "no selected target has consumers, or none has committed anything yet.",
-            width: 3, alerts: [rule("ConsumerLagging")], more: "consumer-lag",
-          },
-          [`max(${of("quorumwatch_consumer_lag_seconds")})`, "lag"],
-        ),
-        stat(
-          {
-            title: "Skewed clocks", unit: "short", decimals: 0,
-            is: "Members whose clock offset is confirmed to exceed their system's tolerance. Unverified clocks are not included.",
-            absent: "no selected target reports its time.",
-            width: 3, alerts: [rule("ClockSkewed")], more: "clock-skew",
-          },
-          [`sum(${worst(of("quorumwatch_clock_state", 'state="proved_skewed"'), "member")})`, "clocks"],
         ),
         stat(
           {
             title: "Unreachable targets", unit: "short", decimals: 0,
             is: "Targets with no reachable member in the last probe round. The other panels have no data for these targets.",
             absent: "the daemon is not scraped.",
-            width: 3, counts: rule("TargetDown"), more: "self",
+            width: 8, counts: rule("TargetDown"), more: "self",
           },
           [`sum(${worst(`${of("quorumwatch_probe_success")} == bool 0`)})`, "unreachable"],
         ),
@@ -163,9 +107,9 @@ export const overview = (rule: Find): Board => ({
             title: "Firing alerts", unit: "short", decimals: 0,
             is: "Shipped alerts that are firing in the daemon or in Prometheus. An alert that fires in both counts once.",
             absent: "the daemon is not scraped.",
-            width: 3,
+            width: 8,
           },
-          [`count(${FIRING}) or 0 * max(quorumwatch_alerts{state="firing"})`, "firing"],
+          [`count(${FIRING}) or 0 * max(quorumwatch_alerts{${SITE},state="firing"})`, "firing"],
         ),
       ],
     },

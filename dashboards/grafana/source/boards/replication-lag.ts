@@ -12,7 +12,7 @@ export const replicationLag = (rule: Find): Board => ({
   name: "replication-lag",
   title: "Replication lag",
   question: "How far behind is each replica, in bytes and in seconds?",
-  variables: [choice("member", "Member", 'quorumwatch_replication_lag_seconds{system=~"$system",target=~"$target"}')],
+  variables: [choice("member", "Member", of("quorumwatch_replication_lag_seconds"))],
   rows: [
     {
       title: "Current state",

@@ -16,8 +16,8 @@ export const roundTrip = (rule: Find): Board => ({
   title: "Latency and packet loss",
   question: "What are the latency and the packet loss between the nodes?",
   variables: [
-    choice("member", "Member", 'quorumwatch_rtt_seconds{system=~"$system",target=~"$target"}'),
-    choice("method", "Method", 'quorumwatch_rtt_seconds{system=~"$system",target=~"$target"}'),
+    choice("member", "Member", of("quorumwatch_rtt_seconds")),
+    choice("method", "Method", of("quorumwatch_rtt_seconds")),
   ],
   rows: [
     {

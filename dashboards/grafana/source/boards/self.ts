@@ -1,6 +1,6 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states, table, verdict } from "../panels";
-import { daemons, happened, least, of, worst } from "../query";
+import { SITE, daemons, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const LOADED: Word[] = [[0, "NOT LOADED", "orange"], [1, "loaded", "green"]];
@@ -17,7 +17,7 @@ export const self = (rule: Find): Board => ({
   name: "self",
   title: "Self-monitoring",
   question: "Does the daemon probe every target on time, and are its alerts delivered?",
-  variables: [choice("instance", "Daemon", "quorumwatch_build_info")],
+  variables: [choice("instance", "Daemon", `quorumwatch_build_info{${SITE}}`)],
   rows: [
     {
       title: "Current state",

@@ -22,6 +22,7 @@ const fieldOptions = new data.FieldConfigOptionsRegistry(() => [
   option("thresholds", data.thresholdsOverrideProcessor),
   option("color"),
   option("custom.cellOptions"),
+  option("custom.width"),
 ]);
 
 module.exports = { data, fieldOptions, theme: data.createTheme() };

@@ -1,0 +1,82 @@
+import type { Board } from "../board";
+import { lines, states } from "../panels";
+import { least, of, worst } from "../query";
+import type { Find } from "../rules";
+import { summary } from "../summary";
+
+export const cluster = (rule: Find): Board => ({
+  name: "cluster",
+  title: "Cluster",
+  question: "Is this cluster healthy, and which member is at fault?",
+  incidents: true,
+  oneTarget: true,
+  rows: [
+    { title: "$system $target", panels: summary(rule, false, 24) },
+    {
+      title: "Members",
+      panels: [
+        states(
+          {
+            title: "Members", width: 8,
+            is: "Whether each member responds to every daemon.",
+            absent: "the daemon is not scraped.",
+            runbooks: [rule("MemberUnanswered"), rule("TargetDown")],
+          },
+          [[0, "DOWN", "red"], [1, "up", "green"]],
+          [least(of("quorumwatch_member_up"), "member"), "{{member}}"],
+        ),
+        states(
+          {
+            title: "Leadership claims", width: 8, more: "leader-elections",
+            is: "Whether each member reports that it is the leader.",
+            absent: "the target has no elections, or the member is unreachable.",
+          },
+          [[0, "no", "text"], [1, "leader", "green"]],
+          [worst(of("quorumwatch_leader_claim"), "member"), "{{scope}} {{member}}"],
+        ),
+        states(
+          {
+            title: "Read and write checks", width: 8,
+            is: "Whether each member completes reads and writes.",
+            absent: "the operation is not verified on this member, or the member is unreachable.",
+            runbooks: [rule("WritesFailing"), rule("ReadsFailing")],
+          },
+          [[0, "FAILING", "red"], [1, "ok", "green"]],
+          [least(of("quorumwatch_service_up"), "member", "operation"), "{{member}} {{operation}}"],
+        ),
+      ],
+    },
+    {
+      title: "Lag and limits",
+      panels: [
+        lines(
+          {
+            title: "Replication lag", unit: "s", width: 8, more: "replication-lag",
+            is: "Time since the leader passed the position of each replica.",
+            absent: "the target has no replicas, or no leader has been probed yet.",
+            alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
+          },
+          [worst(of("quorumwatch_replication_lag_seconds"), "member"), "{{scope}} {{member}}"],
+        ),
+        lines(
+          {
+            title: "Consumer lag", unit: "s", width: 8, more: "consumer-lag",
+            is: "Age of the oldest unconsumed message of each consumer group or queue.",
+            absent: "the target has no consumers, or is unreachable.",
+            alerts: [rule("ConsumerLagging")],
+          },
+          [worst(of("quorumwatch_consumer_lag_seconds"), "consumer_group", "topic"), "{{consumer_group}} {{topic}}"],
+        ),
+        lines(
+          {
+            title: "Headroom", unit: "percentunit", width: 8,
+            is: "The unused share of each resource with a hard limit.",
+            absent: "the target reports no limit.",
+            alerts: [rule("HeadroomLow")],
+          },
+          [least(of("quorumwatch_headroom_ratio"), "member", "resource"), "{{member}} {{resource}}"],
+        ),
+      ],
+    },
+  ],
+});

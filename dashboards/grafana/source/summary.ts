@@ -1,0 +1,134 @@
+// The first screen of the overview and of the dashboard for one cluster.
+import { NO_YES, type Panel, type Word, link, ranking, signal, verdict } from "./panels";
+import { CHOSEN, SITE, of, worst } from "./query";
+import type { Find } from "./rules";
+
+const TARGET = "cluster, system, target";
+const STATES: Word[] = [[0, "healthy", "green"], [1, "unconfirmed", "yellow"], [2, "warning", "orange"], [3, "cause", "blue"], [4, "CRITICAL", "red"], [5, "CRITICAL", "red"]];
+const WITH_DAEMONS = `${SITE},system=~"$system|",target=~"$target|"`;
+
+const alerts = (chosen: string, severity: string): string =>
+  `ALERTS{${chosen},alertname=~"Quorumwatch.*",alertstate="firing",severity="${severity}"}`;
+const problems = (chosen: string, severity: string): string => `quorumwatch_problem_info{${chosen},severity="${severity}"}`;
+
+/** One series for each text. Threshold rules have no text in the verdict, so the name of their alert stands in. */
+const reasons = (chosen: string, severity: string): string =>
+  `group by (${TARGET}, text) (${problems(chosen, severity)} or ` +
+  `label_join(${alerts(chosen, severity)} unless on (${TARGET}) ${problems(chosen, severity)}, "text", "", "alertname"))`;
+
+/** The place in STATES of each target. */
+const states = (chosen: string): string =>
+  [
+    `4 * group by (${TARGET}) (${problems(chosen, "critical")} or ${alerts(chosen, "critical")})`,
+    `2 * group by (${TARGET}) (${problems(chosen, "warning")} or ${alerts(chosen, "warning")})`,
+    `max by (${TARGET}) (${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")})`,
+  ].join(" or ");
+
+/** Targets whose data is at risk come first. */
+const incidents = (chosen: string): string =>
+  [
+    `(5 * ${reasons(chosen, "critical")} and on (${TARGET}) ${of("quorumwatch_health", 'impact="data"')} == 2)`,
+    `4 * ${reasons(chosen, "critical")}`,
+    `3 * group by (cluster, text) (label_join(${of("quorumwatch_cause_info")}, "text", "", "reason"))`,
+    `2 * ${reasons(chosen, "warning")}`,
+    `2 * group by (${TARGET}, text) (${of("quorumwatch_problem_info")} and on (${TARGET}, code) ${of("quorumwatch_problem", 'target!=""')} == 2)`,
+    `on () label_replace(max(${states(chosen)}), "text", "No current alert.", "", "")`,
+  ].join(" or ");
+
+/** `withDaemons` includes the alerts about hosts and daemons, which have no target. */
+export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number): Panel[] {
+  const chosen = withDaemons ? WITH_DAEMONS : CHOSEN;
+  return [
+    verdict(
+      {
+        title: "Health", width: 6,
+        is: "The worst state of the selection. An unconfirmed problem has not alerted yet.",
+        absent: "the daemon is not scraped.",
+        runbooks: [rule("DaemonNotScraped")],
+      },
+      STATES,
+      [`max(${states(chosen)})`, "health"],
+    ).noValue("unknown"),
+    signal(
+      {
+        title: "Split brain",
+        is: "Whether any target has two confirmed simultaneous leaders that both accept writes, or members from different clusters. Two leadership claims alone do not count. Unknown while a member that may be a leader does not respond.",
+        absent: "no selected target has elections, or none is reachable.",
+        width: 3, alerts: [rule("SplitBrain")], runbooks: [rule("ClusterIdentitySplit"), rule("MembersOfAnotherCluster")], more: "split-brain",
+      },
+      [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")})`, "split brain"],
+      [...NO_YES, [0.5, "unknown", "orange"]],
+    ),
+    signal(
+      {
+        title: "Unplanned elections", unit: "short", decimals: 0,
+        is: "Unplanned and failed elections of the worst target in the last 15 minutes. Counted from epoch differences, so none are missed between probes.",
+        absent: "no selected target has elections, or the daemon has just started.",
+        width: 3, alerts: [rule("UnplannedElections")], more: "leader-elections",
+      },
+      [`max(sum by (instance, system, target, scope) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
+    ),
+    signal(
+      {
+        title: "Max replication lag", unit: "s",
+        is: "Time since the leader passed the position of its slowest replica.",
+        absent: "no selected target has replicas, or no leader has been probed yet.",
+        width: 3, alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
+      },
+      [`max(${of("quorumwatch_replication_lag_seconds")})`, "lag"],
+    ),
+    signal(
+      {
+        title: "Max consumer lag", unit: "s",
+        is: "Age of the oldest unconsumed message of any consumer group.",
+        absent: "no selected target has consumers, or none has committed anything yet.",
+        width: 3, alerts: [rule("ConsumerLagging")], more: "consumer-lag",
+      },
+      [`max(${of("quorumwatch_consumer_lag_seconds")})`, "lag"],
+    ),
+    signal(
+      {
+        title: "Skewed clocks", unit: "short", decimals: 0,
+        is: "Members whose clock offset is confirmed to exceed their system's tolerance. Unverified clocks are not included.",
+        absent: "no selected target reports its time.",
+        width: 3, alerts: [rule("ClockSkewed")], more: "clock-skew",
+      },
+      [`sum(${worst(of("quorumwatch_clock_state", 'state="proved_skewed"'), "member")})`, "clocks"],
+    ),
+    signal(
+      {
+        title: "Max round-trip time", unit: "s",
+        is: "99th percentile round-trip time to the slowest member, by the fastest method.",
+        absent: "no round-trip time is measured.",
+        width: 3, more: "round-trip",
+      },
+      [`max(min by (instance, member) (${of("quorumwatch_rtt_p99_seconds")}))`, "round trip"],
+    ),
+    ranking(
+      {
+        title: "Current incidents", width: incidentsWidth, height: 11,
+        is: "Each reported problem, each other alert and each known cause, with the worst first. The text links to the daemon's list of incidents.",
+        absent: "the daemon is not scraped.",
+        runbooks: ["HostUnreachable", "HostPartitioned", "LinkFault", "DiskFault", "HostClockSkewed", "MonitorIsolated", "ProbingBlocked"].map(rule),
+      },
+      STATES, ["cluster", "system", "target", "text"], incidents(chosen),
+    ).overrideByName("text", [
+      { id: "links", value: [link("Incidents", "${status_url:raw}/incident/", "").targetBlank(true).build()] },
+      { id: "custom.cellOptions", value: { type: "auto", wrapText: true } },
+    ]),
+  ];
+}
+
+const CLUSTER_URL =
+  "/d/quorumwatch-cluster?var-system=${__data.fields.system:percentencode}&var-target=${__data.fields.target:percentencode}" +
+  "&${datasource:queryparam}&${cluster:queryparam}&${job:queryparam}&${status_url:queryparam}&${__url_time_range}";
+
+export const clusters = (width: number): Panel =>
+  ranking(
+    {
+      title: "Clusters", width, height: 11,
+      is: "The state of each target, with the worst first. The name links to the target's dashboard.",
+      absent: "the daemon is not scraped.",
+    },
+    STATES, ["cluster", "system", "target"], states(`${CHOSEN},target!=""`),
+  ).overrideByName("target", [{ id: "links", value: [link("Cluster dashboard", CLUSTER_URL, "").build()] }]);
