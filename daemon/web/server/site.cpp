@@ -103,7 +103,8 @@ store::SnapshotPtr for_export(const store::Snapshot& snapshot, bool with_alerts)
   const auto is_internal = [with_alerts](const Sample& sample) {
     const auto name = sample.series->family->name;
     return name.starts_with(metric::kFoldedPrefix) || name.starts_with("quorumwatch:elections:") ||
-           (!with_alerts && name.starts_with("ALERTS"));
+           name.starts_with("quorumwatch:restarts:") ||
+           (!with_alerts && (name.starts_with("ALERTS") || name.starts_with("quorumwatch:")));
   };
   auto out = std::make_shared<store::Snapshot>(snapshot);
   for (auto& round : out->derived) {
