@@ -281,6 +281,7 @@ bool App::Impl::start() {
   if (inputs.config.file.empty()) {
     log::info("no configuration file given; monitoring only this host");
   }
+  notifier.set_start_time(self.start_time());
   Result<void> configured;
   // Nothing else runs yet, so that the first rounds know whom to ask.
   async::TaskGroup first(io.get_executor(), bug_sink());
@@ -491,7 +492,9 @@ Progress App::Impl::progress() const {
 /// What the status page shows besides the store.
 status::View App::Impl::view() const {
   status::View out;
-  out.alerts = alert_handlers.alerts();
+  out.alerts =
+      alert_handlers.alerts("", [this](const Labels& labels) { return notifier.delivery_of(labels); });
+  out.delivery_note = notifier.delivery_note();
   node_alerts.add_to(out.alerts);
   out.conditions = chronicle.watch().conditions();
   out.events = chronicle.journal().recent();

@@ -347,6 +347,8 @@ fault and their `dependents`.
 
 **`/api/v1/health`**: `verdict` (`state` and `summary`), `incidents` (`id`, `severity`, `headline`, `targets`, `start`, `duration_seconds`, `notified`, `paged`, `cause`,
 `first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`). A state is `healthy`, `unknown`, `warning` or `critical`.
+`notified` means that an alert fired, and `paged` that it was critical. While it fires, the incident's `delivery` says in words whether Alertmanager accepted it.
+The top-level `delivery_note` is `null` unless this daemon notifies nobody.
 
 **`/api/v1/ok-to-stop`**: `answer` (`yes`, `no` or `unknown`), `hosts` (`host`, `known`, `members`), `clusters` (`system`, `target`, `answer`, `reason`, `permanent`, `accepted`,
 `failover`, `may_lose_data`), `unaffected` (`system`, `target`) and `note`.

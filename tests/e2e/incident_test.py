@@ -78,7 +78,11 @@ def check_pages(said):
 
 def check_report(report):
     headline, _, start, duration, _, at_risk = report.splitlines()[2:8]
-    assert "(critical, paged)" in headline and start.startswith("* **Start:** 2") and "ongoing" in duration, report
+    assert (
+        "(critical, raised a critical alert)" in headline
+        and start.startswith("* **Start:** 2")
+        and "ongoing" in duration
+    ), report
     incidents = report.partition("## Incidents")[2].partition("\n## ")[0]
     assert re.search(r"\bpath\b.* node-\d", incidents) and "consul discovery" in incidents, report
     assert "kafka events" in incidents and "instance acts as leader" in at_risk, report

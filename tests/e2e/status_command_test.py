@@ -49,8 +49,11 @@ class StatusCommand(unittest.TestCase):
         self.assertRegex(screen(), r"jobs +redis +healthy +1/1 +127\.0\.0\.1:")
 
         servers["jobs"].stop()
-        until(lambda: "(paged)" in screen(), PATIENCE, screen, pause=1)
+        until(lambda: "(critical alert raised)" in screen(), PATIENCE, screen, pause=1)
         text = screen()
+        self.assertRegex(text, r"Alert: +not sent")
+        for view in (text, daemon.page()):
+            self.assertIn("This daemon notifies nobody: no Alertmanager is configured.", view)
         self.assertRegex(text, r"(?s)^Health: critical.*First step: \w.*jobs +redis +critical +0/1")
         self.assertIn("jobs", daemon.get(re.search(rf"Details: +{re.escape(daemon.url)}(\S+)", text)[1]))
         self.assertEqual(json.loads(status(daemon.url, "--json").stdout)["verdict"]["state"], "critical")

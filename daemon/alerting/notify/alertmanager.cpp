@@ -36,6 +36,13 @@ bool is_about_the_batch(unsigned status) {
   return status == 400 || status == 413 || status == 422;
 }
 
+std::size_t hash_of_sent(const Labels& labels) {
+  constexpr std::hash<std::string_view> kText;
+  std::size_t hash = 0;
+  for (const auto& [name, value] : labels) hash = (((hash * 31) + kText(name)) * 1009) + kText(value);
+  return hash;
+}
+
 }  // namespace
 
 Alertmanager::Alertmanager(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Outbox::Options options)
@@ -71,6 +78,20 @@ void Alertmanager::adopt(Alertmanager& old) {
   stats_.alertmanager = url;
   ahead_ = old.ahead_;
   date_ = old.date_;
+  accepted_until_ = std::exchange(old.accepted_until_, {});
+}
+
+bool Alertmanager::has_accepted(const Labels& labels) const {
+  const auto found = accepted_until_.find(hash_of_sent(labels));
+  return found != accepted_until_.end() && clock_.steady() < found->second;
+}
+
+void Alertmanager::note_accepted(const Batch& batch, SteadyTime now) {
+  for (const auto& alert : batch)
+    accepted_until_[hash_of_sent(alert->labels)] = alert->ends_at ? now : now + kAlertLifetime;
+  if (now < next_pruning_) return;
+  next_pruning_ = now + kAlertLifetime;
+  std::erase_if(accepted_until_, [now](const auto& entry) { return entry.second <= now; });
 }
 
 Delivery Alertmanager::stats() const {
@@ -151,6 +172,7 @@ Alertmanager::Outcome Alertmanager::judge(const net::HttpReply& reply, const Bat
   if (reply.status / 100 == 2) {
     const auto now = clock_.steady();
     outbox_.acknowledge(batch, now);
+    note_accepted(batch, now);
     stats_.sent += batch.size();
     stats_.last_success = clock_.wall();
     stats_.latency = now - began;

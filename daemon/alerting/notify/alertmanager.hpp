@@ -3,6 +3,7 @@
 #include <optional>
 #include <random>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "daemon/alerting/notify/http_endpoint.hpp"
@@ -31,6 +32,8 @@ class Alertmanager {
   /// Takes over what the same Alertmanager was told under an earlier configuration.
   void adopt(Alertmanager& old);
   Delivery stats() const;
+  /// Whether Alertmanager acknowledged this alert as firing, and it has neither ended nor expired there.
+  bool has_accepted(const Labels& labels) const;
   bool is_failing() const { return outbox_.is_failing(); }
 
  private:
@@ -40,6 +43,7 @@ class Alertmanager {
   Task<Outcome> post(Batch batch);
   Outcome judge(const net::HttpReply& reply, const Batch& batch, SteadyTime began);
   void take_up();
+  void note_accepted(const Batch& batch, SteadyTime now);
   void learn_clock(const net::HttpReply& reply);
   void note_failure(const std::string& reason, bool is_unreachable = false);
   void give_up(const AlertPtr& alert, const net::HttpReply& reply);
@@ -64,6 +68,8 @@ class Alertmanager {
   std::optional<Date> date_;  ///< theirs, as last heard
   std::string last_reason_;
   Delivery stats_;
+  std::unordered_map<std::size_t, SteadyTime> accepted_until_;  ///< by the hash of the labels
+  SteadyTime next_pruning_;
 };
 
 }  // namespace qw::notify

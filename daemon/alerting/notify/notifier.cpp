@@ -76,7 +76,7 @@ void Notifier::configure(Options options) {
   }
   if (options.shadow) {
     next->watch = std::make_unique<PrometheusWatch>(net_, clock_, *options.shadow, options.alert_names,
-                                                    [made = next.get()](const Names& left) {
+                                                    start_time_, [made = next.get()](const Names& left) {
                                                       for (const auto& one : made->alertmanagers)
                                                         one->hold(left);
                                                     });
@@ -115,6 +115,24 @@ bool Notifier::is_silenced(const Labels& labels) const {
   auto sent = labels;
   return options_.dress(sent) &&
          std::ranges::any_of(now_->silences, [&](const auto& one) { return one->is_silenced(sent); });
+}
+
+std::string_view Notifier::delivery_of(const Labels& labels) const {
+  auto sent = labels;
+  if (!now_ || !options_.dress(sent)) return "not sent";
+  const auto has_accepted = [&sent](const auto& alertmanager) { return alertmanager->has_accepted(sent); };
+  if (std::ranges::any_of(now_->alertmanagers, has_accepted)) return "accepted by Alertmanager";
+  if (now_->watch && now_->watch->sends(sent.get("alertname"))) return "left to Prometheus";
+  return now_->alertmanagers.empty() ? "not sent" : "not yet accepted by Alertmanager";
+}
+
+std::string_view Notifier::delivery_note() const {
+  if (!now_ || now_->alertmanagers.empty())
+    return "This daemon notifies nobody: no Alertmanager is configured.";
+  if (is_failing()) return "This daemon notifies nobody: requests to all its Alertmanagers are failing.";
+  if (options_.alert_names && options_.alert_names->empty())
+    return "This daemon notifies nobody: no alerting rules are loaded.";
+  return silent() ? "This daemon is in shadow mode, and leaves notifications to Prometheus." : "";
 }
 
 void Notifier::send() {

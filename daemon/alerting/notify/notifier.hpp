@@ -43,6 +43,8 @@ class Notifier {
   Notifier(const Notifier&) = delete;
   Notifier& operator=(const Notifier&) = delete;
 
+  /// The exported process_start_time_seconds, for shadow mode. Call it before configure().
+  void set_start_time(double seconds) { start_time_ = seconds; }
   /// A new configuration. What an Alertmanager that stays was told is kept.
   void configure(Options options);
   /// All alerts there are, as of one evaluation.
@@ -57,6 +59,10 @@ class Notifier {
   bool is_silenced(const Labels& labels) const;
   /// Whether relabelling drops this alert, so that it is never sent.
   bool is_dropped(const Labels& labels) const;
+  /// What became of this firing alert, such as "accepted by Alertmanager". The text is a literal.
+  std::string_view delivery_of(const Labels& labels) const;
+  /// Why this daemon notifies nobody; empty if it can deliver alerts. The text is a literal.
+  std::string_view delivery_note() const;
   /// Whether a Prometheus speaks for us now.
   bool silent() const;
   /// Whether the last request to every Alertmanager failed.
@@ -71,6 +77,7 @@ class Notifier {
   async::TaskGroup::OnBug on_bug_;
   BacklogChecks backlog_;
   WallTime started_;
+  double start_time_ = 0;
   Options options_;
   AlertsPtr alerts_;
   std::unordered_map<AlertPtr, AlertPtr> dressed_;  ///< what became of each of them

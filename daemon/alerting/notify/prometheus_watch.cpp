@@ -10,6 +10,7 @@
 #include "daemon/alerting/notify/json_parts.hpp"
 #include "daemon/core/base/http_date.hpp"
 #include "daemon/core/base/log.hpp"
+#include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 
 namespace qw::notify {
@@ -29,6 +30,8 @@ constexpr unsigned kGoodInARow = 3;
 /// Evaluations that may be missing before it counts as standing still, and at least this long.
 constexpr int kMissedEvaluations = 3;
 constexpr Nanoseconds kShortestSilence = 15s;
+/// A failed scrape ends a series at once. This covers scrapes that just stop, at the default interval of 1m.
+constexpr int kOldestSampleSeconds = 75;
 
 double number_of(const json::value* value) {
   if (!value || !value->is_number()) return 0;
@@ -79,6 +82,16 @@ Result<bool> read_alertmanagers_reply(std::string_view body) {
   return !active->get_array().empty();
 }
 
+Result<bool> read_query_reply(std::string_view body) {
+  boost::system::error_code error;
+  const auto root = json::parse({body.data(), body.size()}, error);
+  if (error) return fail(ErrorKind::protocol, "the response is not JSON");
+  const auto* data = find(root, "data");
+  const auto* result = data ? find(*data, "result") : nullptr;
+  if (!result || !result->is_array()) return fail(ErrorKind::protocol, "the response has no data.result");
+  return !result->get_array().empty();
+}
+
 const Names& PrometheusWatch::Verdict::observe(const Result<Names>& raised) {
   const bool gone = !raised && (raised.error().kind() == ErrorKind::refused ||
                                 raised.error().kind() == ErrorKind::unreachable);
@@ -93,7 +106,7 @@ const Names& PrometheusWatch::Verdict::observe(const Result<Names>& raised) {
 }
 
 PrometheusWatch::PrometheusWatch(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Names ours,
-                                 std::function<void(Names)> on_change)
+                                 double start_time, std::function<void(Names)> on_change)
     : clock_(clock),
       endpoint_(std::move(endpoint)),
       client_(net, clock, endpoint_.url.to, endpoint_.tls,
@@ -103,6 +116,7 @@ PrometheusWatch::PrometheusWatch(net::Net& net, const Clock& clock, HttpEndpoint
                 return options;
               }()),
       ours_(std::move(ours)),
+      start_time_(start_time),
       on_change_(std::move(on_change)) {}
 
 void PrometheusWatch::adopt(const PrometheusWatch& old) {
@@ -138,6 +152,19 @@ Task<Result<net::HttpReply>> PrometheusWatch::get(std::string path) {
   co_return reply;
 }
 
+Task<Result<void>> PrometheusWatch::check_scrapes() {
+  const auto query =
+      fmt::format("process_start_time_seconds == {} and time() - timestamp(quorumwatch_targets) < {}",
+                  start_time_, kOldestSampleSeconds);
+  const auto reply = co_await get("/api/v1/query?query=" + percent_encode(query));
+  if (!reply) co_return std::unexpected(reply.error());
+  if (reply->status != 200) co_return fail(ErrorKind::rejected, "the request for /api/v1/query failed");
+  const auto is_fresh = read_query_reply(reply->body);
+  if (!is_fresh) co_return std::unexpected(is_fresh.error());
+  if (!*is_fresh) co_return fail(ErrorKind::rejected, "Prometheus has no fresh samples from this daemon");
+  co_return Result<void>();
+}
+
 /// Those of our alerts that it raises and sends to an Alertmanager.
 Task<Result<Names>> PrometheusWatch::ask() {
   const auto rules = co_await get("/api/v1/rules?type=alert");
@@ -153,6 +180,8 @@ Task<Result<Names>> PrometheusWatch::ask() {
     if (ours_ && ours_->contains(name)) both->insert(name);
   }
   if (both->empty()) co_return both;
+  const auto scraped = co_await check_scrapes();
+  if (!scraped) co_return std::unexpected(scraped.error());
   const auto served = co_await get("/api/v1/alertmanagers");
   if (!served) co_return std::unexpected(served.error());
   // Other programs that evaluate rules have no such page, and do not tell.

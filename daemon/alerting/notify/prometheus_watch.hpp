@@ -18,12 +18,16 @@ Result<Names> read_rules_reply(std::string_view body, WallTime their_now);
 /// protocol.
 Result<bool> read_alertmanagers_reply(std::string_view body);
 
+/// Reads the reply of GET /api/v1/query: whether the result has a sample. Errors: protocol.
+Result<bool> read_query_reply(std::string_view body);
+
 /// `mode: shadow`: which of our alerts a Prometheus raises and sends to an Alertmanager, so that we can keep
 /// quiet about them while it does and speak once it does not.
 class PrometheusWatch {
  public:
   /// `ours`: the alerts of our rules. `on_change`: is told those that are left to Prometheus.
-  PrometheusWatch(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Names ours,
+  /// `start_time`: our process_start_time_seconds, which identifies our samples whatever their labels.
+  PrometheusWatch(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Names ours, double start_time,
                   std::function<void(Names)> on_change);
   PrometheusWatch(const PrometheusWatch&) = delete;
   PrometheusWatch& operator=(const PrometheusWatch&) = delete;
@@ -34,6 +38,7 @@ class PrometheusWatch {
   Task<void> run();
   /// Whether it raises any of our alerts.
   bool speaks() const { return !said_->empty(); }
+  bool sends(std::string_view alert) const { return said_->contains(alert); }
   const net::Url& url() const { return endpoint_.url; }
 
   /// Pure: what one answer makes of the present verdict.
@@ -51,6 +56,7 @@ class PrometheusWatch {
 
  private:
   Task<Result<Names>> ask();
+  Task<Result<void>> check_scrapes();
   Task<Result<net::HttpReply>> get(std::string path);
   void tell(const Names& left, const std::string& reason);
 
@@ -58,6 +64,7 @@ class PrometheusWatch {
   HttpEndpoint endpoint_;
   net::HttpClient client_;
   Names ours_;
+  double start_time_;
   std::function<void(Names)> on_change_;
   Verdict verdict_;
   Names said_ = std::make_shared<const std::set<std::string, std::less<>>>();

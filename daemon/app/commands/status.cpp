@@ -34,8 +34,8 @@ Tone tone_of_verdict(std::string_view state) {
 }
 
 std::string_view alerting_state(wire::JsonReader& incident) {
-  if (incident.flag("paged")) return "paged";
-  if (incident.text("severity") == "critical") return "has not paged yet";
+  if (incident.flag("paged")) return "critical alert raised";
+  if (incident.text("severity") == "critical") return "no critical alert yet";
   return incident.flag("notified") ? "warning raised" : "no alert yet";
 }
 
@@ -49,6 +49,7 @@ std::string incident_paragraph(wire::JsonReader& incident, std::string_view url,
   const auto duration = spoken_duration(static_cast<double>(incident.plain("duration_seconds")));
   add("Targets:", name_some(incident.names("targets")));
   add("Open for:", fmt::format("{} ({})", duration, alerting_state(incident)));
+  add("Alert:", printable_field(incident, "delivery"));
   add("Cause:", printable_field(incident, "cause"));
   add("First step:", printable_field(incident, "first_step"));
   add("Details:", std::string(url) + printable_field(incident, "path"));
@@ -87,6 +88,7 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   const auto state = printable_field(verdict, "state");
   auto text = fmt::format("Health: {}. {}\n", paint(state, tone_of_verdict(state), color),
                           printable_field(verdict, "summary"));
+  if (const auto note = printable_field(health, "delivery_note"); !note.empty()) text += note + "\n";
 
   auto incidents = health.list("incidents");
   auto targets = health.list("targets");

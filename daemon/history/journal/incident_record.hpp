@@ -48,7 +48,7 @@ struct IncidentRecord {
   std::string cause() const;
   /// Of the worst alert that still fires, or else of its worst problem among the `current` conditions.
   std::string_view first_step(std::span<const Condition> current = {}) const;
-  /// "paged", "has not paged yet" and so on.
+  /// "raised a critical alert" and so on. It says nothing about delivery.
   std::string_view notification() const;
   Nanoseconds duration(WallTime now) const;
   /// `wanted` is as for is_about().

@@ -458,7 +458,8 @@ class Report {
     }
     if (fired.empty()) line("No alert fired.");
     const auto rows = newest_incidents(std::move(fired), "alerts");
-    if (!rows.empty()) line("| alert | firing since (UTC) | duration | delivered |\n|---|---|---|---|");
+    if (!rows.empty())
+      line("| alert | firing since (UTC) | duration | accepted by Alertmanager |\n|---|---|---|---|");
     for (const auto& [began, ended, worst, times] : rows) {
       line("| {} | {} | {}{} | {} |", whom(*began), date_time(began->at),
            spoken((ended ? ended->at : options_.to) - began->at), ended ? "" : ", still firing",

@@ -76,6 +76,23 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
   out.key("members_up").value(up);
 }
 
+/// Of the incident's worst alert; empty if that is not firing.
+std::string_view delivery_of_incident(const journal::IncidentRecord& incident, const status::View& view) {
+  if (!incident.alert) return {};
+  const auto& event = *incident.alert;
+  const auto alertname = std::string_view(event.subject).substr(0, event.subject.find(' '));
+  for (const auto& alert : view.alerts.shown) {
+    if (!alert.firing || alert.name != alertname || alert.target != event.target ||
+        alert.severity != event.severity)
+      continue;
+    if (event.target.name.empty() && alert.labels.get("host") != journal::label_of_alert(event, "host"))
+      continue;
+    return alert.suppression == rules::Suppression::none ? alert.delivery
+                                                         : rules::suppression_note(alert.suppression);
+  }
+  return {};
+}
+
 void write_open_incident(const journal::IncidentRecord& incident, const status::View& view, JsonStream& out) {
   out.key("id").text(incident.id);
   out.key("severity").text(name(incident.worst.severity));
@@ -87,6 +104,7 @@ void write_open_incident(const journal::IncidentRecord& incident, const status::
   out.key("duration_seconds").value(incident.duration(view.wall) / std::chrono::seconds(1));
   out.key("notified").value(incident.alert.has_value());
   out.key("paged").value(incident.has_paged());
+  write_text_or_null(delivery_of_incident(incident, view), out.key("delivery"));
   write_text_or_null(incident.cause(), out.key("cause"));
   write_text_or_null(incident.first_step(view.conditions), out.key("first_step"));
   out.key("path").text(status::path_of(incident));
@@ -147,6 +165,7 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
                                                    status::count(targets.size(), "target"),
                                                    status::count(incidents.size(), "open incident")));
              });
+             write_text_or_null(view.delivery_note, out.key("delivery_note"));
              out.key("incidents").objects(incidents, [&view](const auto& incident, JsonStream& entry) {
                write_open_incident(incident, view, entry);
              });

@@ -195,6 +195,10 @@ struct SelfMetrics::Impl {
 SelfMetrics::SelfMetrics(const Clock& clock) : impl_(std::make_unique<Impl>(clock)) {}
 SelfMetrics::~SelfMetrics() = default;
 
+double SelfMetrics::start_time() const {
+  return impl_->start_time;
+}
+
 void SelfMetrics::probe_started(Nanoseconds late) {
   impl_->lateness.Observe(seconds(late));
 }

@@ -38,6 +38,8 @@ class SelfMetrics {
   /// The statistics of the other components; collect() uses the latest.
   void set_snapshot(DaemonSnapshot snapshot);
 
+  double start_time() const;  ///< process_start_time_seconds
+
   /// All families, process_* and build_info included, read from the system at the time of the call.
   std::vector<prometheus::MetricFamily> collect() const;
   struct Collected {

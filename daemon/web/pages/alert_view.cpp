@@ -53,7 +53,7 @@ auto rank(const ActiveAlert* alert) {
 }  // namespace
 
 AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name,
-                     const rules::SuppressionOf& suppression, std::size_t most) {
+                     const rules::SuppressionOf& suppression, std::size_t most, const DeliveryOf& delivery) {
   AlertViews out;
   std::vector<const ActiveAlert*> active;
   for (std::size_t group = 0; group < engine.size(); ++group) {
@@ -76,6 +76,7 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
   for (std::size_t i = 0; i < shown; ++i) {
     out.shown.push_back(copy(*active[i], offset));
     if (suppression) out.shown.back().suppression = suppression(active[i]->labels);
+    if (delivery && out.shown.back().firing) out.shown.back().delivery = delivery(active[i]->labels);
   }
   return out;
 }

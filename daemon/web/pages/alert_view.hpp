@@ -27,7 +27,13 @@ struct AlertView {
   std::optional<WallTime> unknown_since;  ///< since when its target does not answer
   std::string summary, description, first_step, runbook_url;
   std::string cause = {};
+  std::string_view delivery = {};  ///< a literal; empty unless this daemon fires the alert
 };
+
+/// Takes the labels that the rule gave an alert.
+using DeliveryOf = std::function<std::string_view(const Labels&)>;
+
+inline constexpr std::size_t kMostAlertViews = 200;
 
 struct AlertViews {
   std::vector<AlertView> shown;                      ///< firing ones first, then by severity, then the oldest
@@ -38,6 +44,7 @@ struct AlertViews {
 /// Copies at most `most` of the engine's alerts. `offset` is what makes wall time of its time line; `name`:
 /// of the alerts that are wanted, empty for all.
 AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name = "",
-                     const rules::SuppressionOf& suppression = nullptr, std::size_t most = 200);
+                     const rules::SuppressionOf& suppression = nullptr, std::size_t most = kMostAlertViews,
+                     const DeliveryOf& delivery = nullptr);
 
 }  // namespace qw::status

@@ -37,6 +37,7 @@ struct View {
   std::shared_ptr<const History> history = nullptr;  ///< null until the first sample
   std::shared_ptr<const Week> week = nullptr;
   journal::OpenIncidents incidents = std::make_shared<const std::vector<journal::IncidentRecord>>();
+  std::string_view delivery_note = {};  ///< a literal that says why this daemon notifies nobody
 };
 
 }  // namespace qw::status

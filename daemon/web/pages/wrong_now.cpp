@@ -67,6 +67,8 @@ void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, s
   write_unknown(html, alert.unknown_since, now);
   if (alert.suppression != rules::Suppression::none)
     html.text(fmt::format(" ({})", rules::suppression_note(alert.suppression)));
+  else if (!alert.delivery.empty())
+    html.text(fmt::format(" ({})", alert.delivery));
 }
 
 struct SameAlerts {
@@ -307,6 +309,7 @@ void write_wrong_now(const View& view, Html& html) {
   } else {
     html.leaf("p", {{"class", "soft"}}, what_else(view));
   }
+  if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);
   const auto behind = replicas_behind(view);
   if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
   if (cause_first) {

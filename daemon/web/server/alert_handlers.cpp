@@ -59,9 +59,9 @@ Task<net::ServerReply> AlertHandlers::active_alerts() const {
 }
 
 /// The links are relative, because the reader may have reached this daemon by another address.
-status::AlertViews AlertHandlers::alerts(std::string_view name) const {
-  auto out =
-      status::alerts_of(service_->runner().engine(), service_->runner().wall_offset(), name, suppression_);
+status::AlertViews AlertHandlers::alerts(std::string_view name, const status::DeliveryOf& delivery) const {
+  auto out = status::alerts_of(service_->runner().engine(), service_->runner().wall_offset(), name,
+                               suppression_, status::kMostAlertViews, delivery);
   for (auto& alert : out.shown) {
     if (!service_->url().empty() && alert.runbook_url.starts_with(service_->url() + "/"))
       alert.runbook_url.erase(0, service_->url().size());

@@ -24,7 +24,7 @@ class AlertHandlers {
   /// /graph: where the links of Prometheus' templates lead.
   net::ServerReply graph(std::string_view query) const;
   /// For the status page; `name`: of the alerts that are wanted, empty for all.
-  status::AlertViews alerts(std::string_view name = "") const;
+  status::AlertViews alerts(std::string_view name = "", const status::DeliveryOf& delivery = nullptr) const;
 
  private:
   Task<Result<std::string>> explanation(std::string alert);

@@ -232,6 +232,8 @@ TEST_F(NotifierTest, InShadowModeWhatPrometheusRaisesIsLeftToItWhileItReachesAnA
       R"(","rules":[{"name":"A","type":"alerting","health":"ok"},{"name":"B","type":"alerting","health":"err"}]}]}})";
   second.pages["/api/v1/alertmanagers"] =
       R"({"data":{"activeAlertmanagers":[{"url":"http://am/api/v2/alerts"}]}})";
+  const std::string fresh = R"({"data":{"result":[{"metric":{},"value":[1,"1"]}]}})";
+  second.pages["/api/v1/query"] = fresh;
   auto made = options({first.endpoint()});
   made.shadow = second.endpoint();
   made.alert_names = std::make_shared<const std::set<std::string, std::less<>>>(
@@ -243,9 +245,37 @@ TEST_F(NotifierTest, InShadowModeWhatPrometheusRaisesIsLeftToItWhileItReachesAnA
   notifier.publish(alerts({"A", "B"}));
   until([&] { return first.took("\"B\""); });
   EXPECT_FALSE(first.took("\"A\""));
+  EXPECT_EQ(notifier.delivery_of(alerts({"A"})->front()->labels), "left to Prometheus");
+  notifier.publish(alerts({"B"}));
+  second.pages["/api/v1/query"] = R"({"data":{"result":[]}})";
+  until([&] { return !notifier.silent(); });
+  second.pages["/api/v1/query"] = fresh;
+  until([&] { return notifier.silent(); });
+  first.taken.clear();
+  notifier.publish(alerts({"A", "B"}));
   second.pages["/api/v1/alertmanagers"] = R"({"data":{"activeAlertmanagers":[]}})";
   until([&] { return first.took("\"A\""); });
   EXPECT_FALSE(notifier.silent());
+}
+
+TEST_F(NotifierTest, ReportsADeliveryOnlyOnceAlertmanagerHasAcceptedTheAlert) {
+  const auto firing = alerts({"A", "Rejected"});
+  const auto delivery = [&](std::size_t number) { return notifier.delivery_of(firing->at(number)->labels); };
+  notifier.configure(options({}));
+  notifier.publish(firing);
+  EXPECT_EQ(delivery(0), "not sent");
+  EXPECT_TRUE(notifier.delivery_note().contains("no Alertmanager is configured"));
+
+  first.script.assign(1000, 503);
+  first.poison = "Rejected";
+  notifier.configure(options({first.endpoint()}));
+  until([&] { return notifier.delivery_note().contains("are failing"); });
+  EXPECT_EQ(delivery(0), "not yet accepted by Alertmanager");
+
+  first.script.clear();
+  until([&] { return notifier.stats()[0].dropped == 1 && delivery(0) == "accepted by Alertmanager"; });
+  EXPECT_EQ(delivery(1), "not yet accepted by Alertmanager");
+  EXPECT_EQ(notifier.delivery_note(), "");
 }
 
 TEST_F(NotifierTest, TheWatchdogAlwaysFires) {

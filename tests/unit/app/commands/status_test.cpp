@@ -20,7 +20,7 @@ TEST(StatusScreen, ShowsTheVerdictWithoutControlCharactersOrInventedCounts) {
 
 critical: No leader
   Targets:    orders
-  Open for:   1m 13s (has not paged yet)
+  Open for:   1m 13s (no critical alert yet)
   Cause:      db-1 is down. [2J
   Details:    http://daemon/incidents/7
 

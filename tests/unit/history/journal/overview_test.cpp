@@ -82,7 +82,7 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
   EXPECT_THAT(
       report(0, 1300),
       StartsWith("# Incident report\n\n"
-                 "* **Incident:** redis sessions: split brain (critical, ended before it paged)\n"
+                 "* **Incident:** redis sessions: split brain (critical, ended without a critical alert)\n"
                  "* **Cause:** cause not identified\n"
                  "* **Start:** 2026-11-18 11:06:45 UTC\n"
                  "* **Duration:** 20m 15s, until 2026-11-18 11:27:00 UTC\n"

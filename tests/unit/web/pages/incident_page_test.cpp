@@ -59,8 +59,8 @@ TEST(IncidentPage, HasTheDiagnosisTheDamageAndTheSteps) {
   const auto page =
       incident_markup(partition_events("", "http://old:1/runbooks/QuorumwatchSplitBrain?target=a"), "1-a");
   for (const auto* text :
-       {"Host a was cut off.", "ongoing. The incident paged.", "Host b could not reach host a.",
-        "redis cache: a:6379", "Stop a:6379.", "Two members accept writes"})
+       {"Host a was cut off.", "ongoing. The incident raised a critical alert.",
+        "Host b could not reach host a.", "redis cache: a:6379", "Stop a:6379.", "Two members accept writes"})
     EXPECT_THAT(page.text, testing::HasSubstr(text));
   EXPECT_THAT(page.attributes, testing::IsSupersetOf({R"(href="runbooks/QuorumwatchSplitBrain?target=a")",
                                                       R"(href="runbooks/QuorumwatchHostPartitioned")"}));
