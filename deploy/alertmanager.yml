@@ -6,7 +6,7 @@ route:
   # Alerts that match no entry of `&receivers` below, including all warnings.
   receiver: tickets
   # `cluster` is the usual external label of a site. If you use another one, replace `cluster` in every `group_by`.
-  # Do not add `daemon`, `instance`, `node` or `pod`: each daemon's copy of an alert would page separately.
+  # Do not add `daemon`, `instance`, `node`, `pod` or `sender`: each daemon's copy of an alert would page separately.
   group_by: [cluster, system, target]
   # Warnings wait for related alerts, and for the copies of other daemons. Pages have a shorter wait below.
   group_wait: 10s

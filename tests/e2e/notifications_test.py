@@ -12,6 +12,7 @@ import re
 import shutil
 import tempfile
 import unittest
+import urllib.parse
 import urllib.request
 from datetime import UTC, datetime
 from pathlib import Path
@@ -235,6 +236,7 @@ TEXTS = {
     "rack": [
         alert(f"HostUnreachable node-{n}", kind="lost_together", daemon=name) for n in range(40) for name in ("a", "b")
     ],
+    "silence": [alert("NoLeader orders@node-1", cluster="east 1", daemon="a", sender="daemon")],
     "site": [alert("NoLeader orders", cluster="east")],
     "link": [alert("LinkFault node-1/node-2")],
     "foreign": [{"labels": {"alertname": "BackupMissing", "severity": "page"}, "annotations": {}}],
@@ -456,7 +458,7 @@ class Notifications(unittest.TestCase):
         title, text, event = self.message("split brain")
         self.assertEqual(title, "redis sessions: " + summary("SplitBrain"))
         self.assertEqual(
-            text.splitlines(),
+            [line for line in text.splitlines() if not line.startswith("Silence: ")],
             [
                 "First step: Stop writes to 10.0.1.1.",
                 f"Cause: {CAUSE}",
@@ -503,6 +505,14 @@ class Notifications(unittest.TestCase):
         self.assertEqual(text.count("Problem: "), 1, text)
         self.assertRegex(text, "Reported by: (a, b|b, a)")
 
+    def test_the_prepared_silence_covers_all_daemons_but_no_other_fault(self):
+        link = re.search(r"(?m)^Silence: http\S+/#/silences/new\?filter=(\S+)$", self.message("silence").text)
+        self.assertEqual(
+            urllib.parse.unquote(link[1]),
+            '{alertname=~"QuorumwatchNoLeader",case="silence",cluster="east 1",render="all",'
+            'severity="critical",system="postgres",target="orders"}',
+        )
+
     def test_a_lost_rack_lists_each_host_once(self):
         message = self.message("rack")
         self.assertEqual(message.title, "Warning: several hosts: " + summary("HostUnreachable"))
@@ -511,7 +521,7 @@ class Notifications(unittest.TestCase):
 
     def test_text_from_servers_stays_text(self):
         self.assertEqual(
-            self.message("markup").text.splitlines()[:-1],
+            self.message("markup").text.splitlines()[:-2],
             [f"First step: {MARKUP}", f"Cause: {MARKUP}", f"Problem: {MARKUP} . First step: none"],
         )
         slack, mail = self.received("slack", "markup"), self.received("email", "markup")
@@ -528,7 +538,7 @@ class Notifications(unittest.TestCase):
     def test_an_alert_without_annotations_or_a_known_severity_is_sent(self):
         title, text, event = self.message("foreign")
         self.assertEqual(
-            (title, text.strip(), event["payload"]["severity"]),
+            (title, text.splitlines()[0], event["payload"]["severity"]),
             ("quorumwatch: BackupMissing", "Problem: BackupMissing", "error"),
         )
 
