@@ -2,9 +2,8 @@ global:
   scrape_interval: 15s
   evaluation_interval: 15s
 
-# The shipped rules, which compose.yaml copies here.
-# If you add `rules.overrides` to quorumwatch.yml, load the output of `quorumwatch rules` instead.
-rule_files: [/etc/prometheus/rules/*.rules.yml]
+# The daemon sends its own alerts, so Prometheus only watches the daemon. compose.yaml copies the file here.
+rule_files: [/etc/prometheus/rules/scrapes.rules.yml]
 
 alerting:
   alertmanagers:

@@ -8,6 +8,7 @@ import security
 import yaml
 
 from support.packaging import rendering as r
+from support.prometheus_guide import printed
 
 TARGET = "clusters.config.targets[0].system=redis,clusters.config.targets[0].name=cache"
 
@@ -74,6 +75,19 @@ class Layout(unittest.TestCase):
         self.assertEqual(
             "nodes-dead-mans-switch\n", r.run([*route, f"{mark['target_label']}={mark['replacement']}"]).stdout
         )
+
+    def test_with_the_guides_values_prometheus_only_watches_the_daemons(self):
+        values = yaml.safe_load(printed("stack-values.yaml"))
+        values["clusters"] = {"config": {"targets": [{"system": "redis", "name": "cache", "members": ["cache:6379"]}]}}
+        done = r.helm("default", *(f"--set-json={key}={json.dumps(value)}" for key, value in values.items()))
+        self.assertEqual(0, done.returncode, done.stderr)
+        documents = r.objects(done.stdout)
+        (rule,) = r.of_kind(documents, "PrometheusRule")
+        self.assertEqual(["quorumwatch-scrapes"], [group["name"] for group in rule["spec"]["groups"]])
+        self.assertEqual(2, len(r.of_kind(documents, "PodMonitor")))
+        for config in configs(documents):
+            self.assertEqual(values["config"]["alertmanagers"], config["alertmanagers"])
+            self.assertNotIn("scrape_labels", config["rules"], "the dashboards need the daemon's ALERTS")
 
     def test_the_users_settings_take_precedence(self):
         documents = render(

@@ -16,5 +16,3 @@ alerting:
 rules:
   # If you change this URL, also change it in the entrypoint of Prometheus in compose.yaml.
   external_url: http://localhost:10979
-  # Prometheus evaluates the same rules. With the same labels, Alertmanager deduplicates the two copies of an alert.
-  scrape_labels: {job: quorumwatch, instance: "quorumwatch:10979"}

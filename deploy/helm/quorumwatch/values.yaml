@@ -116,7 +116,7 @@ web:
   password: false
 
 # Publishes the status page and the API through the Service NAME-web. They have no authentication unless web.configSecret or the
-# Ingress controller adds it. If networkPolicy.httpFrom is set, it must admit the controller.
+# Ingress controller adds it. With `clusters`, or if networkPolicy.httpFrom is set, add the controller to networkPolicy.httpFrom.
 ingress:
   enabled: false
   host: ""
@@ -207,6 +207,9 @@ podMonitor:
   endpoint: {}
 prometheusRule:
   enabled: false
+  # Recommended: the daemons send their alerts, and Prometheus only reports daemons that it cannot scrape. If this is false, Prometheus
+  # sends all alerts, so set config.alerting.mode to shadow (docs/prometheus.md).
+  scrapesOnly: false
   labels: {}
   # Defaults to the release namespace.
   namespace: ""

@@ -102,7 +102,7 @@ BLOCKS = [
     (r"docs/getting-started\.md", r"\[Service\]", Figure("a systemd drop-in; tests/packaging/booted starts the service with one like it")),
     (r"daemon/history/recording/README\.md", r"quorumwatch-recording 1", Figure("lines of a recording, which tests/unit/history/recording writes and reads")),
     (r"tests/replay/traces/README\.md", r"# expect last", Figure("lines of a trace, which tests/unit/history/replay/trace_test.cpp reads from every file")),
-    (r"docs/kubernetes\.md", r"image:", Written()),
+    (r"docs/(kubernetes|prometheus)\.md", r"image:|podMonitor:", Written()),
     (r".*", r"(#.*\n)*tls_server_config:", WebConfig()),
     (r".*", r"(#.*\n)*(defaults|targets|target_files|rules|alertmanagers|alerting|reflector|journal|placement|causes):", Config()),
     (r".*", r"(#.*\n)*groups:", Rules()),

@@ -87,7 +87,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if .Values.rules.enabled -}}
 {{- /* The mounted files are the built-in rules with rules.runbookUrl applied. Loading both would duplicate every alert. */ -}}
 {{- $rules := hasKey $own "builtin" | ternary dict (dict "files" (list "/etc/quorumwatch/rules/*.rules.yml")) -}}
-{{- if and .Values.podMonitor.enabled .Values.prometheusRule.enabled -}}
+{{- if and .Values.podMonitor.enabled .Values.prometheusRule.enabled (not .Values.prometheusRule.scrapesOnly) -}}
 {{- $_ := set $rules "scrape_labels" (include "quorumwatch.scrapeLabels" . | fromYaml) -}}
 {{- end -}}
 {{- $_ := set $config "rules" (mustMergeOverwrite $rules $own) -}}

@@ -1,7 +1,8 @@
 {{- if .Values.prometheusRule.enabled }}
 {{- $context := dict "root" . }}
 {{- include "quorumwatch.fillContext" $context }}
-{{- range $file, $_ := .Files.Glob "files/rules/*.rules.yml" }}
+{{- $files := empty .Values.prometheusRule.scrapesOnly | ternary "*" "scrapes" }}
+{{- range $file, $_ := .Files.Glob (printf "files/rules/%s.rules.yml" $files) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

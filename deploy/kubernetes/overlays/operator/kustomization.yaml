@@ -30,17 +30,10 @@ patches:
   - target: {group: monitoring.coreos.com}
     patch: |
       - {op: add, path: /metadata/labels/release, value: kube-prometheus-stack}
-# The daemons' rules.overrides, for Prometheus: network faults get the severity of an unreachable host, which is a warning.
-replacements:
-  - source:
+  # The daemons send their alerts, so Prometheus only watches the daemons.
+  - target: {kind: PrometheusRule, name: "quorumwatch-(clock|consumers|daemon|databases|infrastructure|leadership|queues|replication|round-trip|service)"}
+    patch: |
+      $patch: delete
+      apiVersion: monitoring.coreos.com/v1
       kind: PrometheusRule
-      name: quorumwatch-daemon
-      fieldPath: spec.groups.0.rules.[alert=QuorumwatchHostUnreachable].labels.severity
-    targets:
-      - select: {kind: PrometheusRule, name: quorumwatch-daemon}
-        fieldPaths:
-          - spec.groups.0.rules.[alert=QuorumwatchHostPartitioned].labels.severity
-          - spec.groups.0.rules.[alert=QuorumwatchLinkFault].labels.severity
-      - select: {kind: PrometheusRule, name: quorumwatch-round-trip}
-        fieldPaths:
-          - spec.groups.0.rules.[alert=QuorumwatchHeavyPacketLoss].labels.severity
+      metadata: {name: any}

@@ -1,6 +1,42 @@
 apiVersion: v1
 data:
   quorumwatch.yml: |
+    # The DaemonSet measures only its nodes and the network between them.
+    targets:
+      - {system: host, name: host}
+      - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
+    reflector: {listen: ["0.0.0.0:10862"]}
+    placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
+    metrics: essential
+    alerting:
+      # Only the replicas feed the dead man's switch.
+      watchdog: false
+      external_labels: {daemon: "env:QUORUMWATCH_NODE"}
+      # All daemons share one warning about a dead host, because each late copy would repeat its notification.
+      relabel:
+        - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
+    causes: {explain: true}
+    rules:
+      files: ["/etc/quorumwatch/rules/*.rules.yml"]
+      external_url: http://127.0.0.1:10979
+      # Network faults only warn, because a cluster that they harm raises its own critical alert.
+      overrides:
+        QuorumwatchHostPartitioned: {labels: {severity: warning}}
+        QuorumwatchLinkFault: {labels: {severity: warning}}
+        QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
+    alertmanagers:
+      - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
+kind: ConfigMap
+metadata:
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/name: quorumwatch
+  name: quorumwatch-HASH
+  namespace: quorumwatch
+---
+apiVersion: v1
+data:
+  quorumwatch.yml: |
     # Add your clusters here. Keep the mesh, through which the replicas locate faults.
     targets:
       - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
@@ -19,84 +55,24 @@ data:
       peers: [_http-metrics._tcp.quorumwatch-clusters.quorumwatch.svc.cluster.local]
       node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
     alerting:
-      # The operator adds the label `prometheus` to the alerts of Prometheus.
-      external_labels: {daemon: "env:QUORUMWATCH_POD", prometheus: monitoring/kube-prometheus-stack-prometheus}
+      external_labels: {daemon: "env:QUORUMWATCH_POD"}
       # All daemons share one warning about a dead host, because each late copy would repeat its notification.
-      # Add the same rule to Prometheus's additionalAlertRelabelConfigs.
       relabel:
         - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
     causes: {explain: true}
     rules:
       files: ["/etc/quorumwatch/rules/*.rules.yml"]
       external_url: http://127.0.0.1:10979
-      # Network faults only warn, because a cluster that they harm raises its own critical alert. kustomization.yaml must make
-      # the same changes to the PrometheusRules.
+      # Network faults only warn, because a cluster that they harm raises its own critical alert.
       overrides:
         QuorumwatchHostPartitioned: {labels: {severity: warning}}
         QuorumwatchLinkFault: {labels: {severity: warning}}
         QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
-      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts.
-      scrape_labels:
-        job: quorumwatch
-        namespace: quorumwatch
-        container: quorumwatch
-        endpoint: http-metrics
-        instance: env:QUORUMWATCH_INSTANCE
-        pod: env:QUORUMWATCH_POD
-        node: env:QUORUMWATCH_NODE
     alertmanagers:
       - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
 kind: ConfigMap
 metadata:
   name: quorumwatch-clusters-HASH
-  namespace: quorumwatch
----
-apiVersion: v1
-data:
-  quorumwatch.yml: |
-    # The DaemonSet measures only its nodes and the network between them.
-    targets:
-      - {system: host, name: host}
-      - {system: nodes, name: mesh, members: [_stamp._udp.quorumwatch.quorumwatch.svc.cluster.local]}
-    reflector: {listen: ["0.0.0.0:10862"]}
-    placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
-    metrics: essential
-    alerting:
-      # Only the replicas feed the dead man's switch.
-      watchdog: false
-      # The operator adds the label `prometheus` to the alerts of Prometheus.
-      external_labels: {daemon: "env:QUORUMWATCH_NODE", prometheus: monitoring/kube-prometheus-stack-prometheus}
-      # All daemons share one warning about a dead host, because each late copy would repeat its notification.
-      # Add the same rule to Prometheus's additionalAlertRelabelConfigs.
-      relabel:
-        - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
-    causes: {explain: true}
-    rules:
-      files: ["/etc/quorumwatch/rules/*.rules.yml"]
-      external_url: http://127.0.0.1:10979
-      # Network faults only warn, because a cluster that they harm raises its own critical alert. kustomization.yaml must make
-      # the same changes to the PrometheusRules.
-      overrides:
-        QuorumwatchHostPartitioned: {labels: {severity: warning}}
-        QuorumwatchLinkFault: {labels: {severity: warning}}
-        QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
-      # The PodMonitor's labels, so that Alertmanager deduplicates the alerts.
-      scrape_labels:
-        job: quorumwatch
-        namespace: quorumwatch
-        container: quorumwatch
-        endpoint: http-metrics
-        instance: env:QUORUMWATCH_INSTANCE
-        pod: env:QUORUMWATCH_POD
-        node: env:QUORUMWATCH_NODE
-    alertmanagers:
-      - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
-kind: ConfigMap
-metadata:
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/name: quorumwatch
-  name: quorumwatch-HASH
   namespace: quorumwatch
 ---
 apiVersion: v1
@@ -393,16 +369,6 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: quorumwatch-clusters
----
-apiVersion: monitoring.coreos.com/v1
-kind: PrometheusRule
-metadata:
-  labels:
-    app.kubernetes.io/name: quorumwatch
-    release: kube-prometheus-stack
-  name: quorumwatch-HASH
-  namespace: quorumwatch
-spec: <dashboards/alerts/leadership.rules.yml>
 ---
 apiVersion: v1
 kind: Service

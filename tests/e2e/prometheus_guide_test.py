@@ -1,0 +1,107 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""docs/prometheus.md with a real Alertmanager and Prometheus. tests/deep/senders runs it with real faults and the printed intervals."""
+
+import json
+import subprocess
+import unittest
+import urllib.parse
+
+import yaml
+
+from support import dashboards
+from support.daemon import LocalDaemon
+from support.paths import DAEMON
+from support.ports import free_port
+from support.prometheus_guide import Alertmanagers, get_json, printed
+from support.waiting import PATIENCE, until
+
+
+class Guide(unittest.TestCase):
+    def setUp(self):
+        self.site = self.enterContext(Alertmanagers())
+        self.site.start(1)
+        self.folder = self.site.folder
+
+    def output(self, *command):
+        return subprocess.check_output(command, cwd=self.folder, text=True, timeout=PATIENCE)
+
+    def configure(self, text, **changes):
+        config = yaml.safe_load(text.replace("10.0.1.1:6379", "127.0.0.1:1"))
+        (self.folder / "quorumwatch.yml").write_text(json.dumps(config | {"alertmanagers": self.site.urls} | changes))
+
+    def start_daemon(self):
+        daemon = LocalDaemon(self.folder, self.folder / "quorumwatch.yml")
+        self.addCleanup(daemon.stop)
+        return daemon
+
+    def test_the_route_takes_only_our_alerts_and_delivers_the_test_alert(self):
+        for labels, receiver in {
+            "alertname=KubeAPIDown severity=critical": "yours",
+            "alertname=Watchdog severity=none": "yours",
+            "alertname=QuorumwatchWatchdog severity=none": "quorumwatch-watchdog",
+            "alertname=QuorumwatchReplicationLag severity=warning": "quorumwatch-tickets",
+        }.items():
+            chosen = self.output(
+                "amtool", "config", "routes", "test", "--config.file=alertmanager.yml", *labels.split()
+            )
+            self.assertEqual(chosen.strip(), receiver, labels)
+        self.configure(printed("quorumwatch.yml"))
+        self.output(DAEMON, "test-alert", "sessions", "--config.file=quorumwatch.yml", "--severity=critical")
+        until(lambda: self.site.pages("prod redis sessions"), PATIENCE, "the test alert")
+
+    def test_a_shadow_daemon_pages_until_prometheus_scrapes_it(self):
+        address = f"127.0.0.1:{free_port()}"
+        self.configure(printed("shadow.yml").replace("10.0.8.1:9090", address))
+        (self.folder / "rules.yml").write_text(self.output(DAEMON, "rules", "--config.file=quorumwatch.yml"))
+        alertmanagers = [url.removeprefix("http://") for url in self.site.urls]
+        config = {
+            "global": {"scrape_interval": "3s", "evaluation_interval": "3s"},
+            "rule_files": ["rules.yml"],
+            "alerting": {"alertmanagers": [{"static_configs": [{"targets": alertmanagers}]}]},
+            "scrape_configs": [{"job_name": "quorumwatch", "file_sd_configs": [{"files": ["daemons.json"]}]}],
+        }
+        (self.folder / "prometheus.yml").write_text(json.dumps(config))
+        flags = [f"--config.file={self.folder}/prometheus.yml", f"--storage.tsdb.path={self.folder}/tsdb"]
+        self.site.run("prometheus", "prometheus", f"--web.listen-address={address}", *flags)
+        until(
+            lambda: get_json(f"http://{address}/api/v1/alertmanagers")["data"]["activeAlertmanagers"],
+            PATIENCE,
+            "Prometheus",
+            ignoring=OSError,
+        )
+
+        daemon = self.start_daemon()
+        page, *_ = until(lambda: self.site.pages("prod redis sessions"), PATIENCE, "the daemon's page")
+        self.assertRegex(page["payload"]["custom_details"]["firing"], r"(?s)^First step: \w.*\nProblem: \w")
+        daemon.expect_text("accepted by Alertmanager")
+
+        (self.folder / "daemons.json").write_text(json.dumps([{"targets": [daemon.url.removeprefix("http://")]}]))
+        daemon.expect_text("leaves notifications to Prometheus")
+        self.check_the_first_screen(address)
+
+    def check_the_first_screen(self, prometheus):
+        def values(title, **variables):
+            panel = next(p for p in dashboards.panels(dashboards.load()["overview"]) if p["title"] == title)
+            query = urllib.parse.quote(dashboards.fill(panel["targets"][0]["expr"], variables))
+            result = get_json(f"http://{prometheus}/api/v1/query?query={query}")["data"]["result"]
+            return [series["value"][1] for series in result]
+
+        for title in ("Health", "Current incidents", "Clusters"):
+            until(lambda title=title: "4" in values(title), PATIENCE, f"{title} to be critical without a site label")
+            self.assertEqual(values(title, cluster="staging"), [])
+        self.assertEqual(values("Max consumer lag"), [], "unknown while the target is down")
+
+    def test_the_daemon_exports_no_series_that_prometheus_records_itself(self):
+        groups = yaml.load(self.output(DAEMON, "rules"), yaml.CSafeLoader)["groups"]
+        shipped = [rule for group in groups if group["name"] != "quorumwatch-scrapes" for rule in group["rules"]]
+        names = [*{rule["record"] for rule in shipped if "record" in rule}, "team:own"]
+        rules = [{"record": name, "expr": "vector(1)"} for name in names]
+        (self.folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "recorded", "rules": rules}]}))
+        self.configure("targets: []", rules={"files": ["rules.yml"], "interval": "1s", "scrape_labels": {"job": "a"}})
+        daemon = self.start_daemon()
+        until(lambda: daemon.metric("team:own"), PATIENCE, "the user's own series")
+        self.assertNotRegex(daemon.get("/metrics"), r"(?m)^quorumwatch:")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

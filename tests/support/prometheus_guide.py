@@ -1,0 +1,79 @@
+"""An existing Alertmanager installation to which docs/prometheus.md is applied as printed, with local addresses."""
+
+import contextlib
+import json
+import shutil
+import tempfile
+import urllib.request
+from pathlib import Path
+
+import yaml
+
+from support import blocks
+from support.measured import Program
+from support.paths import ROOT
+from support.ports import free_port
+from support.receivers import Receivers
+from support.waiting import PATIENCE, until
+
+
+def printed(name):
+    (block,) = (block for block in blocks.of(f"{ROOT}/docs/prometheus.md") if block.info == f"yaml {name}")
+    return block.text
+
+
+def get_json(url):
+    with urllib.request.urlopen(url, timeout=PATIENCE) as reply:
+        return json.load(reply)
+
+
+class Alertmanagers(contextlib.ExitStack):
+    """Their own routes have kube-prometheus's grouping and times, and send to the path `yours`."""
+
+    def __init__(self):
+        super().__init__()
+        self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="qw-guide-")))
+        self.receivers = self.enter_context(Receivers())
+        self.urls = []
+
+    def run(self, name, *command):
+        program = Program(command, self.folder / f"{name}.log")
+        self.callback(program.stop)
+        return program
+
+    def start(self, count):
+        hooks = f"http://{self.receivers.http}"
+        config = yaml.safe_load(printed("alertmanager.yml").replace("https://hooks.example", hooks))
+        config["global"] = {"pagerduty_url": f"{hooks}/pagerduty"}
+        config["route"] |= {"group_by": ["namespace"], "group_wait": "30s", "group_interval": "5m"}
+        config["route"]["routes"].append({"matchers": ["severity=critical"], "receiver": "yours"})
+        config["receivers"][0]["webhook_configs"] = [{"url": f"{hooks}/yours"}]
+        (self.folder / "alertmanager.yml").write_text(json.dumps(config))
+        shutil.copy(Path(ROOT, "deploy/quorumwatch.tmpl"), self.folder)
+        peers = [f"127.0.0.1:{free_port()}" for _ in range(count)] if count > 1 else []
+        for number, own in enumerate(peers or [""]):
+            address = f"127.0.0.1:{free_port()}"
+            self.urls.append(f"http://{address}")
+            self.run(
+                f"alertmanager-{number}",
+                "prometheus-alertmanager",
+                f"--config.file={self.folder}/alertmanager.yml",
+                f"--storage.path={self.folder}/alertmanager-{number}",
+                f"--web.listen-address={address}",
+                f"--cluster.listen-address={own}",
+                *(f"--cluster.peer={peer}" for peer in peers),
+            )
+
+        def is_ready(url):
+            cluster = get_json(f"{url}/api/v2/status")["cluster"]
+            return not peers or (cluster["status"] == "ready" and len(cluster["peers"]) == count)
+
+        until(lambda: all(map(is_ready, self.urls)), PATIENCE, "Alertmanager", pause=0.5, ignoring=OSError)
+
+    def pages(self, title=""):
+        """The PagerDuty events with these words in their title."""
+        return [event for event in self.receivers.messages("pagerduty") if title in event["payload"]["summary"]]
+
+    def tickets(self, title=""):
+        attachments = (message["attachments"][0] for message in self.receivers.messages("slack"))
+        return [attachment for attachment in attachments if title in attachment["title"]]
