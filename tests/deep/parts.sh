@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
 
-parts=(suite extended tidy optimised promql versions recipes conformance harmless stops long packages kubernetes platforms tsan asan fuzz)
+parts=(suite extended tidy optimised promql senders versions recipes conformance harmless stops long packages kubernetes platforms tsan asan fuzz)
 
 select_parts() {
   local part
@@ -42,6 +42,12 @@ deep_promql() {
   check "promql beside Prometheus 2.42" tests/integration/prometheus/differential --queries 20000
   binary=$(tests/support/lab/build-prometheus) || { absent 77 "Prometheus 3, which could not be built"; return; }
   check "promql beside Prometheus 3" tests/integration/prometheus/differential --queries 20000 --server "$binary"
+}
+
+deep_senders() {
+  local binary
+  binary=$(tests/support/lab/build-prometheus) || absent 77 "Prometheus 3, which could not be built"
+  check "both senders with Prometheus at 30 s" tests/deep/senders prometheus ${binary:+"$binary"}
 }
 
 # with_server NAME TESTS VARIABLE COMMAND...: runs the tests that match TESTS, with VARIABLE set to the output of COMMAND, which fetches the server.
