@@ -112,9 +112,11 @@ class Etcd final : public Probe {
 
   Task<Result<Facts>> ask(Question question, SteadyTime deadline) override {
     const bool second_look = !question.only.empty();
-    // A member that hangs must leave time for the locks.
+    // A member that hangs must leave time for the locks and the login.
     const bool with_locks = !second_look && locks_->any();
-    const auto soon = with_locks ? half_way(deadline) : deadline;
+    const auto soon = with_locks || (!second_look && std::exchange(login_needs_time_, false))
+                          ? half_way(deadline)
+                          : deadline;
     std::vector<Task<EtcdAnswer>> tasks;
     for (std::size_t i = 0; i < cluster_.size(); ++i) {
       if (question.includes(cluster_.name(i))) tasks.push_back(query_member(i, second_look, soon));
@@ -310,7 +312,13 @@ class Etcd final : public Probe {
       if (!knows_us) refused.push_back(&answer);
     }
     if (username_.empty() || refused.empty()) co_return;
-    auto token = co_await log_in(refused.front()->index, half_way(deadline));
+    // A login without time would fail, and delay the next attempt by kLoginPause.
+    const auto began = refused.front()->asked.sent;
+    const bool is_late = deadline - clock_.steady() < (deadline - began) / 4;
+    Result<void> token =
+        fail_at(ErrorStep::login, Error(ErrorKind::timeout, "no time was left in this probe round"));
+    if (!is_late) token = co_await log_in(refused.front()->index, half_way(deadline));
+    login_needs_time_ = is_late;
     std::vector<Task<bool>> tasks;
     for (auto* answer : refused) {
       if (token) {
@@ -434,6 +442,7 @@ class Etcd final : public Probe {
   ReadCheck read_check_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
+  bool login_needs_time_ = false;
   std::shared_ptr<Secret> write_token_ = std::make_shared<Secret>();
   std::vector<std::unique_ptr<BackoffHttpClient>> clients_;
   std::vector<std::unique_ptr<BackoffHttpClient>>
