@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/post.hpp>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -93,7 +94,7 @@ class PodProbe final : public Probe {
   }
 
  private:
-  void add_pods(Facts& facts) const {
+  void add_pods(Facts& facts) {
     auto members = members_in(facts);
     for (const auto& view : facts.views) members.insert(view.member);
     for (const auto& member : members) {
@@ -107,6 +108,21 @@ class PodProbe final : public Probe {
             member));
       }
     }
+    add_unprobed_pods(members, facts);
+  }
+
+  /// Only some rounds have requirements, but the list of Pods must not change between rounds.
+  void add_unprobed_pods(const MemberNames& probed, Facts& facts) {
+    for (const auto& requirement : facts.requirements) {
+      for (const auto& required : requirement.members) {
+        if (probed.contains(required.member)) continue;
+        const Pod* pod = pod_of_member(*pods_, required.member);
+        if (pod != nullptr && !pod->overdue) unprobed_.emplace(required.member, pod->node);
+      }
+    }
+    for (const auto& [member, node] : unprobed_) {
+      if (!probed.contains(member)) facts.traits.pods.push_back({.member = member, .node = node});
+    }
   }
 
   net::Net& base_;
@@ -114,6 +130,7 @@ class PodProbe final : public Probe {
   std::shared_ptr<PodNetwork> network_;
   std::unique_ptr<Probe> probe_;  ///< refers to network_
   bool pinned_ = false;
+  std::map<std::string, std::string> unprobed_;  ///< the node of each such member
 };
 
 }  // namespace

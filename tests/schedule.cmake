@@ -27,7 +27,7 @@ schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 
 # These would double the time that CI spends on real servers. The full tier keeps a test of each system, of both demos, of the
 # runbooks and of the package. `tests/run deep extended` and `tests/run full NAME` run them.
-schedule("^e2e\\.(dashboards|demo|incident|replaced_pods|runbooks_hardened|runbooks_secured|usual_mistakes)$" LABELS extended)
+schedule("^e2e\\.(dashboards|demo|incident|maintenance|replaced_pods|runbooks_hardened|runbooks_secured|usual_mistakes)$" LABELS extended)
 schedule("^packaging\\.(apiserver|booted|nodes|tarball)$|^integration\\..*\\.(events|managed)$" LABELS extended)
 
 # PROCESSORS is a test's share of the three slots per core; COST starts the long tests first.

@@ -3,34 +3,55 @@
 #include <string>
 
 #include "daemon/core/model/requirements.hpp"
-#include "daemon/core/net/resolver.hpp"
+#include "daemon/core/model/tuning.hpp"
 #include "probes/own_host.hpp"
 
 namespace qw {
 
+/// In lower case and without a trailing dot, or the usual form of an IP address.
+std::string normalise_host(std::string_view name);
+bool is_ip_address(const std::string& name);
+/// Whether the name means a different machine to each machine that uses it.
+bool is_loopback_name(const std::string& name);
+/// "db-1" of "db-1.example".
+bool is_short_form(const std::string& name, const std::string& full);
+bool share_a_name(const HostSet& some, const HostSet& others);
+
+/// All that the daemon knows about machines.
+struct HostEvidence {
+  HostNames configured = {};                    ///< `hosts`
+  std::map<std::string, HostSet> nodes = {};    ///< the addresses of each Kubernetes node, if known
+  std::map<std::string, HostSet> lookups = {};  ///< from DNS, by normalised name
+  probes::OwnNames own = {};
+  HostSet caller = {};  ///< the name and all addresses of the caller's machine, if it sent them
+};
+
+struct Machine {
+  HostSet aliases = {};      ///< normalised names and addresses
+  bool is_named = false;     ///< an entry of `hosts`, or a Kubernetes node
+  bool is_complete = false;  ///< its addresses come from the machine itself or from Kubernetes
+
+  void merge(const Machine& other);
+};
+
 /// Recognises one machine under several names, since one target may list it by name and another by address.
 class HostAliases {
  public:
-  /// `tuning` has the configuration's `hosts`, and may be null.
-  HostAliases(TuningPtr tuning, const probes::OwnNames& own);
+  explicit HostAliases(const HostEvidence& evidence);
 
-  /// Looks up the addresses of those names that it has not seen before.
-  Task<void> resolve(HostSet names, net::Resolver& resolver, SteadyTime deadline);
-  /// The `candidates` that may be the same machine as `name`.
-  HostSet find(const std::string& name, const HostSet& candidates) const;
-  const HostSet& configured() const { return configured_; }
-  /// A name whose lookup timed out, so that it could be any of the addresses. Empty if there is none.
-  std::string ambiguous_name() const { return has_addresses_ ? timed_out_ : ""; }
+  /// For a name as the daemon uses it.
+  Machine identify(const std::string& name) const;
+  /// For a name as the caller uses it. A short name also stands for the full names in `known`.
+  Machine identify_requested(const std::string& name, const HostSet& known) const;
 
  private:
-  std::string canonical(std::string_view name) const;
-  HostSet aliases_of(const std::string& name) const;
+  HostSet resolve(const std::string& name) const;
+  Machine identify_caller() const;
 
-  TuningPtr tuning_;
-  HostSet configured_, own_;
-  std::map<std::string, HostSet> addresses_;
-  std::string timed_out_;
-  bool has_addresses_ = false;
+  const HostEvidence* evidence_;
+  std::vector<Machine> machines_;
+  std::multimap<std::string, std::size_t> by_alias_;
+  bool is_caller_local_ = false;
 };
 
 }  // namespace qw

@@ -186,7 +186,9 @@ constexpr Route kRoutes[] = {
      current_health},
     {"/api/v1/ok-to-stop", kGet,
      "Whether the clusters would survive if each `host` stopped: 200 for yes, 409 for no and 503 for "
-     "unknown. Waits up to 90 seconds for fresh probes. `accept` names a permanent risk to ignore. Both can "
+     "unknown. Waits up to 90 seconds for fresh probes. `accept` is a permanent risk to ignore, as "
+     "`TARGET:RISK`. `caller` lists the name and every address of the caller's machine, which a loopback "
+     "`host` then means. All three can "
      "be repeated. Daemons query each other with `local=1`, which omits the targets of other daemons.",
      ok_to_stop_reply},
     {"/api/v1/incidents", kGet, "The latest 200 incidents in the journal as JSON, newest first.",

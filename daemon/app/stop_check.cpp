@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/app/host_aliases.hpp"
 #include "daemon/app/stop_report.hpp"
+#include "daemon/app/stopped_hosts.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/targets/target_plan.hpp"
@@ -19,6 +19,7 @@ namespace {
 
 constexpr Nanoseconds kStopCheckPoll = std::chrono::milliseconds(250);
 constexpr Nanoseconds kStopCheckLookup = std::chrono::seconds(3);
+constexpr std::size_t kStopLookupBatch = 32;
 
 StopOutcome unknown_outcome(std::string reason) {
   return {.answer = StopAnswer::unknown, .reason = std::move(reason)};
@@ -27,24 +28,20 @@ StopOutcome unknown_outcome(std::string reason) {
 /// One request. The configuration and the placement may change during each await.
 class StopCheck {
  public:
-  StopCheck(Responders& by, const exporting::Form& form, TuningPtr tuning)
+  StopCheck(Responders& by, const exporting::Form& form)
       : by_(&by),
         hosts_(form.all("host")),
         accepted_(form.all("accept")),
         began_(by.clock.steady()),
-        aliases_(std::move(tuning), probes::own_names(began_)) {}
+        evidence_{.own = probes::own_names(began_)} {
+    for (const auto& name : form.all("caller")) evidence_.caller.insert(normalise_host(name));
+  }
 
   /// The report on the targets that this daemon probes.
   Task<StopReport> check_here() {
     while (true) {
       take_snapshot();
-      HostSet names(hosts_.begin(), hosts_.end());
-      for (const auto& [id, risks] : risks_) {
-        if (!risks) continue;
-        for (const auto& [member, host] : risks->hosts) names.insert(host);
-      }
-      co_await aliases_.resolve(std::move(names), by_->targets.net().resolver(),
-                                by_->clock.steady() + kStopCheckLookup);
+      co_await resolve_names();
       StopReport report;
       co_await async::run_borrowed(&by_->pool, [&] { report = evaluate(); });
       if (is_fresh_ || by_->clock.steady() >= began_ + kMaxStopCheckWait) co_return report;
@@ -71,6 +68,13 @@ class StopCheck {
   void take_snapshot() {
     snapshot_ = by_->targets.snapshot();
     discovery_ = by_->targets.discovery();
+    configured_ = by_->configuration.config().causes.hosts;
+    pods_.clear();
+    target_names_.clear();
+    for (const auto& target : by_->configuration.config().targets) {
+      target_names_.push_back(target.common.name);
+      if (target.pods) pods_.push_back(target.pods);
+    }
     risks_.clear();
     for (const auto& id : by_->targets.asked_here(by_->configuration.config())) {
       if (is_cluster(id.system)) risks_.emplace(id, nullptr);
@@ -80,41 +84,91 @@ class StopCheck {
     }
   }
 
-  /// Returns the requested hosts under all the names that targets use.
-  HostSet identify_hosts(StopReport& report) const {
-    auto known = aliases_.configured();
-    std::map<std::string, std::vector<std::string>> members;
-    for (const auto& round : snapshot_->rounds) {
-      for (const auto& member : members_in(*round->facts))
-        known.emplace(machine_of(round->tuning.get(), member));
-      if (!round->risks) continue;
-      for (const auto& [member, host] : round->risks->hosts) {
-        known.insert(host);
-        members[host].push_back(fmt::format("{} {} {}", round->target.system, round->target.name, member));
+  /// Returns the names that have not been looked up yet. The keys of `hosts` are only labels.
+  HostSet update_evidence() {
+    evidence_.configured = configured_ ? *configured_ : HostNames();
+    for (const auto& pods : pods_) {
+      for (const auto& pod : *pods) {
+        if (pod.node.empty()) continue;
+        auto& addresses = evidence_.nodes[pod.node];
+        if (!pod.node_address.empty()) addresses.insert(normalise_host(pod.node_address));
       }
     }
 
-    HostSet out;
+    HostSet names(hosts_.begin(), hosts_.end()), out;
+    for (const auto& [id, risks] : risks_) {
+      if (!risks) continue;
+      for (const auto& [member, host] : risks->hosts) names.insert(host);
+    }
+    for (const auto& [address, machine] : evidence_.configured) names.erase(machine);
+    for (const auto& [address, machine] : evidence_.configured) names.insert(address);
+    for (const auto& name : names) {
+      const auto host = normalise_host(name);
+      if (!host.empty() && !is_ip_address(host) && !evidence_.lookups.contains(host)) out.insert(host);
+    }
+    return out;
+  }
+
+  Task<bool> resolve_name(std::string name, SteadyTime deadline) {
+    const auto addresses = co_await by_->targets.net().resolver().resolve(name, deadline);
+    auto& found = evidence_.lookups[name];
+    if (!addresses) {
+      if (addresses.error().kind() == ErrorKind::timeout) timed_out_ = name;
+      co_return false;
+    }
+    for (const auto& address : *addresses) found.insert(address.to_string());
+    co_return true;
+  }
+
+  Task<void> resolve_names() {
+    HostSet names;
+    co_await async::run_borrowed(&by_->pool, [&] { names = update_evidence(); });
+    const auto deadline = by_->clock.steady() + kStopCheckLookup;
+    for (auto name = names.begin(); name != names.end();) {
+      std::vector<Task<bool>> lookups;
+      while (name != names.end() && lookups.size() < kStopLookupBatch)
+        lookups.push_back(resolve_name(*name++, deadline));
+      co_await async::all(std::move(lookups));
+    }
+  }
+
+  StoppedHosts identify_hosts(StopReport& report) const {
+    HostSet others;
+    std::map<std::string, std::vector<std::string>> members;
+    for (const auto& round : snapshot_->rounds) {
+      for (const auto& member : members_in(*round->facts))
+        others.emplace(machine_of(round->tuning.get(), member));
+      if (!round->risks) continue;
+      for (const auto& [member, host] : round->risks->hosts)
+        members[host].push_back(fmt::format("{} {} {}", round->target.system, round->target.name, member));
+    }
+
+    StoppedHosts out(evidence_, hosts_, risks_, std::move(others));
     for (const auto& name : hosts_) {
       auto& entry = report.hosts[name];
-      for (const auto& host : aliases_.find(name, known)) {
-        entry.known = true;
+      entry.known = out.is_known(name);
+      for (const auto& host : out.hosts_of(name))
         entry.members.insert(members[host].begin(), members[host].end());
-        out.insert(host);
+    }
+    return out;
+  }
+
+  std::vector<std::string> waivers_of(const TargetId& id) const {
+    std::vector<std::string> out;
+    for (const auto& name : {id.name, id.system + "/" + id.name}) {
+      for (const auto& entry : accepted_) {
+        if (entry == name || entry.starts_with(name + ":")) out.push_back(entry.substr(name.size()));
+        if (entry.starts_with(name + "/")) out.push_back(entry.substr(name.size() + 1));
       }
     }
     return out;
   }
 
-  std::vector<std::string> accepted_scopes(const TargetId& id) const {
-    std::vector<std::string> out;
-    for (const auto& name : {id.name, id.system + "/" + id.name}) {
-      for (const auto& entry : accepted_) {
-        if (entry == name) out.emplace_back();
-        if (entry.starts_with(name + "/")) out.push_back(entry.substr(name.size() + 1));
-      }
-    }
-    return out;
+  /// Targets of different systems may have the same name.
+  std::string print_waiver(const TargetId& id, const std::string& waiver) const {
+    const bool is_ambiguous = std::ranges::count(target_names_, id.name) > 1;
+    return probes::shell_quote((is_ambiguous ? id.system + "/" : "") + id.name +
+                               (waiver.starts_with(':') ? "" : "/") + waiver);
   }
 
   /// Notes that the answer depends on the target, and returns whether its evidence is from after the request.
@@ -126,18 +180,18 @@ class StopCheck {
     return is_fresh;
   }
 
-  std::optional<StopOutcome> outcome_of(const TargetId& id, const Risks* risks, const HostSet& stopped) {
+  std::optional<StopOutcome> outcome_of(const TargetId& id, const Risks* risks, const StoppedHosts& stopped) {
     if (risks == nullptr) {
       require_fresh(id);
       return unknown_outcome("the target has not been probed yet");
     }
-    if (const auto name = aliases_.ambiguous_name(); !name.empty())
-      return unknown_outcome(
-          fmt::format("the DNS lookup of {} timed out; list that machine in `hosts`", name));
+
     const auto stores = stores_of(risks->requirements, [this](const TargetId& store) {
       return risks_.contains(store) ? risks_.at(store) : nullptr;
     });
-    auto outcome = predict_stop(*risks, stopped, stores, accepted_scopes(id));
+    WaiversByTarget of_stores;
+    for (const auto& store : stores) of_stores.emplace(store.first, waivers_of(store.first));
+    auto outcome = stopped.predict(*risks, stores, waivers_of(id), of_stores);
     if (!outcome) return std::nullopt;
 
     bool is_fresh = require_fresh(id);
@@ -145,10 +199,12 @@ class StopCheck {
     if (!is_fresh)
       return unknown_outcome("no probe round or listing has finished since the request" +
                              (outcome->answer == StopAnswer::yes ? "" : "; earlier: " + outcome->reason));
-    if (outcome->permanent)
+    if (!outcome->waiver.empty()) {
       outcome->reason +=
-          fmt::format(". Waiting will not help; to take the risk, add --accept={}",
-                      probes::shell_quote(outcome->scope.empty() ? id.name : id.name + "/" + outcome->scope));
+          ". Waiting will not help; to take this risk, add --accept=" + print_waiver(id, outcome->waiver);
+    } else if (outcome->answer == StopAnswer::unknown && outcome->permanent && !timed_out_.empty()) {
+      return unknown_outcome(fmt::format("the DNS lookup of {} timed out; {}", timed_out_, outcome->reason));
+    }
     return outcome;
   }
 
@@ -176,13 +232,28 @@ class StopCheck {
   Responders* by_;
   std::vector<std::string> hosts_, accepted_;
   SteadyTime began_;
-  HostAliases aliases_;
+  HostEvidence evidence_;
+  std::string timed_out_;  ///< a name whose lookup timed out
+  std::shared_ptr<const HostNames> configured_;
+  std::vector<std::shared_ptr<const std::vector<Pod>>> pods_;
+  std::vector<std::string> target_names_;
   store::SnapshotPtr snapshot_;
   std::vector<members::Standing> discovery_;
   RisksByTarget risks_;
   std::set<TargetId> needed_;
   bool is_fresh_ = false;
 };
+
+Result<void> validate_stop_request(const exporting::Form& form, const std::string& peer) {
+  const auto hosts = form.all("host"), caller = form.all("caller");
+  if (caller.size() > kMaxCallerNames || !std::ranges::all_of(caller, is_valid_host))
+    return fail(ErrorKind::config,
+                fmt::format("`caller` takes up to {} host names or IP addresses", kMaxCallerNames));
+  if (caller.empty() && !is_loopback_name(peer) && std::ranges::any_of(hosts, is_loopback_name))
+    return fail(ErrorKind::config,
+                "a loopback name does not identify your machine to a remote daemon; use the machine's name");
+  return validate_stop_hosts(hosts);
+}
 
 /// Takes from `peers` the clusters that `report` does not cover. A cluster that no report covers is unknown.
 void add_other_daemons(const Responders& by, std::span<const StopReport> peers, StopReport& report) {
@@ -214,15 +285,14 @@ void add_other_daemons(const Responders& by, std::span<const StopReport> peers, 
 
 Task<net::ServerReply> ok_to_stop_reply(Responders& by, net::ServerRequest request) {
   const exporting::Form form(request.query, "");
-  if (const auto valid = validate_stop_hosts(form.all("host")); !valid)
+  if (const auto valid = validate_stop_request(form, request.peer_ip); !valid)
     co_return net::json_reply(400, exporting::error_json("bad_data", valid.error().message()));
   // A queue could deadlock two daemons that query each other.
   if (by.stop_checks->in_use() >= kMaxStopChecks)
     co_return net::json_reply(429, exporting::error_json("unavailable", "too many checks are in progress"));
   const auto turn = co_await by.stop_checks->acquire();
 
-  const auto& targets = by.configuration.config().targets;
-  StopCheck check(by, form, targets.empty() ? nullptr : targets.front().common.tuning);
+  StopCheck check(by, form);
   const bool is_local = form.get("local") == "1";
   std::vector<Task<StopReport>> checks;
   checks.push_back(check.check_here());

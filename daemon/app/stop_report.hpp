@@ -11,6 +11,7 @@ namespace qw {
 /// The longest that the daemon waits for fresh probe rounds.
 inline constexpr Nanoseconds kMaxStopCheckWait = std::chrono::seconds(90);
 inline constexpr std::size_t kMaxStopReportBytes = 8U << 20U;
+inline constexpr std::size_t kMaxCallerNames = 64;
 
 Result<void> validate_stop_hosts(std::span<const std::string> hosts);
 

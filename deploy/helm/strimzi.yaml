@@ -8,6 +8,8 @@ clusters:
         name: strimzi
         bootstrap:
           kubernetes: {namespace: shop, selector: strimzi.io/broker-role=true, group_by: strimzi.io/cluster, port: 9093}
+        controller_pods:
+          kubernetes: {namespace: shop, selector: strimzi.io/controller-role=true, group_by: strimzi.io/cluster}
         sasl:
           mechanism: SCRAM-SHA-512
           username: quorumwatch

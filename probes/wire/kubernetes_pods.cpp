@@ -77,6 +77,8 @@ KubernetesPod read_pod(JsonReader& object, std::string_view label) {
     spec.complain("nodeName", "the name of a node");
   pod.address = status.text("podIP");
   if (!looks_like_ip(pod.address)) status.complain("podIP", "an IP address");
+  // The node's address arrives first, which must not count as a separate change of the members.
+  if (!pod.address.empty() && looks_like_ip(status.text("hostIP"))) pod.node_address = status.text("hostIP");
   read_deletion(metadata, status, pod);
 
   const auto phase = status.text("phase");

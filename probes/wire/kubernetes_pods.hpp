@@ -28,6 +28,7 @@ struct KubernetesPod {
   std::optional<WallTime> grace_ends;  ///< set once it is being deleted; at most 5 minutes later
   /// It was not ready when its deletion began, as on a node that has failed.
   bool failed_before_deletion = false;
+  std::string node_address = {};
   bool operator==(const KubernetesPod&) const = default;
 };
 

@@ -33,7 +33,7 @@ class Accounts(Pasting):
         self.shell('etcdctl user grant-role root root')
         self.paste("etcd")
         self.shell('etcdctl auth enable')
-        address = {"10.0.0.1:2379": f"{member['address']}:{member['port']}"}
+        address = {"10.0.0.1:2379, 10.0.0.2:2379, 10.0.0.3:2379": f"{member['address']}:{member['port']}"}
         self.configure("etcd", address)
         full = self.all_answered()
         self.assertEqual(full.values("leaders"), [1])
@@ -56,7 +56,7 @@ class Accounts(Pasting):
         self.variables = {"ETCDCTL_ENDPOINTS": member["url"]}
         self.paste("etcd")
         self.shell("etcdctl put jobs/leader job-1; etcdctl user add root:lab-root; etcdctl user grant-role root root; etcdctl auth enable")
-        self.configure("etcd-locks", {"10.0.0.1:2379": f"{member['address']}:{member['port']}"})
+        self.configure("etcd-locks", {"10.0.0.1:2379, 10.0.0.2:2379, 10.0.0.3:2379": f"{member['address']}:{member['port']}"})
         self.assertEqual(self.until(lambda one: one.warned("jobs/leader: permission denied"), "a warning").values("lock_held"), [])
         self.variables["ETCDCTL_USER"] = "root:lab-root"
         self.paste("etcd-locks")
@@ -80,7 +80,7 @@ class Accounts(Pasting):
         for name in ("ca.crt", "ca.key"):
             shutil.copy(os.path.join(self.path("lab"), "certs", name), self.path("etcd-" + name))
         self.paste("etcd-certificate")
-        address = {"10.0.0.1:2379": f"{member['address']}:{member['port']}"}
+        address = {"10.0.0.1:2379, 10.0.0.2:2379, 10.0.0.3:2379": f"{member['address']}:{member['port']}"}
         self.configure("etcd-certificate", address)
         self.assertEqual(self.all_answered().values("leaders"), [1])
         self.configure("etcd-certificate", address, lambda text: text.replace(", cert_file: etcd.crt, key_file: etcd.key", ""))
@@ -95,7 +95,7 @@ class Accounts(Pasting):
         self.variables = {"CONSUL_HTTP_ADDR": f"{member['address']}:{member['port']}", "PATH": self.path("tools") + ":" + os.environ["PATH"],
                           "CONSUL_HTTP_TOKEN": "6fbe1b2c-0000-4000-8000-6c61626c6162"}
         self.paste("consul")
-        address = {"10.0.6.1:8500": f"{member['address']}:{member['port']}"}
+        address = {"10.0.6.1:8500, 10.0.6.2:8500, 10.0.6.3:8500": f"{member['address']}:{member['port']}"}
         self.configure("consul", address)
         full = self.all_answered()
         self.assertEqual((full.values("leaders", scope=None), full.values("quorum_members")), ([1], [1]))
@@ -128,7 +128,7 @@ class Accounts(Pasting):
         self.assertEqual(self.paste("redis").split(), ["OK", "OK"])
         self.assertEqual(self.paste("sentinel").split(), ["OK"])
         self.configure("redis", {"10.0.1.1:6379": address["redis-1"], "10.0.1.2:6379": address["redis-2"],
-                                 "10.0.1.1:26379": address["sentinel-1"]})
+                                 "10.0.1.1:26379, 10.0.1.2:26379, 10.0.1.3:26379": address["sentinel-1"]})
         full = self.all_answered()
         self.assertEqual(full.values("leaders"), [1])
         self.assertEqual(len(full.values("sentinel_quorum_reachable")), 1)

@@ -54,7 +54,11 @@ class OkToStop(unittest.TestCase):
         return done.stdout
 
     def expect_permanent_risk(self, *hosts):
-        until(lambda: "add --accept='store'" in self.check(*hosts).stdout, PATIENCE, lambda: str(self.check(*hosts)))
+        until(
+            lambda: "add --accept='store:quorum'" in self.check(*hosts).stdout,
+            PATIENCE,
+            lambda: str(self.check(*hosts)),
+        )
 
     def test_a_failure_just_before_the_request_counts(self):
         self.start_daemon()
@@ -84,6 +88,18 @@ class OkToStop(unittest.TestCase):
         for query, status in (("host=db-1", 409), ("host=127.0.0.9", 503), ("host=", 400)):
             with self.assertRaisesRegex(urllib.error.HTTPError, str(status)):
                 daemon.get("/api/v1/ok-to-stop?" + query)
+
+    def test_a_waiver_names_its_risk(self):
+        self.start_daemon()
+        self.expect_permanent_risk(*ADDRESSES)
+        self.expect(YES, *ADDRESSES, "--accept=store:quorum", "--wait=1m")
+        other = self.check(*ADDRESSES, "--accept=store:quorum-unverified")
+        self.assertEqual((other.returncode, other.stderr), (NO, ""))
+        self.assertIn("caution", self.check(*ADDRESSES, "--accept=store").stderr)
+
+    def test_an_incomplete_entry_in_hosts_allows_no_stop(self):
+        self.start_daemon(hosts={"db-1": ["127.0.0.9"], "db-2": ADDRESSES[:2]})
+        self.assertIn('MACHINE: ["127.0.0.3"]', self.expect(UNKNOWN, "db-1"))
 
     def test_a_target_of_another_daemon(self):
         port, peers = free_port(), ADDRESSES[1:]

@@ -142,5 +142,7 @@ def commands(text):
 def printed(name, addresses):
     """The printed lines of a configuration with real addresses: by the printed ones, which must all be given, or a list in their order."""
     rest = iter(addresses)
-    return re.sub(r"\b10\.0\.\d+\.\d+(?::\d+)?" if isinstance(addresses, dict) else r"\b10\.0\.\d+\.\d+",
+    # A key can be a printed list, for a lab with fewer servers.
+    lists = "".join(re.escape(key) + "|" for key in addresses if "," in key) if isinstance(addresses, dict) else ""
+    return re.sub(lists + r"\b10\.0\.\d+\.\d+(?::\d+)?" if isinstance(addresses, dict) else r"\b10\.0\.\d+\.\d+",
                   lambda found: addresses[found[0]] if isinstance(addresses, dict) else next(rest), BLOCKS[f"yaml {name}"])

@@ -10,8 +10,10 @@
 
 #include "daemon/app/commands/daemon_client.hpp"
 #include "daemon/app/commands/inputs.hpp"
+#include "daemon/app/host_aliases.hpp"
 #include "daemon/app/stop_report.hpp"
 #include "daemon/core/base/percent.hpp"
+#include "daemon/core/model/risk_names.hpp"
 
 namespace qw {
 namespace {
@@ -20,9 +22,33 @@ constexpr Nanoseconds kStopRetryPause = std::chrono::seconds(2);
 /// A manager such as Patroni changes the settings a few seconds after a member has returned.
 constexpr Nanoseconds kPermanentAfter = std::chrono::seconds(30);
 
-std::expected<StopReport, int> fetch_stop_report(const Flags& flags, std::ostream& err) {
+/// The name and addresses of this machine, if it is one of `hosts`. A Pod may not see those of its node.
+HostSet describe_caller(const std::vector<std::string>& hosts, const probes::OwnNames& own) {
+  auto names = own.addresses;
+  if (is_valid_host(own.host_name)) names.insert(normalise_host(own.host_name));
+  bool is_requested = false;
+  for (const auto& host : hosts) {
+    const auto name = normalise_host(host);
+    is_requested = is_requested || is_loopback_name(name) || names.contains(name);
+  }
+  return is_requested && own.node.empty() && names.size() <= kMaxCallerNames ? names : HostSet();
+}
+
+void warn_of_broad_waivers(const Flags& flags, std::ostream& err) {
+  for (const auto& waiver : flags.accepted) {
+    if (risk::is_named_in(waiver)) continue;
+    err << fmt::format(
+        "quorumwatch: caution: --accept={} names no known risk. A waiver for a whole target or scope also "
+        "allows a certain outage; use --accept=TARGET:RISK\n",
+        sanitize(waiver));
+  }
+}
+
+std::expected<StopReport, int> fetch_stop_report(const Flags& flags, const HostSet& caller,
+                                                 std::ostream& err) {
   std::vector<std::string> parameters;
   for (const auto& host : flags.hosts) parameters.push_back("host=" + percent_encode(host));
+  for (const auto& name : caller) parameters.push_back("caller=" + percent_encode(name));
   for (const auto& risk : flags.accepted) parameters.push_back("accept=" + percent_encode(risk));
   const auto response = query_daemon(flags, fmt::format("/api/v1/ok-to-stop?{}", fmt::join(parameters, "&")),
                                      err, kMaxStopCheckWait + kDaemonTimeout, {200, 409, 503});
@@ -46,10 +72,17 @@ int ok_to_stop_command(const Flags& flags, std::ostream& out, std::ostream& err)
   }
   const SystemClock clock;
   const auto began = clock.steady();
+  const auto caller = describe_caller(flags.hosts, probes::own_names(began));
+  if (caller.empty() && std::ranges::any_of(flags.hosts, is_loopback_name)) {
+    err << "quorumwatch: cannot tell which machine a loopback name means here; use the name of the host or "
+           "node\n";
+    return kBadUsage;
+  }
+  warn_of_broad_waivers(flags, err);
   auto permanent_since = began;
   for (bool is_first = true;; is_first = false) {
     std::ostringstream error;
-    const auto report = fetch_stop_report(flags, error);
+    const auto report = fetch_stop_report(flags, caller, error);
     constexpr std::array kExitCodes{0, 1, 3};
     const int code = report ? kExitCodes.at(std::to_underlying(report->answer())) : report.error();
     const auto now = clock.steady();

@@ -379,6 +379,7 @@ struct Traits {
   /// How long a failover that the members do not show may interrupt the service, as behind a virtual address.
   /// It comes from the configuration, or from a recognised managed service.
   std::optional<Nanoseconds> external_failover_time = std::nullopt;
+  bool managed_service = false;  ///< a provider runs all members, so none is on the user's hosts
 };
 
 /// All that one look at a target found out.

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/node_name.hpp"
+#include "daemon/core/model/risk_names.hpp"
 
 namespace qw {
 namespace {
@@ -21,6 +23,11 @@ std::string with_scope(const Requirement& requirement, const std::string& text) 
 
 std::string with_remedy(const Requirement& requirement, const std::string& text) {
   return requirement.remedy.empty() ? text : fmt::format("{}; {}", text, requirement.remedy);
+}
+
+/// A manager such as Patroni describes the same servers, so its failover and its risks apply to this target.
+bool names_manager(const Requirement& requirement) {
+  return requirement.store_system == "application";
 }
 
 /// The weights of the members that are left after a stop.
@@ -39,7 +46,8 @@ class StopPrediction {
       stopped_.insert(member);
       stopped_hosts_.insert(host);
     }
-    has_member_ = is_affected_ = !stopped_.empty() || !unlocated_.empty();
+    has_member_ = is_affected_ = !stopped_.empty() || (!unlocated_.empty() && !cluster.managed);
+    if (!has_member_) unlocated_.clear();
     if (has_member_) stopped_.insert(cluster.terminating.begin(), cluster.terminating.end());
   }
 
@@ -63,7 +71,8 @@ class StopPrediction {
     if (is_certain && is_structural) note_weakness(requirement);
   }
 
-  void check_store(const Requirement& requirement, const RisksByTarget& stores) {
+  void check_store(const Requirement& requirement, const RisksByTarget& stores,
+                   const WaiversByTarget& waivers) {
     if (!requirement.trigger.empty() && !may_stop(requirement.trigger)) return;
     const auto name = fmt::format("{} {}", requirement.store_system, requirement.store_target);
     const auto store = stores.find({requirement.store_system, requirement.store_target});
@@ -74,9 +83,11 @@ class StopPrediction {
 
     auto others = stores;
     others.erase(store->first);  // ends a cycle
-    const auto outcome = predict_stop(*store->second, *hosts_, others);
-    // A manager such as Patroni describes the same servers, so its failover applies to this target.
-    const bool is_manager = requirement.store_system == "application";
+    const bool is_manager = names_manager(requirement);
+    std::vector<std::string> accepted;
+    if (is_manager && waivers.contains(store->first)) accepted = waivers.at(store->first);
+    std::erase_if(accepted, std::not_fn(risk::is_named_in));
+    const auto outcome = predict_stop(*store->second, *hosts_, others, accepted);
     is_affected_ = is_affected_ || outcome.has_value();
     if (outcome && outcome->answer != StopAnswer::yes) {
       const bool is_certain = outcome->answer == StopAnswer::no;
@@ -91,7 +102,9 @@ class StopPrediction {
       notes_.push_back(name + " would fail over" + (outcome->may_lose_data ? ", which can lose writes" : ""));
       out_.failover = true;
       out_.may_lose_data = out_.may_lose_data || outcome->may_lose_data;
+      out_.pause = std::max(out_.pause, outcome->pause);
     }
+    if (outcome && outcome->accepted) note_accepted("a risk of " + name);
   }
 
   std::optional<StopOutcome> finish() {
@@ -104,6 +117,8 @@ class StopPrediction {
       notes_[kMaxStopNotes] = fmt::format("and {} more effects", notes_.size() - kMaxStopNotes);
       notes_.resize(kMaxStopNotes + 1);
     }
+    if (out_.pause > Nanoseconds{})
+      notes_.push_back("the failover may pause writes for about " + format_duration(*out_.pause));
     out_.reason = fmt::to_string(fmt::join(notes_, "; "));
     return out_;
   }
@@ -150,6 +165,25 @@ class StopPrediction {
     return out;
   }
 
+  /// Whether a fault may have caused the very harm that the missing evidence hides.
+  bool may_hide_fault(const Requirement& requirement) const {
+    if (requirement.members.empty()) return requirement.trigger.empty() && !cluster_->settled;
+    return std::ranges::any_of(requirement.members, [this](const RequiredMember& member) {
+      return (member.readiness == Readiness::behind || member.readiness == Readiness::down) &&
+             !stopped_.contains(member.member);
+    });
+  }
+
+  bool is_accepted(const std::string& scope, const std::string& suffix) const {
+    return std::ranges::any_of(
+        accepted_, [&](const std::string& waiver) { return waiver == suffix || waiver == scope + suffix; });
+  }
+
+  void note_accepted(const std::string& text) {
+    out_.accepted = true;
+    notes_.insert(notes_.begin(), "accepted: " + text);
+  }
+
   void add_unmet(const Requirement& requirement, bool is_certain, bool is_structural,
                  const std::string& detail) {
     const bool is_harm = requirement.if_unmet == IfUnmet::harm;
@@ -158,21 +192,21 @@ class StopPrediction {
     if (requirement.if_unmet == IfUnmet::notice) return notes_.push_back(text);
     if (is_harm && !detail.empty()) text += fmt::format(" ({})", detail);
 
-    const bool is_permanent = is_structural && (is_harm ? cluster_->settled || !requirement.redundant
-                                                        : !requirement.remedy.empty());
-    const auto scope = requirement.more_scopes == 0 ? requirement.scope : "";
-    const auto covers = [&scope](const std::string& name) { return name.empty() || name == scope; };
-    if (is_permanent && std::ranges::any_of(accepted_, covers)) {
-      out_.accepted = true;
-      notes_.insert(notes_.begin(), "accepted: " + text);
-      return;
-    }
-
     const auto answer = is_harm && is_certain ? StopAnswer::no : StopAnswer::unknown;
+    const bool is_lasting = is_structural && (is_harm ? cluster_->settled || !requirement.redundant
+                                                      : !requirement.remedy.empty());
+    const bool is_permanent = is_lasting && (answer == StopAnswer::no || !may_hide_fault(requirement));
+    const auto scope = requirement.more_scopes == 0 ? requirement.scope : "";
+    const auto suffix = fmt::format(":{}{}", requirement.risk.empty() ? risk::kService : requirement.risk,
+                                    answer == StopAnswer::no ? "" : risk::kUnverified);
+    const bool has_waiver = is_permanent && !names_manager(requirement);
+    if ((is_lasting && is_accepted(scope, "")) || (has_waiver && is_accepted(scope, suffix)))
+      return note_accepted(text);
+
     if (std::pair(answer, is_permanent) <= std::pair(out_.answer, out_.permanent)) return;
     out_.answer = answer;
     out_.permanent = is_permanent;
-    out_.scope = scope;
+    out_.waiver = has_waiver ? scope + suffix : "";
     // A remedy protects against the loss of one host, so it may already be in place if several stop.
     const bool has_remedy = is_permanent && is_certain && stopped_hosts_.size() <= 1;
     out_.reason = !is_harm || has_remedy ? with_remedy(requirement, text) : text;
@@ -204,6 +238,7 @@ class StopPrediction {
     notes_.insert(is_lossy ? notes_.begin() : notes_.end(), with_scope(requirement, text));
     out_.failover = true;
     out_.may_lose_data = out_.may_lose_data || is_lossy;
+    out_.pause = std::max(out_.pause, requirement.pause ? requirement.pause : cluster_->failover_time);
   }
 
   const Risks* cluster_;
@@ -267,13 +302,14 @@ RisksByTarget stores_of(std::span<const Requirement> requirements,
 }
 
 std::optional<StopOutcome> predict_stop(const Risks& cluster, const HostSet& hosts,
-                                        const RisksByTarget& stores, std::span<const std::string> accepted) {
+                                        const RisksByTarget& stores, std::span<const std::string> accepted,
+                                        const WaiversByTarget& of_stores) {
   StopPrediction prediction(cluster, hosts, accepted);
   for (const auto& requirement : cluster.requirements) {
     if (requirement.store_target.empty()) {
       prediction.check_members(requirement);
     } else {
-      prediction.check_store(requirement, stores);
+      prediction.check_store(requirement, stores, of_stores);
     }
   }
   return prediction.finish();

@@ -38,7 +38,9 @@ struct StopOutcome {
   /// The consequence and the remedy, if a cluster that is built for redundancy would fail even in full
   /// health.
   std::string weakness = {};
-  std::string scope = {};  ///< of a permanent risk that concerns only one scope
+  /// What accepts the permanent risk: ":RISK" or "SCOPE:RISK". Empty if the risk belongs to another target.
+  std::string waiver = {};
+  std::optional<Nanoseconds> pause = std::nullopt;  ///< of the failover
 };
 
 /// A target's requirements with the state of each member. probes/signals/redundancy builds it.
@@ -53,6 +55,8 @@ struct Risks {
   std::vector<Requirement> requirements;     ///< no member is `derived`
   std::map<std::string, Leader> leaders;     ///< by scope
   bool settled = true;                       ///< false during a fault, which may hide members from a probe
+  bool managed = false;                      ///< a provider runs all members
+  std::optional<Nanoseconds> failover_time;
   std::vector<RiskySetting> settings;
   std::map<std::string, StopOutcome> by_host;  ///< the outcome if that host alone stops
 };
@@ -63,10 +67,15 @@ using HostSet = std::set<std::string, std::less<>>;
 RisksByTarget stores_of(std::span<const Requirement> requirements,
                         const std::function<std::shared_ptr<const Risks>(const TargetId&)>& find);
 
-/// Nothing if neither the cluster nor its `stores` have a member on `hosts`. Permanent risks of the
-/// `accepted` scopes do not count, and an empty scope stands for the whole target.
+/// Each waiver is ":RISK" or "SCOPE:RISK". "SCOPE" covers every permanent risk of a scope, and "" of the
+/// target.
+using WaiversByTarget = std::map<TargetId, std::vector<std::string>>;
+
+/// Nothing if neither the cluster nor its `stores` can have a member on `hosts`. A named risk that is
+/// accepted for the cluster's failover manager, in `of_stores`, is also accepted for the cluster.
 std::optional<StopOutcome> predict_stop(const Risks& cluster, const HostSet& hosts,
                                         const RisksByTarget& stores = {},
-                                        std::span<const std::string> accepted = {});
+                                        std::span<const std::string> accepted = {},
+                                        const WaiversByTarget& of_stores = {});
 
 }  // namespace qw

@@ -38,6 +38,7 @@ enum class Takeover : std::uint8_t { none, lossless, asynchronous };
 
 /// "At least `needed` of `members` must remain."
 struct Requirement {
+  std::string risk = {};  ///< its name in a waiver, from risk_names.hpp
   std::string scope = {};
   /// Every member that would count if it were healthy, including those that are down.
   std::vector<RequiredMember> members = {};
@@ -55,6 +56,8 @@ struct Requirement {
   unsigned more_scopes = 0;  ///< how many other scopes have the same requirement
   /// When the request for its data was sent, if that was before this round, as for a cached listing.
   std::optional<SteadyTime> as_of = std::nullopt;
+  /// How long the takeover may last, if that differs from Traits::failover_time.
+  std::optional<Nanoseconds> pause = std::nullopt;
   auto operator<=>(const Requirement&) const = default;
 };
 

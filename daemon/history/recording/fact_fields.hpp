@@ -208,6 +208,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("lists_risks", x.lists_risks);
   io("managed_primary", x.managed_primary);
   io("external_failover_time", x.external_failover_time);
+  io("managed_service", x.managed_service);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
@@ -746,6 +747,8 @@ void fields(auto& io, Is<Requirement> auto& x) {
   io.text("store_target", x.store_target, Text::target);
   io("more_scopes", x.more_scopes);
   io("as_of", x.as_of);
+  io.text("risk", x.risk, Text::word);
+  io("pause", x.pause);
 }
 
 void fields(auto& io, Is<RiskySetting> auto& x) {

@@ -187,7 +187,8 @@ std::uint64_t fingerprint(const Discovered& found) {
   for (const auto& [key, addresses] : found.addresses)
     text += fmt::format("{}: {}\n", key, fmt::join(addresses, " "));
   for (const auto& pod : found.pods)
-    text += fmt::format("{} {} {} {} {}\n", pod.name, pod.address, pod.node, pod.no_address, pod.overdue);
+    text += fmt::format("{} {} {} {} {}{}\n", pod.name, pod.address, pod.node, pod.no_address, pod.overdue,
+                        pod.node_address);
   return stable_hash(text);
 }
 

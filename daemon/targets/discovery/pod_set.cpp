@@ -88,7 +88,8 @@ std::vector<Pod> PodSet::members(std::string_view group, WallTime now) const {
                    .address = pod.address,
                    .node = pod.node,
                    .no_address = why_no_address(pod),
-                   .overdue = overdue});
+                   .overdue = overdue,
+                   .node_address = pod.node_address});
   }
   return out;
 }

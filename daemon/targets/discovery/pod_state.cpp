@@ -22,6 +22,7 @@ std::optional<wire::KubernetesPod> pod_in(storage::Record fields) {
   pod.stopped = sanitize(fields[4]);
   pod.grace_ends = parse_timestamp(fields[5]);
   pod.failed_before_deletion = fields[6] == "1";
+  if (fields.size() > 7) pod.node_address = sanitize(fields[7]);
   return pod;
 }
 
@@ -39,9 +40,9 @@ std::string print_pod_state(const SavedPods& saved) {
     for (const auto& [value, group] : set.groups()) {
       out += fmt::format("group\t{}\t{}\n", value, print_timestamp(group.emptied));
       for (const auto& [name, pod] : group.pods) {
-        out +=
-            fmt::format("pod\t{}\t{}\t{}\t{}\t{}\t{:d}\n", name, pod.address, pod.node, pod.stopped,
-                        pod.grace_ends ? print_timestamp(*pod.grace_ends) : "", pod.failed_before_deletion);
+        out += fmt::format("pod\t{}\t{}\t{}\t{}\t{}\t{:d}{}\n", name, pod.address, pod.node, pod.stopped,
+                           pod.grace_ends ? print_timestamp(*pod.grace_ends) : "", pod.failed_before_deletion,
+                           pod.node_address.empty() ? "" : "\t" + pod.node_address);
       }
     }
   }

@@ -12,20 +12,29 @@ void add_unlisted(std::uint64_t counted, std::uint64_t listed, std::vector<Requi
     into.push_back({"unlisted members", Readiness::unknown, static_cast<unsigned>(counted - listed)});
 }
 
-Requirement unpredictable(std::string why, std::string remedy, std::string trigger) {
-  return {.trigger = std::move(trigger),
-          .if_unmet = IfUnmet::unknown,
-          .consequence = std::move(why),
-          .remedy = std::move(remedy)};
-}
-
-Requirement without_own_failover(const std::string& primary, bool has_manager) {
+void add_external_failover(const std::string& primary, bool has_manager, std::vector<RequiredMember> replicas,
+                           std::vector<Requirement>& into) {
   const std::string remedy = "move the primary to another host first";
-  if (has_manager) return unpredictable("the state of the failover manager is not visible", remedy, primary);
-  return {.trigger = primary,
-          .consequence = "writes would fail, because the primary has no known automatic failover",
-          .remedy = remedy,
-          .redundant = false};
+  if (!has_manager)
+    return into.push_back(
+        {.risk = risk::kFailover,
+         .trigger = primary,
+         .consequence = "writes would fail, because the primary has no known automatic failover",
+         .remedy = remedy,
+         .redundant = false});
+
+  into.push_back(
+      unverified(risk::kFailover, "the state of the failover manager is not visible", remedy, primary));
+  if (replicas.empty())
+    return into.push_back(unverified(risk::kSuccessor, "no replica is known that could be promoted",
+                                     "add the replicas to the target", primary));
+  into.push_back({.risk = risk::kSuccessor,
+                  .members = std::move(replicas),
+                  .trigger = primary,
+                  .consequence = "the failover manager would have no replica to promote",
+                  .remedy = "keep a replica on another host",
+                  .takeover = Takeover::asynchronous,
+                  .redundant = false});
 }
 
 Requirement cascade_notice(const std::string& source) {

@@ -13,11 +13,10 @@ namespace qw::probes {
 /// Stands for members that the cluster counts but the target does not list. They may run on any host.
 void add_unlisted(std::uint64_t counted, std::uint64_t listed, std::vector<RequiredMember>& into);
 
-/// Only the loss of `trigger` has an unknown result.
-Requirement unpredictable(std::string why, std::string remedy, std::string trigger);
-
-/// For a primary that the system itself does not replace. `has_manager`: another program may.
-Requirement without_own_failover(const std::string& primary, bool has_manager);
+/// For a primary that the system itself does not replace. `has_manager`: another program may promote one of
+/// the `replicas`.
+void add_external_failover(const std::string& primary, bool has_manager, std::vector<RequiredMember> replicas,
+                           std::vector<Requirement>& into);
 
 /// For a replica from which other replicas receive.
 Requirement cascade_notice(const std::string& source);

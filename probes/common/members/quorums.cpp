@@ -13,6 +13,7 @@ Requirement majority_of(std::vector<RequiredMember> voters, std::string scope, s
   for (const auto& voter : voters) votes += voter.weight;
   const bool redundant = voters.size() > 1;
   return {
+      .risk = redundant ? risk::kQuorum : risk::kSingleCopy,
       .scope = std::move(scope),
       .members = std::move(voters),
       .needed = (votes / 2) + 1,
@@ -22,8 +23,16 @@ Requirement majority_of(std::vector<RequiredMember> voters, std::string scope, s
       .redundant = redundant};
 }
 
-Requirement unpredictable(std::string reason, std::string remedy) {
-  return {.if_unmet = IfUnmet::unknown, .consequence = std::move(reason), .remedy = std::move(remedy)};
+Requirement unpredictable(std::string reason) {
+  return {.if_unmet = IfUnmet::unknown, .consequence = std::move(reason)};
+}
+
+Requirement unverified(const char* risk, std::string reason, std::string remedy, std::string trigger) {
+  return {.risk = risk,
+          .trigger = std::move(trigger),
+          .if_unmet = IfUnmet::unknown,
+          .consequence = std::move(reason),
+          .remedy = std::move(remedy)};
 }
 
 void add_merged(std::vector<Requirement>& list, Requirement requirement) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/core/model/risk_facts.hpp"
+#include "daemon/core/model/risk_names.hpp"
 
 /// The requirements that systems with a quorum share.
 namespace qw::probes {
@@ -12,8 +13,11 @@ namespace qw::probes {
 /// `voters` includes those that are down. `subject` starts the consequence.
 Requirement majority_of(std::vector<RequiredMember> voters, std::string scope = {},
                         std::string_view subject = "the cluster");
-/// No stop can be predicted. `remedy` is empty if waiting may help.
-Requirement unpredictable(std::string reason, std::string remedy = {});
+/// No stop can be predicted at the moment.
+Requirement unpredictable(std::string reason);
+/// The evidence for `risk` is missing. `remedy` is empty if waiting may help, as after a timeout. With a
+/// `trigger`, only the loss of that member has an unknown result.
+Requirement unverified(const char* risk, std::string reason, std::string remedy, std::string trigger = {});
 
 /// Appends a requirement, and merges equal ones before the list would grow.
 void add_merged(std::vector<Requirement>& list, Requirement requirement);

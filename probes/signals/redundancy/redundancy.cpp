@@ -9,6 +9,8 @@
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/managed_services.hpp"
+#include "daemon/core/model/risk_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::signals {
@@ -37,6 +39,35 @@ Requirement unpredictable(std::string reason, std::string remedy = {}) {
   return {.if_unmet = IfUnmet::unknown, .consequence = std::move(reason), .remedy = std::move(remedy)};
 }
 
+/// Whether the probe could not state which members the cluster needs.
+bool lacks_member_list(const Facts& facts) {
+  return std::ranges::all_of(facts.requirements, [](const Requirement& requirement) {
+    return requirement.if_unmet == IfUnmet::unknown && requirement.members.empty();
+  });
+}
+
+/// Whether the cluster may have voters besides the `known` members.
+bool may_have_other_voters(const Facts& facts, std::size_t known) {
+  std::size_t counted = 0;
+  for (const auto& membership : facts.memberships)
+    counted = std::max<std::size_t>(counted, membership.voters);
+  for (const auto& view : facts.views) counted = std::max<std::size_t>(counted, view.nodes.value_or(0));
+  const bool lacks_voters = std::ranges::any_of(facts.requirements, [](const Requirement& requirement) {
+    return requirement.risk == risk::kQuorum && requirement.members.empty() && requirement.trigger.empty();
+  });
+  return counted == 0 ? lacks_voters : counted > known && (lacks_voters || lacks_member_list(facts));
+}
+
+bool has_only_managed_endpoints(const Risks& risks) {
+  bool found = false;
+  for (const auto& [member, host] : risks.hosts) {
+    if (host.empty()) continue;
+    if (!is_managed_endpoint(member)) return false;
+    found = true;
+  }
+  return found;
+}
+
 void locate_members(const Round& round, Risks& into) {
   const auto& facts = *round.facts;
   const auto add = [&](const std::string& member, bool is_probed) {
@@ -58,7 +89,8 @@ void locate_members(const Round& round, Risks& into) {
       for (const auto& peer : view.peers) add(peer.address, true);
     }
   }
-  if (into.hosts.empty()) into.hosts.emplace("", "");
+  if (into.hosts.empty() || may_have_other_voters(facts, into.hosts.size())) into.hosts.emplace("", "");
+  into.managed = facts.traits.managed_service || has_only_managed_endpoints(into);
 
   // Discovery leaves out a Pod as soon as it starts to terminate, while its peers still count on it.
   std::set<std::string_view> with_pod;
@@ -81,10 +113,10 @@ void unlocate_services(Risks& into) {
     host.clear();
     found = true;
   }
-  if (found)
-    into.requirements.insert(
-        into.requirements.begin(),
-        unpredictable("the nodes of its Pods are unknown", "use Pod discovery instead of DNS names"));
+  if (!found) return;
+  auto unknown = unpredictable("the nodes of its Pods are unknown", "use Pod discovery instead of DNS names");
+  unknown.risk = risk::kPlacement;
+  into.requirements.insert(into.requirements.begin(), std::move(unknown));
 }
 
 void add_short_ttls(const Facts& facts, std::vector<RiskySetting>& into) {
@@ -124,12 +156,16 @@ std::shared_ptr<const Risks> Redundancy::observe(const Round& round, const Risks
   // Only two successive rounds show that a replica keeps up now.
   if (follows_listing || !round.success) next.as_of = round.started;
   next.settings = facts.risky_settings;
+  next.failover_time = facts.traits.failover_time;
   add_short_ttls(facts, next.settings);
   if (is_cluster(round.target.system)) {
     locate_members(round, next);
-    // The failed round does not name the members that the cluster itself had reported.
-    if (!round.success && risks_) next.hosts.insert(risks_->hosts.begin(), risks_->hosts.end());
     add_requirements(round, next);
+    // A cluster that has never responded may have members besides the listed ones.
+    if (!risks_ && !round.success) next.hosts.emplace("", "");
+    // During a fault, a round may not name the members that the cluster itself had reported.
+    if (risks_ && (!round.success || (!next.settled && lacks_member_list(facts))))
+      next.hosts.insert(risks_->hosts.begin(), risks_->hosts.end());
     unlocate_services(next);
     predict_each_host(stores, next);
   }

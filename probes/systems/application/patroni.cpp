@@ -4,6 +4,7 @@
 
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
+#include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
 namespace {
@@ -28,9 +29,13 @@ constexpr std::string_view kPatroniStatus[] = {"/patroni/scope",
                                                "/xlog/location",
                                                "/xlog/replayed_location",
                                                "/replication/*/sync_state"};
-constexpr std::string_view kPatroniConfig[] = {
-    "/synchronous_mode", "/synchronous_mode_strict", "/synchronous_node_count",
-    "/failsafe_mode",    "/maximum_lag_on_failover", "/postgresql/parameters/synchronous_commit"};
+constexpr std::string_view kPatroniConfig[] = {"/synchronous_mode",
+                                               "/synchronous_mode_strict",
+                                               "/synchronous_node_count",
+                                               "/failsafe_mode",
+                                               "/maximum_lag_on_failover",
+                                               "/postgresql/parameters/synchronous_commit",
+                                               "/ttl"};
 
 std::vector<wire::Selector> selectors_at(std::span<const std::string_view> pointers) {
   std::vector<wire::Selector> out;
@@ -95,10 +100,11 @@ class PatroniRules {
   void add(const std::optional<LockReference>& lock) {
     const bool is_paused = leader_.is_on("/pause");
     if (synchronous_senders_ > 0 && (is_paused || !is_synchronous()))
-      into_.push_back(unpredictable("commits wait for standbys that Patroni would not replace",
-                                    is_paused ? "run `patronictl resume`" : "use synchronous_mode"));
+      into_.push_back(unverified(risk::kReplicas, "commits wait for standbys that Patroni would not replace",
+                                 is_paused ? "run `patronictl resume`" : "use synchronous_mode"));
     if (is_paused)
-      return into_.push_back({.trigger = primary_,
+      return into_.push_back({.risk = risk::kFailover,
+                              .trigger = primary_,
                               .consequence = "Patroni is paused and would not fail over",
                               .remedy = "run `patronictl resume`",
                               .redundant = !replicas_.empty()});
@@ -128,9 +134,10 @@ class PatroniRules {
 
   void add_store(const std::optional<LockReference>& lock) {
     if (!lock)
-      return into_.push_back(unpredictable("the hosts of Patroni's store are unknown",
-                                           "monitor the store, and name it in the Patroni target's 'lock'"));
-    Requirement store{.consequence = "Patroni would lose its store and have no primary",
+      return into_.push_back(unverified(risk::kStore, "the hosts of Patroni's store are unknown",
+                                        "monitor the store, and name it in the Patroni target's 'lock'"));
+    Requirement store{.risk = risk::kStore,
+                      .consequence = "Patroni would lose its store and have no primary",
                       .remedy = "run the store on at least three hosts",
                       .redundant = !replicas_.empty(),
                       .store_system = lock->target.system,
@@ -145,6 +152,7 @@ class PatroniRules {
     const auto commit = config_.text("/postgresql/parameters/synchronous_commit");
     const bool is_lossless = is_synchronous() && commit != "local" && commit != "off" && commit != "false";
     Requirement failover{
+        .risk = risk::kSuccessor,
         .trigger = primary_,
         .consequence = "Patroni would have no replica to promote",
         .remedy =
@@ -152,6 +160,8 @@ class PatroniRules {
             "synchronous if synchronous_mode is on",
         .takeover = is_lossless ? Takeover::lossless : Takeover::asynchronous,
         .redundant = !replicas_.empty()};
+    failover.pause =
+        wire::bounded_time<std::chrono::seconds>(parse_uint64(config_.text("/ttl")).value_or(30));
     const auto lag_limit = parse_uint64(config_.text("/maximum_lag_on_failover")).value_or(1U << 20U);
     const auto end = leader_.position().value_or(0);
     std::uint64_t largest_lag = 0;
@@ -198,14 +208,16 @@ class PatroniRules {
                      .consequence = "commits would pause until Patroni changes its synchronous standbys"});
     // With quorum commit, a candidate must compare itself with enough standbys to find the last commit.
     if (voters > copies)
-      into_.push_back({.members = voting,
+      into_.push_back({.risk = risk::kQuorum,
+                       .members = voting,
                        .needed = voters - copies + 1,
                        .trigger = primary_,
                        .consequence = "too few quorum standbys would remain for Patroni to promote one",
                        .remedy = "run each member on its own host"});
     if (!config_.is_on("/synchronous_mode_strict")) return;
 
-    Requirement strict{.members = eligible,
+    Requirement strict{.risk = risk::kReplicas,
+                       .members = eligible,
                        .consequence = "commits would hang, because synchronous_mode_strict needs a standby",
                        .remedy = "keep two replicas without nosync on separate hosts"};
     into_.push_back(strict);
@@ -251,8 +263,8 @@ Task<void> Patroni::add_facts(HttpMember& client, const PatroniMember& leader,
     config_ = config ? std::move(config->value) : std::vector<wire::Selection>();
   }
   if (config_.empty()) {
-    into.requirements.push_back(
-        unpredictable("Patroni's settings cannot be read", schedule_.is_denied() ? "allow GET /config" : ""));
+    into.requirements.push_back(unverified(risk::kService, "Patroni's settings cannot be read",
+                                           schedule_.is_denied() ? "allow GET /config" : ""));
   } else {
     PatroniRules(leader, replicas, {config_, kPatroniConfig}, previous.value_or(*position_),
                  into.requirements)

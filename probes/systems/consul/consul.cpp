@@ -195,13 +195,13 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
 
   Requirement quorum_of(const ConsulReplies& leader, const Facts& facts) const {
     if (several_datacenters())
-      return unpredictable("the members belong to several datacenters",
-                           "configure one target per datacenter");
+      return unverified(risk::kService, "the members belong to several datacenters",
+                        "configure one target per datacenter");
     if (leader.servers.empty()) {
       const bool is_denied =
           leader.servers_error && gap_reason(*leader.servers_error) == GapReason::permission;
-      return unpredictable("the Raft configuration cannot be read",
-                           is_denied ? "grant the token operator:read" : "");
+      return unverified(risk::kQuorum, "the Raft configuration cannot be read",
+                        is_denied ? "grant the token operator:read" : "");
     }
 
     std::vector<RequiredMember> voters;

@@ -132,10 +132,14 @@ void EtcdCluster::add_requirements(std::span<const EtcdAnswer> answers, Facts& f
   const auto& answer =
       *std::ranges::find(answers, keeper->member, [this](const auto& one) { return name(one.index); });
   if (!answer.members.value) {
-    const bool is_refused = answer.status.replied && !answer.status.value;
+    // After a failed login, this is the error of the login.
+    const auto& error = answer.status.error;
+    const bool is_refused = answer.status.replied && error &&
+                            (error->kind() == ErrorKind::rejected || answer.status.reply.status == 404 ||
+                             answer.status.refuses_common_name);
     facts.requirements.push_back(
-        unpredictable("the member list cannot be read, so the voters are unknown",
-                      is_refused ? "set 'username' if authentication is enabled, or else 'peer_port'" : ""));
+        unverified(risk::kQuorum, "the member list cannot be read, so the voters are unknown",
+                   is_refused ? "set 'username' if authentication is enabled, or else 'peer_port'" : ""));
     return;
   }
 

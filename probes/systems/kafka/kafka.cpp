@@ -31,6 +31,7 @@
 #include "probes/systems/kafka/kafka_options.hpp"
 #include "probes/systems/kafka/kafka_reads.hpp"
 #include "probes/systems/kafka/kafka_reassignments.hpp"
+#include "probes/systems/kafka/kafka_voters.hpp"
 #include "probes/systems/kafka/kafka_write_check.hpp"
 #include "probes/systems/kafka/wire/kafka_log_dirs.hpp"
 
@@ -77,6 +78,7 @@ class Kafka final : public Probe {
         finds_bootstrap_(options.finds_bootstrap),
         bootstrap_(options.bootstrap_at),
         zookeeper_(options.zookeeper),
+        voters_(options),
         groups_filter_(options.groups),
         kept_(context.memory.keep<Kept>("", context, options)),
         brokers_(access_, options.bootstrap_at),
@@ -120,7 +122,10 @@ class Kafka final : public Probe {
         broker_names_.save(facts);
         co_await read_events(facts, deadline);
       }
-      if (question.risks) co_await add_risks(facts);
+      if (question.risks) {
+        co_await add_risks(facts);
+        co_await add_metadata_quorum(question, facts, deadline);
+      }
       facts.traits.listing_deferred = defers_groups_ && !lists_in_background_;
       if (lists_in_background_) co_await list_in_background(facts, deadline);
       pace_.report(kKafkaSubject, facts);
@@ -179,15 +184,29 @@ class Kafka final : public Probe {
     if (fewest_brokers_ < cluster_.brokers().size())
       out.push_back(unpredictable("the brokers disagree on which brokers are live"));
     if (!*sees_all_topics_)
-      out.push_back(unpredictable("topics may be hidden from the user", "allow Describe on the topic '*'"));
+      out.push_back(unverified(risk::kListing, "topics may be hidden from the user",
+                               "allow Describe on the topic '*'"));
+  }
+
+  Task<void> add_metadata_quorum(const Question& question, Facts& facts, SteadyTime deadline) {
+    auto& out = facts.requirements;
     if (!zookeeper_.empty()) {
-      out.push_back({.consequence = "Kafka could not elect leaders without ZooKeeper",
+      out.push_back({.risk = risk::kStore,
+                     .consequence = "Kafka could not elect leaders without ZooKeeper",
                      .store_system = "zookeeper",
                      .store_target = zookeeper_});
-    } else if (controllers_.empty()) {
-      out.push_back(
-          unpredictable("the metadata quorum is not monitored", "set 'controllers' or 'zookeeper'"));
     }
+    if (!zookeeper_.empty() || !controllers_.empty()) co_return;
+    auto* const broker = adviser();
+    if (!question.fresh_since || broker == nullptr) {
+      out.push_back(unverified(risk::kQuorum, "the metadata quorum has not been read", ""));
+      // Makes ok-to-stop wait for a round that reads it.
+      if (!question.fresh_since) out.back().as_of = SteadyTime();
+      co_return;
+    }
+    const auto voters =
+        co_await voters_.query(brokers_.aside(*broker), cluster_.brokers(), part(deadline, 50));
+    out.insert(out.end(), voters.begin(), voters.end());
   }
 
   const KafkaBroker* broker_named(const std::string& name) {
@@ -576,6 +595,7 @@ class Kafka final : public Probe {
   bool finds_bootstrap_;
   std::vector<net::HostPort> bootstrap_;
   std::string zookeeper_;
+  KafkaVoters voters_;
   NameFilter groups_filter_;
   std::shared_ptr<Kept> kept_;
   KafkaCluster& cluster_ = kept_->cluster;

@@ -151,6 +151,7 @@ class KafkaCluster {
              const wire::kafka::MetadataReply::Topic& listed);
   void add_requirements(const Placement& placement, std::span<const KafkaTopic* const> topics,
                         Facts& into) const;
+  bool has_replicated_topic() const;
   void update(KafkaTopic& topic, std::span<const wire::kafka::MetadataReply::Partition> said);
   void forget_deleted();
 

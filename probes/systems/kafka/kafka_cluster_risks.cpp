@@ -13,6 +13,12 @@ namespace {
 /// With more sets of brokers than this, one requirement stands for all partitions that can spare a replica.
 constexpr std::size_t kMaxPlacements = 1000;
 
+/// Clients of all other topics depend on these.
+bool is_coordinator_topic(const KafkaTopic* topic) {
+  return topic->name == "__consumer_offsets" || topic->name == "__transaction_state" ||
+         topic->name == "__share_group_state";
+}
+
 }  // namespace
 
 void KafkaCluster::plan_risks(bool risks, std::optional<SteadyTime> fresh_since) {
@@ -56,24 +62,41 @@ void KafkaCluster::add_requirements(const Placement& placement, std::span<const 
   }
 
   std::map<std::optional<std::int64_t>, std::vector<const KafkaTopic*>> by_minimum;
-  for (const auto* topic : topics) by_minimum[replicas.size() < 2 ? 1 : topic->min_in_sync].push_back(topic);
+  for (const auto* topic : topics) {
+    if (replicas.size() == 1 && is_coordinator_topic(topic) && has_replicated_topic()) {
+      into.requirements.push_back(
+          {.risk = risk::kStore,
+           .scope = topic->name,
+           .members = replicas,
+           .consequence =
+               "partitions with one replica would go offline, and stop clients of replicated topics",
+           .remedy = "add replicas with kafka-reassign-partitions.sh"});
+    } else {
+      by_minimum[replicas.size() < 2 ? 1 : topic->min_in_sync].push_back(topic);
+    }
+  }
   for (const auto& [minimum, alike] : by_minimum) {
     const auto needed =
         std::max<std::int64_t>(1, std::min(minimum.value_or(INT64_MAX), std::ssize(replicas)));
     if (placements_.size() > kMaxPlacements &&
         std::ranges::count(replicas, Readiness::ready, &RequiredMember::readiness) > needed)
       continue;
-    Requirement isr{
-        .scope = sanitize(std::ranges::min(alike, {}, &KafkaTopic::name)->name),
-        .members = replicas,
-        .needed = static_cast<unsigned>(needed),
-        .consequence =
-            needed > 1 ? "the ISR would fall below min.insync.replicas, so writes with acks=all would fail"
-                       : "partitions would go offline",
-        .remedy = "give the topic more replicas than min.insync.replicas, each on its own host",
-        .redundant = replicas.size() > 1,
-        .more_scopes = static_cast<unsigned>(alike.size() - 1)};
+    Requirement isr{.risk = replicas.size() > 1 ? risk::kReplicas : risk::kSingleCopy,
+                    .scope = sanitize(std::ranges::min(alike, {}, &KafkaTopic::name)->name),
+                    .members = replicas,
+                    .needed = static_cast<unsigned>(needed),
+                    .consequence = needed > 1
+                                       ? "the ISR would fall below min.insync.replicas, so writes with "
+                                         "acks=all would fail, and consumers might see no new messages"
+                                       : "partitions would go offline",
+                    .remedy = "give the topic more replicas than min.insync.replicas, each on its own host",
+                    .redundant = replicas.size() > 1,
+                    .more_scopes = static_cast<unsigned>(alike.size() - 1)};
     if (!minimum) {
+      // This holds for any minimum, so accepting an unknown one must not hide it.
+      auto& last = into.requirements.emplace_back(isr);
+      last.needed = 1;
+      last.consequence = "partitions would go offline";
       isr.if_unmet = IfUnmet::unknown;
       isr.consequence = "min.insync.replicas is unknown";
       const auto is_denied = [](const auto* topic) {
@@ -85,7 +108,17 @@ void KafkaCluster::add_requirements(const Placement& placement, std::span<const 
   }
 }
 
+bool KafkaCluster::has_replicated_topic() const {
+  return std::ranges::any_of(placements_, [](const auto& entry) { return entry.first.size() > 1; });
+}
+
 void KafkaCluster::add_risks(Facts& into) const {
+  // So far, the list has only the KRaft quorum, which replicated topics need even if it has one voter.
+  for (auto& quorum : into.requirements) {
+    if (quorum.redundant || !has_replicated_topic()) continue;
+    quorum.risk = risk::kQuorum;
+    quorum.redundant = true;
+  }
   for (const auto& [placement, topics] : placements_) add_requirements(placement, topics, into);
   if (is_outdated_) into.requirements.push_back(unpredictable("a broker has returned outdated metadata"));
 
@@ -98,8 +131,9 @@ void KafkaCluster::add_risks(Facts& into) const {
          .consequence = "partition leaders would move, and writes with acks=1 could be lost"});
   }
   if (placements_.size() > kMaxPlacements && !brokers_.empty()) {
-    auto& spare = into.requirements.emplace_back(unpredictable(
-        "the cluster is too large to check the loss of several brokers", "stop one broker at a time"));
+    auto& spare = into.requirements.emplace_back(
+        unverified(risk::kBatch, "the cluster is too large to check the loss of several brokers",
+                   "stop one broker at a time"));
     spare.members = any.members;
     spare.needed = static_cast<unsigned>(brokers_.size() - 1);
   }

@@ -9,6 +9,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/quorums.hpp"
+#include "probes/systems/kafka/kafka_voters.hpp"
 #include "probes/systems/kafka/wire/kafka_cluster.hpp"
 
 namespace qw::probes {
@@ -226,14 +227,9 @@ Requirement KafkaControllers::majority(std::span<const Said> replies) const {
   const auto leader = std::ranges::find_if(replies, [](const Said& reply) {
     return reply.quorum && reply.quorum->error == kafka::ErrorCode::none;
   });
-  if (leader == replies.end()) return unpredictable("no active controller responds");
+  if (leader == replies.end()) return unverified(risk::kQuorum, "no active controller responds", "");
   const auto& quorum = *leader->quorum;
-  std::int64_t now = -1;
-  for (const auto& voter : quorum.voters) now = std::max(now, voter.last_fetch_ms);
-  const auto recent = now - std::chrono::ceil<std::chrono::milliseconds>(fetch_timeout_).count();
-  const auto is_current = [&](const auto& voter) {
-    return now < 0 ? voter.log_end >= quorum.high_watermark : voter.last_caught_up_ms > recent;
-  };
+  const auto is_current = [&](const auto& voter) { return is_current_voter(voter, quorum, fetch_timeout_); };
 
   std::vector<RequiredMember> voters;
   for (const auto& voter : quorum.voters) {

@@ -52,6 +52,9 @@ void declare(Fields& fields, KafkaOptions& options) {
   fields.addresses("controllers", &options.controllers, address_rule(kControllerPort, false),
                    "Controller listener of each KRaft controller, as host[:port]. The default port is 9093. "
                    "If empty, the quorum is not monitored.");
+  fields.addresses("controller_pods", &options.controller_pods, address_rule(kControllerPort, false),
+                   "Discovery of the KRaft controllers' Pods, if the daemon cannot connect to them. They are "
+                   "not probed: `ok-to-stop` only needs their nodes.");
   fields.optional("zookeeper", &options.zookeeper,
                   "For a cluster in ZooKeeper mode, the name of the `zookeeper` target that it depends on. "
                   "Used by `ok-to-stop`.");

@@ -23,6 +23,7 @@ struct KafkaOptions {
   };
   std::vector<std::string> bootstrap;
   std::vector<std::string> controllers;
+  std::vector<std::string> controller_pods;
   std::string zookeeper;  ///< the name of a target
   NameFilter groups;
   NameFilter topics;

@@ -77,9 +77,11 @@ class Leases final : public LockStore {
 /// The state of an API server is its version.
 class Kubernetes final : public MemberProbe<HttpMember, std::string> {
  public:
-  Kubernetes(const ProbeContext& context, std::deque<HttpMember> members, LockOptions leases)
+  Kubernetes(const ProbeContext& context, std::deque<HttpMember> members, LockOptions leases,
+             bool uses_service)
       : MemberProbe(context.clock, std::move(members)),
-        leases_(context.memory.keep<Locks>("", context, std::move(leases))) {}
+        leases_(context.memory.keep<Locks>("", context, std::move(leases))),
+        uses_service_(uses_service) {}
 
  private:
   Task<Result<Answer<std::string>>> query_member(HttpMember& member, bool /*is_confirmation*/,
@@ -91,7 +93,11 @@ class Kubernetes final : public MemberProbe<HttpMember, std::string> {
   Facts read(std::span<const Answer<std::string>> /*answers*/) override { return {}; }
 
   /// An API address often leads to several machines, so its Date header is not from one clock.
-  void finish(Facts& facts, bool /*is_confirmation*/) override { facts.clocks.clear(); }
+  void finish(Facts& facts, bool /*is_confirmation*/) override {
+    facts.clocks.clear();
+    // The Service's address belongs to no host.
+    facts.traits.managed_service = uses_service_;
+  }
 
   bool queries_cluster() const override { return true; }
   Task<void> query_cluster(std::span<const Answer<std::string>> answers, Facts& into,
@@ -103,6 +109,7 @@ class Kubernetes final : public MemberProbe<HttpMember, std::string> {
   }
 
   std::shared_ptr<Locks> leases_;
+  bool uses_service_;
   std::size_t keeper_ = 0;
 };
 
@@ -149,11 +156,13 @@ ProbeMaker read(config::Fields& fields) {
   fields.required("leases", &leases.names,
                   "Leader election Leases, as namespace/name. Each Lease is a scope.");
   check_leases(fields, leases.names);
-  if (access.members.empty() && !access.found) use_own_api(fields, access, token);
-  const auto make = [access, token, leases](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
+  const bool uses_service = access.members.empty() && !access.found;
+  if (uses_service) use_own_api(fields, access, token);
+  const auto make = [access, token, leases,
+                     uses_service](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, access, HttpMember::Token::bearer(token.value));
     if (!members) return std::unexpected(members.error());
-    return std::make_unique<Kubernetes>(context, std::move(*members), leases);
+    return std::make_unique<Kubernetes>(context, std::move(*members), leases, uses_service);
   };
   return with_certificates(access.tls, make);
 }

@@ -19,7 +19,7 @@ Readiness readiness_in_set(const wire::mongodb::Status& status, const std::strin
 }
 
 void add_set_requirements(const MongoReport& primary, const Acknowledgement& w, const MongoFacts& names,
-                          Facts& into) {
+                          bool has_replicated_set, Facts& into) {
   std::vector<RequiredMember> voters, data_voters, copies, candidates;
   unsigned arbiters = 0;
   for (const auto& listed : primary.config->members) {
@@ -38,8 +38,11 @@ void add_set_requirements(const MongoReport& primary, const Acknowledgement& w, 
 
   auto quorum = majority_of(std::move(voters), primary.scope, "the replica set");
   quorum.takeover = Takeover::none;
+  // Replicated shards depend on the config servers.
+  quorum.redundant |= primary.config->is_config_server && has_replicated_set;
   into.requirements.push_back(quorum);
-  into.requirements.push_back({.scope = primary.scope,
+  into.requirements.push_back({.risk = risk::kSuccessor,
+                               .scope = primary.scope,
                                .members = std::move(candidates),
                                .trigger = primary.member,
                                .consequence = "no secondary could become primary",
@@ -47,21 +50,23 @@ void add_set_requirements(const MongoReport& primary, const Acknowledgement& w, 
                                .takeover = w.mode == "majority" ? Takeover::lossless : Takeover::asynchronous,
                                .redundant = quorum.redundant});
   into.requirements.push_back(
-      {.scope = primary.scope,
+      {.risk = risk::kReplicas,
+       .scope = primary.scope,
        .members = std::move(data_voters),
        .needed = std::min(quorum.needed, static_cast<unsigned>(quorum.members.size()) - arbiters),
        .consequence = "writes with w: majority would hang",
        .remedy = "run three voters on separate hosts that are neither arbiters nor delayed",
        .redundant = quorum.redundant});
   if (w.members > 1) {
-    into.requirements.push_back({.scope = primary.scope,
+    into.requirements.push_back({.risk = risk::kReplicas,
+                                 .scope = primary.scope,
                                  .members = std::move(copies),
                                  .needed = static_cast<unsigned>(w.members),
                                  .consequence = "writes with the default write concern would hang",
                                  .remedy = "add a secondary on another host"});
   } else if (!w.mode.empty() && w.mode != "majority") {
-    into.requirements.push_back(unpredictable("the default write concern depends on tags",
-                                              "check that the remaining members have those tags"));
+    into.requirements.push_back(unverified(risk::kReplicas, "the default write concern depends on tags",
+                                           "check that the remaining members have those tags"));
   }
 }
 
@@ -104,19 +109,23 @@ void add_mongo_requirements(std::span<const MongoReport> reports, const MongoFac
     add_router_requirements(reports, into);
   }
 
+  const bool has_replicated_set = std::ranges::any_of(
+      reports, [](const auto& report) { return report.config && report.config->members.size() > 1; });
   for (const auto& report : reports) {
     if (!report.is_primary()) continue;
     leaderless.erase(report.scope);
     if (report.status && report.config && report.writes.default_w) {
-      add_set_requirements(report, cluster_w.value_or(report.config->default_w), names, into);
+      add_set_requirements(report, cluster_w.value_or(report.config->default_w), names, has_replicated_set,
+                           into);
     } else {
       const bool is_denied = report.login_error || (report.status && report.config) ||
                              std::ranges::count(report.warnings, GapReason::permission, &Warning::reason) > 0;
-      into.requirements.push_back(unpredictable(
-          "the primary's state and settings cannot be read",
-          is_denied ? "grant the user replSetGetStatus, replSetGetConfig and serverStatus" : ""));
+      into.requirements.push_back(
+          unverified(risk::kQuorum, "the primary's state and settings cannot be read",
+                     is_denied ? "grant the user replSetGetStatus, replSetGetConfig and serverStatus" : ""));
     }
   }
+
   if (!leaderless.empty())
     into.requirements.push_back(unpredictable("a replica set has no reachable primary"));
 }

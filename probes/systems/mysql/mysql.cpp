@@ -6,6 +6,7 @@
 #include <set>
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/managed_services.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
@@ -286,6 +287,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
         .settling = std::chrono::seconds(2), .clock_profile = options_.clock_profile, .shows_causes = false};
     for (const auto& answer : answers) {
       same_.observe(answer.member, answer.state.identity());
+      polled_.at(answer.member)->is_managed = answer.state.is_managed();
       facts.append(Facts(answer.state.other_facts));
     }
     replication_.add(answers, facts);
@@ -325,6 +327,11 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
     facts.traits.failover_time =
         options_.failover_time > Nanoseconds{} ? options_.failover_time : failover_time_;
     if (options_.failover_time > Nanoseconds{}) facts.traits.external_failover_time = options_.failover_time;
+    const auto is_managed = [](const auto& member) {
+      return member.second->is_managed || is_managed_endpoint(member.first);
+    };
+    if (!polled_.empty() && std::ranges::all_of(polled_, is_managed))
+      mark_managed_service(size(), facts.traits);
     if (!is_confirmation) return;
     same_.join(facts);
     // Readings compare members, and a confirmation queries only some of them.

@@ -31,7 +31,8 @@ void require_semi_sync_replicas(const MysqlResponses& servers, const MysqlAnswer
   // MariaDB always waits for one replica.
   const auto count = parse_uint64(value("wait_for_replica_count"))
                          .value_or(parse_uint64(value("wait_for_slave_count")).value_or(1));
-  Requirement out{.needed = static_cast<unsigned>(count),
+  Requirement out{.risk = risk::kReplicas,
+                  .needed = static_cast<unsigned>(count),
                   .if_unmet = timeout > kLongestSemiSyncPause ? IfUnmet::harm : IfUnmet::notice,
                   .consequence = "commits would wait " + format_duration(timeout) +
                                  " for a semi-synchronous replica, and then become asynchronous",
@@ -77,7 +78,8 @@ void require_group_majority(const MysqlResponses& servers, const MysqlState& ref
   const std::uint64_t total = reference.group
                                   ? reference.group->size()
                                   : parse_uint64(reference.values["wsrep_cluster_weight"]).value_or(0);
-  Requirement majority{.needed = static_cast<unsigned>(total / 2 + 1),
+  Requirement majority{.risk = risk::kQuorum,
+                       .needed = static_cast<unsigned>(total / 2 + 1),
                        .consequence = "the cluster would lose its quorum",
                        .remedy = "spread the votes evenly over at least three hosts",
                        .takeover = reference.has_no_leader() ? Takeover::none : Takeover::lossless};
@@ -90,8 +92,8 @@ void require_group_majority(const MysqlResponses& servers, const MysqlState& ref
     if (!state.is_galera() && !state.is_grouped()) continue;
     const auto vote = find_group_vote(*server, reference);
     if (!vote || total == 0)
-      return into.requirements.push_back(
-          unpredictable("the weights of the Galera nodes cannot be read", "check pc.weight on each node"));
+      return into.requirements.push_back(unverified(
+          risk::kQuorum, "the weights of the Galera nodes cannot be read", "check pc.weight on each node"));
     majority.members.push_back(*vote);
     if (vote->readiness != Readiness::down) listed += vote->weight;
     const bool is_synced = state.values["wsrep_local_state"] == "4" && state.is_writable();
@@ -113,9 +115,8 @@ void add_mysql_group_requirements(const MysqlResponses& servers, Facts& into) {
     return view != into.views.end() && server->member == view->member;
   });
   if (std::ranges::any_of(into.views, [](const auto& other) { return !other.serving; })) {
-    into.requirements.push_back(
-        unpredictable("the group's members cannot be read",
-                      "GRANT SELECT ON performance_schema.replication_group_members"));
+    into.requirements.push_back(unverified(risk::kQuorum, "the group's members cannot be read",
+                                           "GRANT SELECT ON performance_schema.replication_group_members"));
   } else if (reference == servers.end() || has_two_mysql_groups(into)) {
     into.requirements.push_back(unpredictable("the cluster does not have exactly one group with a quorum"));
   } else {
@@ -135,13 +136,17 @@ void add_mysql_requirements(std::span<const MysqlAnswer> answers, const MysqlAns
   if (!into.views.empty()) {
     add_mysql_group_requirements(servers, into);
   } else if (std::ranges::any_of(servers, [](const auto* server) { return !server->state.channels; })) {
-    into.requirements.push_back(
-        unpredictable("the replica status cannot be read",
-                      "GRANT REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB)"));
+    into.requirements.push_back(unverified(risk::kService, "the replica status cannot be read",
+                                           "GRANT REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB)"));
   } else if (primary == nullptr) {
     into.requirements.push_back(unpredictable("the members do not agree on one primary"));
   } else {
-    into.requirements.push_back(without_own_failover(primary->member, has_manager));
+    std::vector<RequiredMember> replicas;
+    for (const auto* server : servers) {
+      if (server != primary && replicates_from(*server, *primary)) replicas.push_back({server->member});
+    }
+    for (const auto& absent : into.unanswered) replicas.push_back({absent.member});
+    add_external_failover(primary->member, has_manager, std::move(replicas), into.requirements);
     require_semi_sync_replicas(servers, *primary, into);
   }
   for (const auto* source : servers) {

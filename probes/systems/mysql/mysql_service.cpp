@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/managed_services.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/signals/service/agreed_leader.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
@@ -150,7 +151,7 @@ std::optional<Nanoseconds> mysql_failover_time(std::span<const MysqlAnswer> answ
   Nanoseconds longest{};
   for (const auto& answer : answers) {
     const auto& state = answer.state;
-    if (state.is_aurora() || state.values["datadir"].starts_with("/rdsdbdata/")) return std::nullopt;
+    if (state.is_managed() || is_managed_endpoint(answer.member)) return std::nullopt;
     // By default, a group suspects a member after 5 s, and expels it 5 to 10 s later.
     if (state.is_galera() || state.is_grouped())
       longest = std::max<Nanoseconds>(longest, std::chrono::seconds(15));

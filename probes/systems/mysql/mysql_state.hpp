@@ -26,6 +26,11 @@ struct MysqlState {
   }
   bool is_mariadb() const { return values["server_uuid"].empty(); }
   bool is_aurora() const { return !values["aurora_server_id"].empty(); }
+  /// Amazon RDS, Cloud SQL or Azure Database.
+  bool is_managed() const {
+    return is_aurora() || values["datadir"].starts_with("/rdsdbdata/") ||
+           values["version"].contains("-google") || values["version"].contains("-azure");
+  }
   bool is_galera() const { return is_on("wsrep_on") && values["wsrep_provider"] != "none"; }
   bool is_grouped() const { return !values["group_replication_group_name"].empty(); }
   /// All members write by design.

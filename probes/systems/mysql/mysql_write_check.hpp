@@ -12,6 +12,7 @@ namespace qw::probes {
 /// The server that last responded to the probe at a member's address.
 struct MysqlPolledServer {
   std::string identity;
+  bool is_managed = false;
 };
 
 /// Writes over a new connection with the login and the connection limit of `probe`, and only to `polled`.

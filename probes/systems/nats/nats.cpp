@@ -279,14 +279,14 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
       out.push_back(state.quorum_of(meta, state.jetstream.meta_size, "", "JetStream"));
       for (const auto& peer : meta.peers) {
         if (is_nats_peer_active(peer) && !responding.contains(peer.name))
-          out.push_back(unpredictable("the streams on " + peer.name + " are not visible",
-                                      into.unanswered.empty() ? "add that server to 'members'" : ""));
+          out.push_back(unverified(risk::kListing, "the streams on " + peer.name + " are not visible",
+                                   into.unanswered.empty() ? "add that server to 'members'" : ""));
       }
     }
     if (!leaderless.empty()) out.push_back(unpredictable("the meta group has no reachable leader"));
     if (!too_large_.empty())
-      out.push_back(
-          unpredictable("the list of streams is too large", "spread the streams over more servers"));
+      out.push_back(unverified(risk::kListing, "the list of streams is too large",
+                               "spread the streams over more servers"));
   }
 
   /// Only when every server has listed its streams.

@@ -147,8 +147,8 @@ void NatsListing::read(NatsMembers members, Facts& into) {
       requirements_.push_back(unpredictable("a consumer has no leader"));
     if (error) {
       requirements_.push_back(
-          unpredictable("the consumers cannot be listed",
-                        error->kind() == ErrorKind::too_large ? std::string(kNatsSubject.remedy) : ""));
+          unverified(risk::kListing, "the consumers cannot be listed",
+                     error->kind() == ErrorKind::too_large ? std::string(kNatsSubject.remedy) : ""));
       members.unlisted.insert(answer.member);
       listed.warnings.push_back(describe_unlisted(*error, answer.member));
     }

@@ -52,8 +52,10 @@ void NatsState::find_requirements(bool with_streams) {
       }
       auto quorum = quorum_of(group, size, topic(stream.account, stream.name), subject);
       if (&group != &*stream.group) quorum.takeover = Takeover::none;
-      if (!quorum.redundant && stream.in_memory)
+      if (!quorum.redundant && stream.in_memory) {
+        quorum.risk = risk::kPersistence;
         quorum.consequence = subject + " would lose its data, which is only in memory";
+      }
       add_merged(requirements, std::move(quorum));
     };
     if (with_streams) add(*stream.group, stream.replicas, "the stream");

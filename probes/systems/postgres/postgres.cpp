@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/managed_services.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
@@ -96,6 +97,7 @@ class PostgresProbe final : public Probe {
         write_check_(context, options.write_check),
         connection_check_(context, kPostgresRenewal, &ConnectionCheck::is_leader),
         failover_time_(options.failover_time),
+        finds_members_(options.access.found),
         failover_(context.memory.keep<PostgresFailover>()) {
     for (const auto& member : members) {
       members_.push_back(
@@ -129,9 +131,8 @@ class PostgresProbe final : public Probe {
     }
     facts.traits.failover_time =
         failover_time_ > Nanoseconds{} ? failover_time_ : failover_->failover_time(members_.size() > 1);
-    facts.traits.external_failover_time = failover_time_ > Nanoseconds{}
-                                              ? failover_time_
-                                              : failover_->hidden_failover_time(members_.size() > 1);
+    if (failover_time_ > Nanoseconds{}) facts.traits.external_failover_time = failover_time_;
+    if (failover_->is_service()) mark_managed_service(members_.size(), facts.traits);
     if (second_look) co_return facts;
     if (question.risks) add_requirements(outcomes, facts);
     co_await check_writes(facts, deadline);
@@ -167,7 +168,8 @@ class PostgresProbe final : public Probe {
     if (primary == outcomes.end()) return;
     auto manager =
         into.traits.failover_time == Nanoseconds{} ? PostgresManager::none : PostgresManager::other;
-    if (failover_->has_patroni()) manager = PostgresManager::patroni;
+    if (failover_->has_patroni())
+      manager = finds_members_ && failover_->has_spilo() ? PostgresManager::spilo : PostgresManager::patroni;
     if (manager != PostgresManager::none &&
         add_patroni_requirement(*primary->said, context_.last_rounds, into)) {
       has_patroni_target_ = true;
@@ -297,6 +299,7 @@ class PostgresProbe final : public Probe {
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
   Nanoseconds failover_time_;
+  bool finds_members_;
   std::shared_ptr<PostgresFailover> failover_;
   bool has_patroni_target_ = false;
   HandshakeTurns turns_;

@@ -18,7 +18,8 @@ const std::string_view PostgresFailover::kStatement =
     "'^(stolon|pgautofailover|_cnpg)_'))::int,"
     " EXISTS (SELECT FROM pg_roles WHERE rolname IN"
     "  ('rdsadmin', 'cloudsqladmin', 'alloydbadmin', 'azure_pg_admin', 'avnadmin', 'doadmin'))::int,"
-    " EXISTS (SELECT FROM pg_stat_activity WHERE application_name ~* '^patroni')::int";
+    " EXISTS (SELECT FROM pg_stat_activity WHERE application_name ~* '^patroni')::int,"
+    " EXISTS (SELECT FROM pg_roles WHERE rolname = 'robot_zmon')::int";
 
 void PostgresFailover::observe(const PostgresSaid& server) {
   has_standby_ = has_standby_ || server.in_recovery || !server.senders.empty() || !server.slots.empty();
@@ -32,6 +33,7 @@ void PostgresFailover::observe_signs(const Result<PostgresTable>& signs, SteadyT
   has_manager_ = has_manager_ || row[1] == "1";
   is_service_ = is_service_ || row[2] == "1";
   has_patroni_ = has_patroni_ || (row.size() > 3 && row[3] == "1");
+  has_spilo_ = has_spilo_ || (row.size() > 4 && row[4] == "1");
   // The statement costs the server about as much as a probe round, and its result rarely changes.
   next_ = now + std::chrono::minutes(10);
 }
@@ -39,12 +41,6 @@ void PostgresFailover::observe_signs(const Result<PostgresTable>& signs, SteadyT
 std::optional<Nanoseconds> PostgresFailover::failover_time(bool has_other_members) const {
   const bool may_fail_over = is_service_ || (has_manager_ && (has_standby_ || has_other_members));
   return is_known_ && !may_fail_over ? std::optional(Nanoseconds{}) : std::nullopt;
-}
-
-std::optional<Nanoseconds> PostgresFailover::hidden_failover_time(bool has_other_members) const {
-  if (!is_service_ || has_other_members) return std::nullopt;
-  // A failover of RDS Multi-AZ typically takes 60 to 120 s.
-  return std::chrono::seconds(120);
 }
 
 }  // namespace qw::probes

@@ -30,7 +30,8 @@ std::optional<Readiness> find_standby_readiness(const PostgresOutcome& standby, 
 
 Requirement require_synchronous_standbys(const PostgresSaid& primary, std::span<const PostgresStream> streams,
                                          std::span<const PostgresOutcome> outcomes) {
-  Requirement out{.needed = *primary.synchronous_wanted,
+  Requirement out{.risk = risk::kReplicas,
+                  .needed = *primary.synchronous_wanted,
                   .consequence = "commits would hang, because too few synchronous standbys would remain",
                   .remedy = "name a spare standby on another host in synchronous_standby_names"};
   std::uint64_t connected = 0;
@@ -49,7 +50,8 @@ Requirement require_synchronous_standbys(const PostgresSaid& primary, std::span<
 /// With FIRST, a spare standby counts only after the primary has noticed the loss of a preferred one.
 Requirement describe_sender_timeout(const std::string& standby, Nanoseconds timeout) {
   if (timeout == Nanoseconds{})
-    return {.trigger = standby,
+    return {.risk = risk::kReplicas,
+            .trigger = standby,
             .consequence = "commits would hang after a power cut, because wal_sender_timeout is 0",
             .remedy = "use ANY in synchronous_standby_names, or set wal_sender_timeout"};
   return {.trigger = standby,
@@ -66,13 +68,22 @@ void add_postgres_requirements(const PostgresSaid& primary, std::span<const Post
   auto& out = into.requirements;
   // Patroni demotes the primary if its store fails, and the store may run on any host.
   if (manager == PostgresManager::patroni)
-    return out.push_back(unpredictable("Patroni manages this cluster, and no target reports its primary",
-                                       "add a patroni target with the same hosts to this daemon"));
+    out.push_back(unverified(risk::kFailover,
+                             "Patroni manages this cluster, and no target reports its primary",
+                             "add a patroni target with the same hosts to this daemon"));
+  if (manager == PostgresManager::spilo)
+    out.push_back({.if_unmet = IfUnmet::notice,
+                   .consequence = "Patroni's store, normally the Kubernetes API, was not checked"});
+  std::vector<RequiredMember> successors;
+  for (const auto& server : outcomes) {
+    if (!server.said || (server.said->in_recovery && server.said->apply_delay <= Nanoseconds{}))
+      successors.push_back({server.member});
+  }
+  add_external_failover(primary.member, manager != PostgresManager::none, std::move(successors), out);
   if (!primary.may_read_statistics || (primary.synchronous_wanted && primary.hides("senders")))
     return out.push_back(
-        unpredictable("the standbys are not visible", "GRANT pg_monitor TO " + primary.user));
+        unverified(risk::kReplicas, "the standbys are not visible", "GRANT pg_monitor TO " + primary.user));
 
-  out.push_back(without_own_failover(primary.member, manager != PostgresManager::none));
   for (const auto& server : outcomes) {
     if (server.said && server.said->in_recovery && std::ranges::any_of(server.said->senders, is_replica))
       out.push_back(cascade_notice(server.member));

@@ -187,8 +187,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     queues_->add_requirements(best.state.nodes, best.state.queues, into);
     use_member_names(into.requirements, names_);
     if (size() < best.state.nodes.size())
-      into.requirements.push_back(
-          unpredictable("not all nodes are members of the target", "list every node in 'members'"));
+      into.requirements.push_back(unverified(risk::kPlacement, "not all nodes are members of the target",
+                                             "list every node in 'members'"));
   }
 
   /// Returns false if the running nodes are unknown. A node that is left out counts as a lost voter.

@@ -109,8 +109,8 @@ void RabbitmqQueues::add_requirements(std::span<const wire::RabbitmqNode> nodes,
                                       Facts& into) const {
   auto& out = into.requirements;
   if (std::max(queues, listed_) > kRabbitmqMostPages * kRabbitmqPageSize) {
-    out = {unpredictable("the cluster has more than 20,000 queues",
-                         "use rabbitmq-queues check_if_node_is_quorum_critical")};
+    out = {unverified(risk::kListing, "the cluster has more than 20,000 queues",
+                      "use rabbitmq-queues check_if_node_is_quorum_critical")};
     return;
   }
   out.insert(out.end(), requirements_.begin(), requirements_.end());

@@ -21,7 +21,8 @@ Requirement requirement_of_queue(const wire::RabbitmqPlacement& placed) {
   if (has_quorum) return majority_of(std::move(copies), "", "the queue");
 
   copies.push_back({placed.node, Readiness::ready});
-  return {.members = std::move(copies),
+  return {.risk = placed.mirrors.empty() ? risk::kSingleCopy : risk::kReplicas,
+          .members = std::move(copies),
           .consequence = "the classic queue would be unavailable",
           .remedy = "migrate it to a quorum queue",
           .redundant = !placed.mirrors.empty()};
@@ -41,8 +42,8 @@ std::vector<Requirement> rabbitmq_queue_requirements(const RabbitmqListing& list
   if (!listing.vhosts) {
     out.push_back(unpredictable("the virtual hosts have not been listed"));
   } else if (!listing.vhosts->hidden.empty()) {
-    out.push_back(unpredictable("some virtual hosts are hidden from the user",
-                                "run rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'"));
+    out.push_back(unverified(risk::kListing, "some virtual hosts are hidden from the user",
+                             "run rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'"));
   }
   return out;
 }

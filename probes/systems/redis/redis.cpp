@@ -11,6 +11,7 @@
 #include <list>
 #include <set>
 
+#include "daemon/core/model/managed_services.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
@@ -19,6 +20,7 @@
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/probe.hpp"
+#include "probes/systems/redis/redis_attempts.hpp"
 #include "probes/systems/redis/redis_cluster.hpp"
 #include "probes/systems/redis/redis_directory.hpp"
 #include "probes/systems/redis/redis_events.hpp"
@@ -31,6 +33,7 @@
 #include "probes/systems/redis/redis_service.hpp"
 #include "probes/systems/redis/redis_settings.hpp"
 #include "probes/systems/redis/redis_stream.hpp"
+#include "probes/systems/redis/redis_warnings.hpp"
 #include "probes/systems/redis/redis_write_check.hpp"
 
 namespace qw::probes {
@@ -44,6 +47,7 @@ struct RedisTargetState {
   ProbeMemory group_memory = ProbeMemory::for_new_target();
   RedisCluster cluster;
   RedisDirectory directory;
+  SentinelAttempts attempts;
   RedisService service;
   Locks locks;
   std::vector<RedisStream> streams;
@@ -65,6 +69,7 @@ class RedisProbe final : public Probe {
     std::optional<Warning> warning = std::nullopt;
     std::shared_ptr<RedisWrites> writes = nullptr;  ///< of a data node
     RedisSettings settings = {};
+    bool is_managed = is_managed_endpoint(name);
   };
   Task<std::vector<RedisResponse>> ask_servers(Question question, SteadyTime deadline);
   Facts read(std::vector<RedisResponse> said);
@@ -186,6 +191,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
       cluster_.learn(said, clock_.steady());
     }
   }
+  kept_->attempts.amend(said, clock_.steady());
   Facts facts = read(said);
   cluster_.amend(facts, second_look);
   // Who leads a shard is not known while some of its nodes have not been asked.
@@ -196,6 +202,8 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
   set_failover_time(said, facts.traits);
   if (question.risks) add_redis_requirements(said, options_, facts);
+  if (!second_look && !options_.finds_sentinels)
+    warn_of_unlisted_sentinels(said, options_.sentinel_nodes.size(), facts);
   if (!second_look) co_await check_service(said, facts, deadline);
   co_return facts;
 }
@@ -205,13 +213,15 @@ void RedisProbe::set_failover_time(const std::vector<RedisResponse>& responses, 
     const auto* node = std::get_if<RedisNodeState>(&response);
     return node != nullptr && node->info.clustered;
   };
+  const bool is_managed = tokens_ || (!nodes_.empty() && std::ranges::all_of(nodes_, &Server::is_managed));
   if (options_.failover_time > Nanoseconds{}) {
     traits.failover_time = traits.external_failover_time = options_.failover_time;
-  } else if (options_.write_check && !options_.has_sentinels && !tokens_ &&
+  } else if (options_.write_check && !options_.has_sentinels && !is_managed &&
              std::ranges::none_of(responses, is_clustered)) {
     // An operator leaves no trace on the servers, so only the write check assumes that there is none.
     traits.failover_time = Nanoseconds{};
   }
+  if (is_managed) mark_managed_service(nodes_.size(), traits);
 }
 
 Task<void> RedisProbe::check_service(const std::vector<RedisResponse>& responses, Facts& facts,
@@ -347,8 +357,11 @@ Task<RedisResponse> RedisProbe::add_settings(Server& server, Task<RedisResponse>
                                              const Question& question, SteadyTime deadline) {
   auto response = co_await std::move(poll);
   if (!question.risks) co_return response;
-  if (auto* const node = std::get_if<RedisNodeState>(&response))
+  if (auto* const node = std::get_if<RedisNodeState>(&response)) {
     co_await server.settings.query(server.connection, question, *node, deadline);
+    if (options_.has_sentinels)
+      co_await server.settings.check_commands(server.connection, question, *node, deadline);
+  }
   if (auto* const sentinel = std::get_if<RedisSentinelState>(&response))
     co_await server.settings.query(server.connection, question, *sentinel, deadline);
   co_return response;
@@ -369,6 +382,7 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
   if (std::holds_alternative<Unanswered>(said)) node.connection.close();
   if (auto* const known = std::get_if<RedisNodeState>(&said)) {
     known->own_writes = own_writes;
+    node.is_managed |= known->info.managed;
     known->is_checked = options_.write_check;
     node.writes->has_aof = known->info.has_aof;
     co_await cluster_.query(node.connection, *known, deadline);

@@ -40,6 +40,9 @@ struct RedisNodeState {
   // Set by RedisSettings, if the user may read them.
   std::optional<std::uint64_t> min_replicas;
   std::optional<bool> saves;
+  bool settings_pending = false;  ///< the request failed, but was not denied
+  bool commands_pending = false;  ///< `disabled_command` is not known yet
+  std::string disabled_command;   ///< a command that a Sentinel sends to promote this replica
   // Set by RedisCluster.
   std::uint64_t cluster_primaries = 0;  ///< that own slots
   bool in_cluster_contact = false;      ///< it reaches the primaries, and is not flagged as failed
@@ -61,6 +64,8 @@ struct RedisSentinelState {
   std::optional<wire::SentinelQuorum> quorum;
   std::optional<RedisClock> clock;
   std::optional<std::vector<wire::SentinelMaster>> replicas;  ///< set by RedisSettings
+  bool settings_pending = false;    ///< the request for `replicas` failed, but was not denied
+  bool postpones_failover = false;  ///< set by SentinelAttempts
 };
 
 /// The state of one server, or the reason why it is unknown.

@@ -42,7 +42,8 @@ RedisReplicaSets find_replica_sets(std::span<const RedisResponse> responses, con
     const auto& claim = *found->second;
     auto& set = sets[claim.scope];
     if (const auto* sentinel = std::get_if<RedisSentinelState>(&response)) {
-      const bool works = claim.hears_leader && (!sentinel->quorum || sentinel->quorum->reachable);
+      const bool works = claim.hears_leader && sentinel->info.tilt != true &&
+                         (!sentinel->quorum || sentinel->quorum->reachable);
       set.sentinels.push_back({claim.member, works ? Readiness::derived : Readiness::behind});
       if (works) set.observers.push_back(sentinel);
     } else if (const auto* node = std::get_if<RedisNodeState>(&response)) {
@@ -62,6 +63,7 @@ void require_min_replicas(const RedisNodeState& writer, const RedisReplicaSet& s
                           std::vector<Requirement>& into) {
   if (!writer.info.good_replicas) return;
   Requirement minimum{
+      .risk = risk::kReplicas,
       .members = set.unprobed,
       .needed = static_cast<unsigned>(writer.min_replicas.value_or(1)),
       .consequence = "writes would fail, because fewer replicas than min-replicas-to-write would remain",
@@ -77,7 +79,7 @@ void require_min_replicas(const RedisNodeState& writer, const RedisReplicaSet& s
   minimum.needed = static_cast<unsigned>(minimum.members.size()) + (minimum.trigger.empty() ? 0U : 1U);
   minimum.if_unmet = IfUnmet::unknown;
   minimum.consequence = "min-replicas-to-write is set, but its value cannot be read";
-  minimum.remedy = "grant +config|get";
+  minimum.remedy = writer.settings_pending ? "" : "grant +config|get";
   if (std::ranges::count(into, minimum) == 0) into.push_back(minimum);
 }
 
@@ -97,6 +99,7 @@ bool is_promotable(const RedisNodeState& replica, const RedisReplicaSet& set) {
 void require_redis_successor(const RedisReplicaSet& set, bool redundant, std::vector<Requirement>& into) {
   const auto& primary = *set.primary;
   Requirement failover{
+      .risk = risk::kSuccessor,
       .members = set.unprobed,
       .trigger = primary.member,
       .consequence =
@@ -113,6 +116,18 @@ void require_redis_successor(const RedisReplicaSet& set, bool redundant, std::ve
     const auto readiness = is_promotable(*replica, set) ? Readiness::derived : Readiness::behind;
     failover.members.push_back({replica->member, replica->info_refused ? Readiness::unknown : readiness});
     require_min_replicas(*replica, set, into);
+    // Makes ok-to-stop wait for the check.
+    if (replica->commands_pending) failover.as_of = SteadyTime();
+    // The Sentinels may choose this replica. They do not show whether they know another name for the command.
+    if (!replica->disabled_command.empty())
+      into.push_back(unverified(
+          risk::kPromotion,
+          "a promotion needs " + replica->disabled_command + ", which is disabled or renamed on " +
+              replica->member,
+          "enable the command, or check that every Sentinel has a matching rename-command", primary.member));
+  }
+  for (const auto* sentinel : set.observers) {
+    if (sentinel->master) failover.pause = std::max(failover.pause, sentinel->master->down_after);
   }
   into.push_back(std::move(failover));
 }
@@ -120,14 +135,16 @@ void require_redis_successor(const RedisReplicaSet& set, bool redundant, std::ve
 /// A primary that returns before the failover keeps its role, and its replicas copy whatever it has loaded.
 Requirement describe_restart_without_aof(const RedisNodeState& primary) {
   if (!primary.saves)
-    return unpredictable("the primary has no AOF, and its 'save' setting cannot be read", "grant +config|get",
-                         primary.member);
+    return unverified(risk::kPersistence, "the primary has no AOF, and its 'save' setting cannot be read",
+                      primary.settings_pending ? "" : "grant +config|get, if CONFIG is enabled",
+                      primary.member);
   if (*primary.saves)
     return {
         .trigger = primary.member,
         .if_unmet = IfUnmet::notice,
         .consequence = "if the primary returns before the failover, writes since its last snapshot are lost"};
-  return {.trigger = primary.member,
+  return {.risk = risk::kPersistence,
+          .trigger = primary.member,
           .consequence = "the primary saves nothing, so all data is lost if it returns before the failover",
           .remedy = "move the primary to another host first, or enable appendonly",
           .redundant = false};
@@ -144,7 +161,8 @@ void require_sentinels(const RedisReplicaSet& set, const Facts& facts, std::vect
   const auto needed = std::max(quorum, voters / 2 + 1);
   auto members = set.sentinels;
   if (alive > facts.memberships.size()) add_unlisted(voters, members.size(), members);
-  into.push_back({.members = members,
+  into.push_back({.risk = risk::kQuorum,
+                  .members = members,
                   .needed = needed,
                   .trigger = set.primary->member,
                   .consequence = "too few Sentinels would remain for a failover",
@@ -163,21 +181,30 @@ void require_sentinels(const RedisReplicaSet& set, const Facts& facts, std::vect
   into.push_back({.members = members,
                   .consequence = "no Sentinel would direct clients to the primary",
                   .remedy = "run Sentinels on at least three hosts"});
-  if (std::ranges::any_of(set.observers, [](const auto* sentinel) { return !sentinel->replicas; }))
-    into.push_back(unpredictable("the Sentinels' list of replicas cannot be read", "grant +sentinel|replicas",
-                                 set.primary->member));
+  for (const auto* sentinel : set.observers) {
+    if (!sentinel->replicas)
+      into.push_back(unverified(risk::kSuccessor, "the Sentinels' list of replicas cannot be read",
+                                sentinel->settings_pending ? "" : "grant +sentinel|replicas",
+                                set.primary->member));
+  }
+  if (std::ranges::any_of(set.observers, &RedisSentinelState::postpones_failover))
+    into.push_back(unverified(risk::kFailover,
+                              "a recent failover did not finish, and the Sentinels wait for twice their "
+                              "failover-timeout before the next attempt",
+                              "", set.primary->member));
 }
 
 Requirement require_cluster_majority(const RedisReplicaSets& shards, bool redundant, const Facts& facts) {
-  Requirement majority{.needed = static_cast<unsigned>(shards.size() / 2 + 1),
+  Requirement majority{.risk = risk::kQuorum,
+                       .needed = static_cast<unsigned>(shards.size() / 2 + 1),
                        .consequence = "the cluster would lose the majority of its primaries, and stop",
                        .remedy = "spread the primaries over at least three hosts with CLUSTER FAILOVER",
                        .redundant = redundant};
   for (const auto& [scope, shard] : shards) {
     const auto& primary = *shard.primary;
     if (primary.cluster_primaries != shards.size())
-      return unpredictable(
-          "not every primary of the Redis Cluster was probed",
+      return unverified(
+          risk::kQuorum, "not every primary of the Redis Cluster was probed",
           facts.unanswered.empty() ? "set 'shards: all', and grant +cluster|info +cluster|nodes" : "");
     majority.members.push_back(
         {primary.member, primary.in_cluster_contact ? Readiness::ready : Readiness::behind});
@@ -201,7 +228,7 @@ void add_redis_requirements(std::span<const RedisResponse> responses, const Redi
     const auto& primary = *set.primary;
     std::vector<Requirement> found;
     if (primary.info_refused)
-      found.push_back(unpredictable("the primary's state cannot be read", "grant +info"));
+      found.push_back(unverified(risk::kService, "the primary's state cannot be read", "grant +info"));
     require_min_replicas(primary, set, found);
     if (options.has_sentinels) require_sentinels(set, into, found);
     if (options.has_sentinels || clustered) {
@@ -209,8 +236,10 @@ void add_redis_requirements(std::span<const RedisResponse> responses, const Redi
       if (!primary.info.has_aof && !primary.info.replicas.empty())
         found.push_back(describe_restart_without_aof(primary));
     } else {
-      const bool has_manager = options.failover_time > Nanoseconds{} || options.aws_iam.enabled;
-      found.push_back(without_own_failover(primary.member, has_manager));
+      const bool has_manager = options.failover_time > Nanoseconds{} || into.traits.managed_service;
+      auto replicas = set.unprobed;
+      for (const auto* replica : set.replicas) replicas.push_back({replica->member});
+      add_external_failover(primary.member, has_manager, std::move(replicas), found);
     }
     for (const auto* replica : set.replicas) {
       if (!replica->info.replicas.empty()) found.push_back(cascade_notice(replica->member));

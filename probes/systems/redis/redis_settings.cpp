@@ -23,6 +23,7 @@ Task<void> RedisSettings::query(RedisConnection& connection, const Question& que
   const auto now = into.informed.received;
   if (schedule_.is_due(question, now)) co_await refresh(connection, pipeline, now, deadline);
 
+  into.settings_pending = replies_.empty();
   for (const auto& reply : replies_) {
     const auto& pair = reply.value.items;
     if (pair.size() != 2) continue;
@@ -38,9 +39,29 @@ Task<void> RedisSettings::query(RedisConnection& connection, const Question& que
   pipeline.add({"SENTINEL", "REPLICAS", into.master->name});
   const auto now = into.informed.received;
   if (schedule_.is_due(question, now)) co_await refresh(connection, pipeline, now, deadline);
+  into.settings_pending = replies_.empty();
   if (replies_.empty()) co_return;
   if (auto replicas = wire::read_sentinel_masters(replies_.front().value))
     into.replicas = std::move(*replicas);
+}
+
+Task<void> RedisSettings::check_commands(RedisConnection& connection, const Question& question,
+                                         RedisNodeState& into, SteadyTime deadline) {
+  if (!into.follows()) co_return;
+  if (question.fresh_since && checked_run_id_ != into.info.run_id) {
+    // Without arguments, the server rejects each command before it checks permissions or runs anything.
+    static constexpr std::array<std::string_view, 3> kCommands{"CLIENT", "CONFIG", "SLAVEOF"};
+    RedisPipeline pipeline;
+    for (const auto command : kCommands) pipeline.add({command});
+    const auto exchange = co_await connection.exchange(pipeline, deadline);
+    disabled_command_.clear();
+    for (std::size_t i = 0; exchange && i < kCommands.size(); ++i) {
+      if (wire::is_unknown_command(exchange->value(i))) disabled_command_ = kCommands.at(i);
+    }
+    if (exchange) checked_run_id_ = into.info.run_id;
+  }
+  into.commands_pending = checked_run_id_ != into.info.run_id;
+  if (!into.commands_pending) into.disabled_command = disabled_command_;
 }
 
 }  // namespace qw::probes

@@ -12,12 +12,18 @@ class RedisSettings {
   Task<void> query(RedisConnection& connection, const Question& question, RedisSentinelState& into,
                    SteadyTime deadline);
 
+  /// Finds out whether a Sentinel's commands exist on a replica. Only `ok-to-stop` causes a request.
+  Task<void> check_commands(RedisConnection& connection, const Question& question, RedisNodeState& into,
+                            SteadyTime deadline);
+
  private:
   Task<void> refresh(RedisConnection& connection, const RedisPipeline& pipeline, SteadyTime now,
                      SteadyTime deadline);
 
   SettingsSchedule schedule_;
-  std::vector<RedisAnswer> replies_;  ///< empty if the last request failed
+  std::vector<RedisAnswer> replies_;           ///< empty if the last request failed
+  std::optional<std::string> checked_run_id_;  ///< commands change only with a restart
+  std::string disabled_command_;
 };
 
 }  // namespace qw::probes

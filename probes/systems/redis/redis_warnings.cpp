@@ -56,4 +56,18 @@ void add_warnings(std::span<const RedisResponse> responses, const RedisNames& na
   }
 }
 
+void warn_of_unlisted_sentinels(std::span<const RedisResponse> responses, std::size_t listed, Facts& into) {
+  unsigned running = 0;
+  for (const RedisResponse& response : responses) {
+    const auto* sentinel = std::get_if<RedisSentinelState>(&response);
+    if (sentinel && sentinel->quorum) running = std::max(running, sentinel->quorum->heard.value_or(0));
+  }
+  if (running <= listed) return;
+  into.warnings.push_back(
+      gap(GapPart::membership, GapReason::missing,
+          fmt::format("the target lists only {} of {} Sentinels, so a failover can be mistaken for an "
+                      "outage: add those that SENTINEL SENTINELS shows to 'sentinels'",
+                      listed, running)));
+}
+
 }  // namespace qw::probes

@@ -12,4 +12,7 @@ namespace qw::probes {
 void add_warnings(std::span<const RedisResponse> responses, const RedisNames& names,
                   std::string_view sentinel_master, bool several_shards, Facts& into);
 
+/// Reports a gap if more Sentinels are running than the `listed` ones.
+void warn_of_unlisted_sentinels(std::span<const RedisResponse> responses, std::size_t listed, Facts& into);
+
 }  // namespace qw::probes

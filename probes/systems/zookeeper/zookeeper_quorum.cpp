@@ -5,7 +5,9 @@
 namespace qw::probes {
 
 void ZookeeperQuorum::add_requirements(const std::string& leader, Facts& into) const {
-  if (!members_.contains(leader)) return;
+  if (!members_.contains(leader))
+    return into.requirements.push_back(
+        unverified(risk::kQuorum, "the leader has not responded to `conf`", ""));
   const auto& [ensemble, read] = members_.at(leader);
   std::map<std::uint64_t, std::vector<RequiredMember>> groups;
   for (const auto& [id, server] : ensemble.servers) {
@@ -18,8 +20,8 @@ void ZookeeperQuorum::add_requirements(const std::string& leader, Facts& into) c
   }
 
   if (groups.empty())
-    into.requirements.push_back(unpredictable(
-        "the leader does not list the voters",
+    into.requirements.push_back(unverified(
+        risk::kQuorum, "the leader does not list the voters",
         "add `conf` to 4lw.commands.whitelist on every server; ClickHouse Keeper is not supported"));
   for (auto& [id, voters] : groups) {
     auto& quorum = into.requirements.emplace_back(majority_of(std::move(voters), "", "the ensemble"));

@@ -136,5 +136,15 @@ TEST_F(RedundancyTest, ListsALockWhoseTtlIsShortForTheRoundTripTime) {
   EXPECT_THAT(risks->settings[0].text, testing::HasSubstr("the TTL of jobs"));
 }
 
+TEST_F(RedundancyTest, AClusterThatHasNeverRespondedMayBeOnAnyHost) {
+  round.success = false;
+  answers();
+  answers();
+  EXPECT_EQ(predict_stop(*risks, {"d"}).value().answer, StopAnswer::unknown);
+  round.success = true;
+  answers();
+  EXPECT_FALSE(predict_stop(*risks, {"d"}));
+}
+
 }  // namespace
 }  // namespace qw::signals

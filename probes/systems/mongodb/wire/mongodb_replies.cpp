@@ -139,6 +139,7 @@ Result<Config> read_config(const bson::Document& reply) {
   if (out.election_timeout)
     out.election_timeout = std::min<Nanoseconds>(*out.election_timeout, std::chrono::minutes(5));
   out.default_w = read_acknowledgement(settings.child("getLastErrorDefaults"));
+  out.is_config_server = config.flag("configsvr");
   for (const auto& member : members) {
     out.members.push_back(
         {.host = clean_name(member.text("host")),

@@ -111,6 +111,7 @@ struct Config {
   std::optional<Nanoseconds> election_timeout = std::nullopt;
   std::vector<Member> members = {};
   Acknowledgement default_w = {};  ///< getLastErrorDefaults, before 5.0
+  bool is_config_server = false;
 };
 Result<Config> read_config(const bson::Document& reply);
 

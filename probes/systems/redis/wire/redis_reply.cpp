@@ -154,6 +154,8 @@ void take_line(const Line& line, RedisInfo& info) {
     info.failing_over = value != "no-failover";
   else if (key == "rdb_changes_since_last_save")
     info.changes = parse_uint64(value);
+  else if (key == "os")
+    info.managed = value.starts_with("Amazon ElastiCache") || value.starts_with("Amazon MemoryDB");
   else if (key == "aof_enabled")
     info.has_aof = value == "1";
   else if (key == "rdb_last_save_time")
@@ -199,6 +201,8 @@ void take_field(std::string_view key, std::string_view value, SentinelMaster& ma
     master.run_id = value;
   else if (key == "flags")
     take_flags(value, master);
+  else if (key == "failover-timeout")
+    master.failover_timeout = milliseconds_in(value);
   else if (key == "config-epoch")
     master.config_epoch = parse_uint64(value);
   else if (key == "quorum")
@@ -249,6 +253,10 @@ void read_redis_info(std::string_view text, RedisInfo& into) {
   // A replica that has no master's state (never linked, or in a full resynchronization) writes 1, which is no
   // position.
   if (into.replica_offset && *into.replica_offset <= 1) into.replica_offset.reset();
+}
+
+bool is_unknown_command(const RespValue& reply) {
+  return reply.is(Kind::error) && reply.text.starts_with("ERR unknown command");
 }
 
 Result<SentinelMaster> read_sentinel_master(const RespValue& reply) {

@@ -15,6 +15,8 @@ namespace qw::wire {
 
 /// A refused command: "WRONGPASS invalid username-password pair". The first word is the code.
 std::string_view error_code(const RespValue& reply);
+/// Whether the command does not exist, for example because of rename-command.
+bool is_unknown_command(const RespValue& reply);
 
 enum class RedisRole : std::uint8_t {
   master,
@@ -62,6 +64,7 @@ struct RedisInfo {
   std::optional<std::uint64_t> last_save;      ///< rdb_last_save_time: `changes` begins anew with it
   std::optional<std::uint64_t> good_replicas;  ///< reported only if min-replicas-to-write is set
   bool has_aof = false;
+  bool managed = false;                   ///< ElastiCache or MemoryDB
   std::optional<std::uint64_t> priority;  ///< Sentinel never promotes a replica with 0
 };
 
@@ -87,6 +90,7 @@ struct SentinelMaster {
   std::optional<std::uint64_t> other_sentinels;
   std::optional<Nanoseconds> down_after;
   std::optional<Nanoseconds> silent;  ///< since it last answered a PING, which it is sent each second
+  std::optional<Nanoseconds> failover_timeout;
 };
 
 /// SENTINEL MASTER name: one flat map of names and values.

@@ -128,5 +128,37 @@ TEST(MergeRequirements, ManyQueuesBecomeOneRequirementForEachState) {
   EXPECT_EQ(queues[1].scope, "7");
 }
 
+TEST(PredictStop, ANamedWaiverForMissingEvidenceCoversNoOtherRisk) {
+  auto cluster = voters_on("abc");
+  auto& quorum = cluster.requirements[0];
+  quorum.risk = "quorum";
+  quorum.members[1].readiness = Readiness::unknown;
+  const std::vector waivers{predict_stop(cluster, {"a"}).value().waiver};
+  EXPECT_EQ(waivers[0], ":quorum-unverified");
+  const auto stop = [&](const HostSet& hosts) { return predict_stop(cluster, hosts, {}, waivers).value(); };
+  EXPECT_EQ(stop({"a"}).answer, StopAnswer::yes);
+  EXPECT_EQ(stop({"a", "c"}).waiver, ":quorum");
+
+  quorum = {.risk = "quorum", .if_unmet = IfUnmet::unknown, .remedy = "grant a permission"};
+  EXPECT_EQ(stop({"a"}).answer, StopAnswer::yes);
+  cluster.settled = false;
+  EXPECT_EQ(stop({"a"}).answer, StopAnswer::unknown);
+  EXPECT_EQ(stop({"a"}).waiver, "");
+}
+
+TEST(PredictStop, TheWaiverAndThePauseOfAManagerApplyToItsDatabase) {
+  auto manager = voters_on("abc"), database = voters_on("abc");
+  manager.failover_time = std::chrono::seconds(30);
+  manager.requirements[0].takeover = Takeover::asynchronous;
+  manager.requirements.push_back({.risk = "store", .if_unmet = IfUnmet::unknown, .remedy = "set lock"});
+  const TargetId id{"application", "patroni"};
+  database.requirements = {{.store_system = id.system, .store_target = id.name}};
+  const RisksByTarget stores{{id, std::make_shared<Risks>(manager)}};
+  EXPECT_EQ(predict_stop(database, {"a"}, stores, {}, {{id, {""}}}).value().answer, StopAnswer::unknown);
+  const auto outcome = predict_stop(database, {"a"}, stores, {}, {{id, {":store-unverified"}}}).value();
+  EXPECT_TRUE(outcome.accepted);
+  EXPECT_THAT(outcome.reason, HasSubstr("for about 30s"));
+}
+
 }  // namespace
 }  // namespace qw

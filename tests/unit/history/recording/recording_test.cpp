@@ -252,7 +252,7 @@ TEST(Renamer, LeavesNoNameAndKeepsWhoIsWho) {
       std::string line;
       std::getline(lines, line);
       for (const auto* own : {" method=", " source=", " clock_profile=", " degraded_from=", " part=",
-                              " unit=", " store_system=", " setting=", " resource="}) {
+                              " unit=", " store_system=", " setting=", " resource=", " risk="}) {
         if (const auto at = line.find(own); at != std::string::npos)
           line.erase(at, line.find(' ', at + 1) - at);
       }

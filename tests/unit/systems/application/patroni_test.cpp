@@ -46,7 +46,7 @@ TEST(PatroniRequirements, SynchronousModeNeedsASynchronousCandidateAndStrictMode
   const std::string chosen = R"(,"sync_standby":true)";
   EXPECT_THAT(stop_patroni_primary(R"({"synchronous_mode":true})", ""), ::testing::StartsWith("no"));
   EXPECT_THAT(stop_patroni_primary(R"({"synchronous_mode":"on"})", chosen),
-              ::testing::MatchesRegex("yes: .*take over"));
+              ::testing::MatchesRegex("yes: .*take over; .* about 30s"));
   EXPECT_THAT(stop_patroni_primary(R"({"synchronous_mode":true,"synchronous_mode_strict":true})", chosen),
               ::testing::StartsWith("no: commits would hang"));
 }

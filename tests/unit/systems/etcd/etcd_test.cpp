@@ -124,11 +124,13 @@ class EtcdProbe : public ::testing::Test {
     probe_ = std::move(*made);
   }
 
-  Facts ask(std::vector<std::string> only = {}, Nanoseconds limit = 5s) {
+  Facts ask(std::vector<std::string> only = {}, Nanoseconds limit = 5s, bool risks = false) {
+    Question question(std::move(only));
+    question.risks = risks;
     Facts facts;
     async::TaskGroup group(io_.get_executor(),
                            [](std::string_view, const std::string& what) { ADD_FAILURE() << what; });
-    group.spawn("ask", ask_into(Question(std::move(only)), clock_.steady() + limit, facts));
+    group.spawn("ask", ask_into(std::move(question), clock_.steady() + limit, facts));
     io_.restart();
     while (group.size() > 0 && io_.run_one() > 0) {
     }
@@ -847,6 +849,17 @@ TEST_F(EtcdProbeWithUsers, LogsInOnceForAllMembersAndKeepsTheToken) {
     EXPECT_THAT(facts.memberships, SizeIs(2));
   }
   EXPECT_EQ(logins(), 1U);
+}
+
+TEST_F(EtcdProbeWithUsers, LogsInWhileAMemberHangs) {
+  serve([](const ScriptedRequest&) {
+    ScriptedReply reply;
+    reply.hangs = true;
+    return reply;
+  });
+  make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
+  EXPECT_EQ(ask({}, 400ms, true).requirements.at(0).remedy, "") << "a timeout is not permanent";
+  EXPECT_THAT(ask({}, 400ms, true).requirements.at(0).members, SizeIs(3));
 }
 
 TEST_F(EtcdProbeWithUsers, AReloadKeepsTheTokenOnlyIfThePasswordIsTheSame) {

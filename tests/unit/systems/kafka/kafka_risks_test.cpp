@@ -1,3 +1,4 @@
+#include "probes/systems/kafka/kafka_voters.hpp"
 #include "tests/unit/systems/after_stop.hpp"
 #include "tests/unit/systems/kafka/kafka_controllers_fixture.hpp"
 
@@ -51,7 +52,7 @@ TEST_F(KafkaRisks, ALargeClusterHasFewRequirements) {
 TEST_F(KafkaRisks, AnUnreadableMinimumOrQuorumIsUnknown) {
   replicated("orders");
   watch();
-  EXPECT_THAT(stop_broker(1), is_answer("unknown", "'controllers'"));
+  EXPECT_THAT(stop_broker(1), is_answer("unknown", "metadata quorum"));
   for (const int id : {1, 2, 3}) broker(id).error[qw::testing::Api::describe_configs] = 29;
   watch_controllers();
   EXPECT_THAT(stop_broker(1), is_answer("unknown", "DescribeConfigs"));
@@ -64,6 +65,35 @@ TEST_F(KafkaRisks, NamesItsZookeeperAndTopicsWithUncleanElections) {
   const auto facts = fresh_risks();
   EXPECT_EQ(facts.requirements.back().store_target, "main");
   EXPECT_THAT(facts.risky_settings.at(0).text, ::testing::HasSubstr("true for clicks, so"));
+}
+
+TEST_F(KafkaRisks, AnInternalTopicWithOneReplicaIsAWeaknessBesideReplicatedTopics) {
+  auto& orders = replicated("orders");
+  for (const auto* name : {"__consumer_offsets", "scratch"}) topic(name, {1});
+  watch_controllers();
+  const auto is_weakness = [this](const std::string& name) {
+    return std::ranges::any_of(fresh_risks().requirements, [&name](const Requirement& requirement) {
+      return requirement.scope == name && requirement.redundant;
+    });
+  };
+  EXPECT_TRUE(is_weakness("__consumer_offsets"));
+  EXPECT_FALSE(is_weakness("scratch"));
+  orders.partitions[0].replicas = orders.partitions[0].in_sync = {1};
+  EXPECT_FALSE(is_weakness("__consumer_offsets"));
+}
+
+TEST(KafkaVoters, CountsControllersThatAreNotProbed) {
+  KafkaOptions options;
+  options.controller_pods = {"pool-2:9093", "pool-12:9093"};
+  wire::kafka::DescribeQuorumReply quorum;
+  quorum.high_watermark = 9;
+  quorum.voters = {{.id = 1, .log_end = 9}, {.id = 2, .log_end = 9}, {.id = 3}};
+  quorum.nodes = {{1, "a", 9090}};
+  const auto majority = KafkaVoters(options).requirements(quorum, {}).back();
+  EXPECT_EQ(majority.needed, 2U);
+  EXPECT_EQ(majority.members, (std::vector<RequiredMember>{{"a:9090", Readiness::ready},
+                                                           {"controller 3", Readiness::behind},
+                                                           {"pool-2:9093", Readiness::ready}}));
 }
 
 }  // namespace

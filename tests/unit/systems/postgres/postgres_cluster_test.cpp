@@ -606,6 +606,7 @@ TEST_F(PostgresClusterTest, ASynchronousStandbyMayStopOnlyIfANamedSpareHasCaught
   EXPECT_THAT(stop(kSecond, "potential"), testing::MatchesRegex("yes: .*pause for up to 1m.*"));
   EXPECT_THAT(stop(kSecond, "potential", "0/3000000"), testing::StartsWith("no"));
   EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::patroni), testing::StartsWith("unknown"));
+  EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::spilo), testing::StartsWith("yes"));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "probes/systems/redis/redis_attempts.hpp"
 #include "probes/systems/redis/redis_requirements.hpp"
 #include "tests/support/cpp/stop_answers.hpp"
 #include "tests/unit/systems/redis/redis_fixture.hpp"
@@ -455,6 +456,32 @@ TEST_F(RedisRequirements, APrimaryThatSavesNothingMustNotRestart) {
   data_node(0).saves = false;
   EXPECT_THAT(stop({primary_}), testing::StartsWith("no: the primary saves nothing"));
   EXPECT_THAT(stop({"b:1"}), testing::StartsWith("yes"));
+}
+
+TEST_F(RedisRequirements, SentinelsWaitAfterAnAttemptUnlessThePrimaryChanges) {
+  SentinelAttempts attempts;
+  auto& seen = *last_sentinel().master;
+  seen.failover_timeout = 60s;
+  const auto poll = [&](Nanoseconds at, bool is_down) {
+    seen.objectively_down = is_down;
+    attempts.amend(servers_, SteadyTime() + at);
+    return last_sentinel().postpones_failover;
+  };
+  poll(0s, true);
+  poll(5s, false);
+  EXPECT_TRUE(poll(124s, false));
+  EXPECT_THAT(stop({primary_}), testing::StartsWith("unknown: a recent failover"));
+  EXPECT_THAT(stop({"b:1"}), testing::StartsWith("yes"));
+  EXPECT_FALSE(poll(125s, false));
+  poll(130s, true);
+  ++seen.port;
+  EXPECT_FALSE(poll(135s, false));
+}
+
+TEST_F(RedisRequirements, ATimeoutSuggestsNoPermission) {
+  data_node(0).info.has_aof = false;
+  data_node(0).settings_pending = true;
+  EXPECT_THAT(stop({primary_}), testing::EndsWith("cannot be read"));
 }
 
 }  // namespace

@@ -622,6 +622,7 @@ TEST_F(RedisProbe, AsksForTheMasterByItsNewName) {
   renamed.replies["INFO sentinel"] =
       bulk(fmt::format("sentinel_tilt:0\r\nmaster0:name=main,status=ok,address={},slaves=0,sentinels=3\r\n",
                        master.address()));
+  renamed.replies["SENTINEL CKQUORUM main"] = "+OK 1 usable Sentinels.\r\n";
   auto& watcher = serve(renamed);
   const auto probe = make(
       {{"members", {master.address()}}, {"sentinels", {watcher.address()}}, {"sentinel_master", {"old"}}});
@@ -821,6 +822,18 @@ TEST_F(RedisProbe, RepeatsADeniedConfigGetOnlyOnceForEachStopRequest) {
     EXPECT_EQ(std::ranges::count(server.commands, "CONFIG GET save"), requests);
     question.fresh_since = clock_.steady();
   }
+}
+
+TEST_F(RedisProbe, AManagedServiceKeepsItsFailoverTimeWhileItIsUnreachable) {
+  auto& server = serve(node(master_info()));
+  const auto probe = make({{"members", {server.address()}}});
+  EXPECT_FALSE(ask(*probe).traits.external_failover_time);
+  server.script.replies["INFO server"] = bulk("run_id:run1\r\nos:Amazon ElastiCache\r\n");
+  EXPECT_TRUE(ask(*probe).traits.managed_service);
+  server.script.close_after = 0;
+  const Facts facts = ask(*probe);
+  EXPECT_EQ(facts.unanswered.size(), 1U);
+  EXPECT_EQ(facts.traits.external_failover_time, 120s);
 }
 
 }  // namespace

@@ -98,7 +98,8 @@ TEST(PodReplies, OtherJsonIsNoEmptyList) {
 TEST(PodState, ReadsVersion1WithRecordsAndFieldsOfLaterReleases) {
   const auto [saved, damage] = parse_pod_state(
       "quorumwatch-pods 1\nquery\t\tshop\tapp=db\tcluster\ngroup\ta\t1970-01-01T00:00:00Z\n"
-      "pod\ta-1\t10.0.0.1\tnode-a\t\t2026-01-01T11:00:00Z\t0\tmore\nfuture\tx\ngroup\tb\t2026-01-01T11:30:"
+      "pod\ta-1\t10.0.0.1\tnode-a\t\t2026-01-01T11:00:00Z\t0\t10.9.0.1\tmore\nfuture\tx\ngroup\tb\t2026-01-"
+      "01T11:30:"
       "00Z\n");
   ASSERT_TRUE(saved);
   EXPECT_EQ(damage, "");
@@ -108,10 +109,12 @@ TEST(PodState, ReadsVersion1WithRecordsAndFieldsOfLaterReleases) {
   source.group_by = "cluster";
   const auto& set = saved->at(query_key(source));
   EXPECT_THAT(set.group_names(kNoon, hours(1)), ElementsAre("a", "b"));
-  EXPECT_THAT(
-      set.members("a", kNoon),
-      ElementsAre(
-          Pod{.name = "a-1", .address = "10.0.0.1", .node = "node-a", .no_address = "", .overdue = true}));
+  EXPECT_THAT(set.members("a", kNoon), ElementsAre(Pod{.name = "a-1",
+                                                       .address = "10.0.0.1",
+                                                       .node = "node-a",
+                                                       .no_address = "",
+                                                       .overdue = true,
+                                                       .node_address = "10.9.0.1"}));
   EXPECT_EQ(parse_pod_state(print_pod_state(*saved)).value.value().at(query_key(source)).groups(),
             set.groups());
   EXPECT_NE(parse_pod_state("quorumwatch-pods 1\npod\ta-1\n").damage, "");
