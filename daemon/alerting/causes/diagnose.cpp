@@ -14,6 +14,7 @@
 #include "daemon/alerting/causes/wording.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/model/system_profile.hpp"
 
 namespace qw::causes {
 namespace {
@@ -62,7 +63,7 @@ bool is_hung_host(const Finding& finding, std::span<const Observation* const> ob
   return std::ranges::none_of(observations, [&](const Observation* seen) {
     // The kernel replies to the mesh's pings.
     const bool responds =
-        seen->host == host && seen->step == Step::request && !seen->failed() && seen->system != "nodes";
+        seen->host == host && seen->step == Step::request && !seen->failed() && seen->system != kMeshSystem;
     const bool reports = seen->origin == host || (seen->observer == host && seen->failed());
     return (responds || reports) && (site.single_round || seen->at >= since);
   });

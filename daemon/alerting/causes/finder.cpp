@@ -8,6 +8,7 @@
 #include "daemon/alerting/causes/effects.hpp"
 #include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/causes/observe.hpp"
+#include "daemon/core/model/system_profile.hpp"
 
 namespace qw::causes {
 namespace {
@@ -35,7 +36,7 @@ struct Survey {
         continue;
       targets.push_back(&target);
       // The name by which other targets address this machine matters more than its own name.
-      auto& own_host = id.system == "host" ? own_name : site.own;
+      auto& own_host = id.system == kHostSystem ? own_name : site.own;
       if (own_host.empty()) own_host = target.own_host;
     }
     if (site.own.empty()) site.own = own_name;
@@ -54,7 +55,7 @@ struct Survey {
 
   void note_reach() {
     for (const auto* target : targets) {
-      if (target->id.system != "nodes" || target->own_host.empty() || site.single_round) continue;
+      if (target->id.system != kMeshSystem || target->own_host.empty() || site.single_round) continue;
       site.has_lost_most_peers = site.has_lost_most_peers || target->without_most_peers.rounds > 1;
       site.mesh_size = std::max(site.mesh_size, target->mesh_peers + 1);
     }
@@ -62,7 +63,8 @@ struct Survey {
       const auto size = std::ssize(target->members);
       const auto lost = std::ranges::count_if(
           target->members, [](const MemberState& member) { return member.unreachable.rounds > 1; });
-      return target->id.system != "nodes" && 2 * lost > size && (lost == size || site.mesh_size > kSmallMesh);
+      return target->id.system != kMeshSystem && 2 * lost > size &&
+             (lost == size || site.mesh_size > kSmallMesh);
     });
   }
 

@@ -9,6 +9,7 @@
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::causes {
@@ -48,7 +49,7 @@ bool is_on_smaller_side(std::span<const Observation* const> failures,
   }
   std::vector<const Observation*> of_mesh;
   std::ranges::copy_if(observations, std::back_inserter(of_mesh),
-                       [](const Observation* seen) { return seen->system == "nodes"; });
+                       [](const Observation* seen) { return seen->system == kMeshSystem; });
   const auto responding = responding_hosts(of_mesh, site).size();
 
   const bool is_large = site.mesh_size > kSmallMesh;
@@ -142,7 +143,7 @@ std::size_t probed_mesh_size(const Round& round) {
 
 bool has_lost_most_peers(const Round& round) {
   const auto& facts = *round.facts;
-  if (round.target.system != "nodes" || facts.traits.own_host.empty()) return false;
+  if (round.target.system != kMeshSystem || facts.traits.own_host.empty()) return false;
   HostViews responding;
   for (const auto& peer : facts.responded) responding.insert(peer.member);
   responding.erase("");

@@ -10,6 +10,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/observation_text.hpp"
+#include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::causes {
@@ -204,7 +205,7 @@ Observations PeerObservations::current(std::string_view own, SteadyTime now) con
   for (const auto& [target, observations] : by_target_) {
     std::ranges::copy_if(observations, std::back_inserter(out), [&](const Observation& observation) {
       // Another daemon on the same node may be the one that has the `host` target.
-      return (observation.origin != own || observation.system == "host") &&
+      return (observation.origin != own || observation.system == kHostSystem) &&
              now - observation.at <= kOldestShared;
     });
   }

@@ -7,6 +7,7 @@
 
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/system_profile.hpp"
 
 namespace qw::rules {
 namespace {
@@ -46,7 +47,7 @@ std::string incident_of_alert(std::string_view alert, std::string_view system, s
   for (const auto part : {alert, system, target.empty() ? host : target})
     subject += " " + sanitize(part, kHashedBytes);
   // Each daemon has a host target of the same name.
-  if (system == "host" && !host.empty()) subject += " " + sanitize(host, kHashedBytes);
+  if (system == kHostSystem && !host.empty()) subject += " " + sanitize(host, kHashedBytes);
   return fmt::format("{}-{:012x}", std::chrono::floor<std::chrono::seconds>(fired).time_since_epoch().count(),
                      stable_hash(subject) & 0xffff'ffff'ffffU);
 }
