@@ -20,7 +20,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2
         labels: {severity: critical}
         annotations:
-          summary: Two leaders are accepting writes at the same time (split brain).
+          summary: A split brain was detected.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"

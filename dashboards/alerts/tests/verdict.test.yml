@@ -377,7 +377,7 @@ tests:
               description: "redis split_brain: the text of split_brain."
               first_step: "The step for split_brain."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
-              summary: "Two leaders are accepting writes at the same time (split brain)."
+              summary: "A split brain was detected."
       - alertname: QuorumwatchIsolatedLeader
         eval_time: 90s
         exp_alerts:
