@@ -12,6 +12,7 @@
 #include <map>
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/alerting/promql/parser.hpp"
@@ -252,8 +253,12 @@ class ViewsOfRecording {
       is_critical = is_critical || problem.severity == journal::Severity::critical;
     }
     for (const auto& alert : status::alerts_of(player_.engine(), {}).shown) {
-      if (!alert.firing || alert.target != round.target || alert.severity == journal::Severity::info)
-        continue;
+      if (alert.target != round.target || alert.severity == journal::Severity::info) continue;
+      if (std::ranges::count(health::codes(), alert.name, &health::Code::alert) == 0) {
+        auto& level = levels[fmt::format("{}/{}", row, name(health::impact_of(alert.name, alert.severity)))];
+        level = std::max(level, alert.firing ? 2.0 : 1.0);
+      }
+      if (!alert.firing) continue;
       is_listed = true;
       is_critical = is_critical || alert.severity == journal::Severity::critical;
     }
