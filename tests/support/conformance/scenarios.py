@@ -242,7 +242,7 @@ def _is_true_lag(alert, cell):
     return (
         alert.name == "ReplicationLagLong"
         and has_subject(alert, cell)
-        and cell.repaired - cell.broken > CRITICAL_LAG_SECONDS
+        and alert.start - cell.broken > CRITICAL_LAG_SECONDS
     )
 
 
