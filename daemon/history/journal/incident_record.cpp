@@ -77,7 +77,7 @@ std::string_view IncidentRecord::first_step(std::span<const Condition> current) 
 std::string_view IncidentRecord::notification() const {
   if (has_paged()) return "raised a critical alert";
   if (worst.severity == Severity::critical)
-    return ended ? "ended without a critical alert" : "has no critical alert yet";
+    return ended ? "ended without a critical alert" : "has not paged yet";
   if (alert) return "raised a warning";
   return ended ? "ended without an alert" : "has not alerted yet";
 }

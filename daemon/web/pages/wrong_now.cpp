@@ -68,7 +68,7 @@ void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, s
   if (alert.suppression != rules::Suppression::none)
     html.text(fmt::format(" ({})", rules::suppression_note(alert.suppression)));
   else if (!alert.delivery.empty())
-    html.text(fmt::format(" ({})", alert.delivery));
+    html.leaf("span", {{"class", "optional"}}, fmt::format(" ({})", alert.delivery));
 }
 
 struct SameAlerts {
@@ -309,7 +309,6 @@ void write_wrong_now(const View& view, Html& html) {
   } else {
     html.leaf("p", {{"class", "soft"}}, what_else(view));
   }
-  if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);
   const auto behind = replicas_behind(view);
   if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
   if (cause_first) {
@@ -318,6 +317,8 @@ void write_wrong_now(const View& view, Html& html) {
     if (!unexplained.empty()) write_cards(html, unexplained, view.wall);
     write_faults(html, faults, false, view.wall);
   }
+  // Below the problems, which must fit on a phone's first screen.
+  if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);
   write_warnings(view, nullptr, html);
   // Beside a cause, recent elections are more of its symptoms. The plots and the timeline show them.
   if (!cause_first) write_just_happened(view, html);

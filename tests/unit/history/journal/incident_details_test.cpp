@@ -98,7 +98,7 @@ TEST_F(IncidentsInJournal, ACauseChangesNeitherTheIdNorTheSeverityNorTheEnd) {
   const auto id = latest().at(0).id;
   diagnose(5, 0, "a");
   const auto outage = begin(10, "no_leader", "", Severity::critical);
-  EXPECT_EQ(latest().at(0).notification(), "has no critical alert yet");
+  EXPECT_EQ(latest().at(0).notification(), "has not paged yet");
   repair(50);
   end(60, outage);
   ASSERT_EQ(latest().size(), 1U);

@@ -99,11 +99,10 @@ TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
   add_incidents(view);
   EXPECT_THAT(
       visible_in(view, "part-wrong"),
-      AllOf(StartsWith(
-                "! Host a is down or cut off.Since 11:58:00 (2m ago). Affects etcd control, "
-                "postgres orders. View incident (has no critical alert yet)Alert QuorumwatchHostUnreachable"),
+      AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2m ago). Affects etcd control, "
+                       "postgres orders. View incident (has not paged yet)Alert QuorumwatchHostUnreachable"),
             HasSubstr("Evidence and 4 symptoms"),
-            HasSubstr("critical postgres orders View incident (has no critical alert yet)No known leader"),
+            HasSubstr("critical postgres orders View incident (has not paged yet)No known leader"),
             Not(HasSubstr("probe failed")), Not(HasSubstr("MemberUnanswered")),
             Not(HasSubstr("quorumwatch itself"))));
   EXPECT_THAT(text_in(view, "part-wrong"),
