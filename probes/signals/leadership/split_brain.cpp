@@ -123,7 +123,20 @@ void SplitBrain::judge(const Roster& roster, const Traits& traits, const Replica
   }
 }
 
+// Three leaders make three overlaps, and a pair without a known loss must not hide the loss of another.
+const Overlap* SplitBrain::latest() const {
+  if (overlaps_.empty()) return nullptr;
+  const auto& last = overlaps_.back();
+  const auto lossy =
+      std::ranges::find_if(overlaps_.rbegin(), overlaps_.rend(), [&last](const Overlap& overlap) {
+        return overlap.proven_at >= last.proven_at - last.at_least && overlap.diverged &&
+               overlap.history.lost_by_promoted().value_or(*overlap.diverged) > 0;
+      });
+  return lossy == overlaps_.rend() ? &last : &*lossy;
+}
+
 const Overlap* SplitBrain::current() const {
+  if (const auto* overlap = latest(); overlap == nullptr || !overlap->over) return overlap;
   const auto open = std::ranges::find(overlaps_.rbegin(), overlaps_.rend(), false, &Overlap::over);
   return open != overlaps_.rend() ? &*open : latest();
 }

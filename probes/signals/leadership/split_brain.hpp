@@ -47,9 +47,9 @@ class SplitBrain {
   const std::vector<std::string>& left_behind() const { return left_behind_; }
   std::uint64_t fenced_total() const { return fenced_total_; }
   std::uint64_t unfenced_total() const { return unfenced_total_; }
-  /// The overlap that was found last; null: none is remembered.
-  const Overlap* latest() const { return overlaps_.empty() ? nullptr : &overlaps_.back(); }
-  /// The last overlap that is not over, or else latest().
+  /// The overlap that was found last, or a simultaneous overlap that lost writes. Null if none is remembered.
+  const Overlap* latest() const;
+  /// latest(), unless that is over and another overlap is not.
   const Overlap* current() const;
 
  private:
