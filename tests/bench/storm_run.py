@@ -36,7 +36,7 @@ class Result:
     split_delay: float  # the most seconds by which a split brain paged later than on the calm daemon
     has_full_texts: bool
     outage_delays: list[float]  # seconds beyond the wait
-    false_pages: int
+    false_pages: list[str]  # their descriptions
     watchdog_gap: float
 
 
@@ -135,6 +135,10 @@ def measure(site: Site, scenario: Scenario, size: int, healthy_seconds: int, fai
         split_delay=max(busy.paged_at(name) - calm.paged_at(name) for name in names),
         has_full_texts=all(map(busy.has_full_text, pairs)),
         outage_delays=[busy.paged_at(name) - began - storm.wait for name in storm.outages],
-        false_pages=sum(name not in storm.outages | names or busy.paged_at(name) < began for name in list(busy.pages)),
+        false_pages=[
+            alert["annotations"].get("description", "")
+            for name, (at, alert) in list(busy.pages.items())
+            if name not in storm.outages | names or at < began
+        ],
         watchdog_gap=max(after - before for before, after in itertools.pairwise([*fed, time.monotonic()])),
     )
