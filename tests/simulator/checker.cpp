@@ -225,7 +225,14 @@ class Checker {
         alone = simulate(smaller);
       }
       for (const auto& notice : alone->notices) {
-        const int limit = notice.arrived + kPostponement + kDelivery;
+        int limit = notice.arrived + kPostponement + kDelivery;
+        // Clusters that vanish together look like the daemon's isolation. That has a wait of its own, of
+        // 60 s, which takes three minutes to add up if they fail for a third of the time.
+        const auto is_all_unseen = [&](int at) {
+          return std::ranges::all_of(run_->at(at).harms,
+                                     [](const auto& harms) { return harms.has(Harm::unseen); });
+        };
+        if (scenario().clusters.size() > 1 && count(notice.began, limit, is_all_unseen) >= 30) limit += 180;
         if (!states(*alone, notice, concern) || notice.ended < limit) continue;
         const auto is_observed = [&](int at) { return observes(concern, 0, at); };
         const bool is_real =
