@@ -45,7 +45,8 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
       } else if (fires(found->second)) {
         // The other daemon's copy must arrive first, or the page would end.
         resolve(found->second, now, wall);
-        found->second.due = now + options_.resend;
+        // An undelivered risk to data keeps firing, and stays due.
+        if (!fires(found->second)) found->second.due = now + options_.resend;
       }
       continue;
     }
