@@ -146,10 +146,14 @@ class Checker {
     if (count(std::max(notice.began, end - kLongPeriod + 60), end - 30, is_observed) <=
         2 * longest_interval())
       return;
-    // A split brain also ends if one side is no longer seen. An outage ends if only a write would show it.
-    const bool needs_sight = concern.harm == Harm::split_brain ||
-                             (concern.harm == Harm::outage &&
-                              std::ranges::count(scenario().faults, FaultKind::disk_full, &Fault::kind) > 0);
+    // A split brain also ends if one side is no longer seen. An outage ends if only a write would show it,
+    // or if a replaced primary that accepts writes returns.
+    const auto can_mask = [](const Fault& fault) {
+      return fault.kind == FaultKind::disk_full || fault.kind == FaultKind::promotion;
+    };
+    const bool needs_sight =
+        concern.harm == Harm::split_brain ||
+        (concern.harm == Harm::outage && std::ranges::any_of(scenario().faults, can_mask));
     if (needs_sight && !always(notice.began, end, is_observed)) return;
     if (!is_ever_paged(concern, end, end + 10)) add(3, "ended while the harm lasted", notice, end);
   }

@@ -45,6 +45,11 @@ class PrimaryCluster : public Cluster {
     for (Index member = 0; member < size(); ++member)
       sees_all_primaries &= !servers_[member].is_primary || responds_to(daemon, member);
     out.decidable.set(Harm::split_brain, sees_all_primaries);
+    // Without a manager, no probe shows that the clients use the other, unreachable primary.
+    for (Index member = 0; member < size() && plan().system == System::postgres; ++member) {
+      if (servers_[member].is_primary && responds_to(daemon, member) && !responds_to(daemon, primary_))
+        out.decidable.reset(Harm::outage);
+    }
     return out;
   }
 

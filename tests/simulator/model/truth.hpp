@@ -25,6 +25,7 @@ inline constexpr int kHarms = std::to_underlying(Harm::diverged) + 1;
 class Harms {
  public:
   void set(Harm harm, bool is_present = true) { bits_ |= (is_present ? 1U : 0U) << std::to_underlying(harm); }
+  void reset(Harm harm) { bits_ &= ~(1U << std::to_underlying(harm)); }
   bool has(Harm harm) const { return ((bits_ >> std::to_underlying(harm)) & 1U) != 0; }
   bool operator==(const Harms&) const = default;
 
