@@ -11,7 +11,7 @@ alertmanagers:
 
 # Give each daemon its own name, here and in prometheus.yml, so that none can resolve the alerts of another.
 alerting:
-  external_labels: {daemon: quorumwatch}
+  external_labels: {daemon: quorumwatch, job: quorumwatch, instance: "quorumwatch:10979"}
 
 rules:
   # If you change this URL, also change it in the entrypoint of Prometheus in compose.yaml.

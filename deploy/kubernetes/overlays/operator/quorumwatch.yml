@@ -8,7 +8,14 @@ metrics: essential
 alerting:
   # Only the replicas feed the dead man's switch.
   watchdog: false
-  external_labels: {daemon: "env:QUORUMWATCH_NODE"}
+  external_labels:
+    daemon: env:QUORUMWATCH_NODE
+    # As on the alerts of Prometheus, because routes and silences may match them.
+    prometheus: monitoring/kube-prometheus-stack-prometheus
+    job: quorumwatch
+    namespace: quorumwatch
+    container: quorumwatch
+    endpoint: http-metrics
   # All daemons share one warning about a dead host, because each late copy would repeat its notification.
   relabel:
     - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}

@@ -11,7 +11,14 @@ data:
     alerting:
       # Only the replicas feed the dead man's switch.
       watchdog: false
-      external_labels: {daemon: "env:QUORUMWATCH_NODE"}
+      external_labels:
+        daemon: env:QUORUMWATCH_NODE
+        # As on the alerts of Prometheus, because routes and silences may match them.
+        prometheus: monitoring/kube-prometheus-stack-prometheus
+        job: quorumwatch
+        namespace: quorumwatch
+        container: quorumwatch
+        endpoint: http-metrics
       # All daemons share one warning about a dead host, because each late copy would repeat its notification.
       relabel:
         - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
@@ -55,7 +62,14 @@ data:
       peers: [_http-metrics._tcp.quorumwatch-clusters.quorumwatch.svc.cluster.local]
       node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
     alerting:
-      external_labels: {daemon: "env:QUORUMWATCH_POD"}
+      external_labels:
+        daemon: env:QUORUMWATCH_POD
+        # As on the alerts of Prometheus, because routes and silences may match them.
+        prometheus: monitoring/kube-prometheus-stack-prometheus
+        job: quorumwatch
+        namespace: quorumwatch
+        container: quorumwatch
+        endpoint: http-metrics
       # All daemons share one warning about a dead host, because each late copy would repeat its notification.
       relabel:
         - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
