@@ -205,8 +205,14 @@ class Checker {
   /// Property 5.
   void check_recovery(const Notice& notice) {
     const bool has_period = !notice.is_page || notice.alert() == "DivergedWrites";
-    const int limit = scenario().repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
-                      (3 * longest_interval()) + 30;
+    int limit = scenario().repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
+                (3 * longest_interval()) + 30;
+    // A daemon that dies while its target moves leaves its copy to expire.
+    const auto is_dead = [&](int at) { return !run_->at(at).daemons[daemon_of(notice)].is_running; };
+    const auto cluster = cluster_of(notice);
+    if (cluster && scenario().clusters[*cluster].one_node && scenario().daemons.size() > 1 &&
+        count(notice.arrived, limit, is_dead) > 0)
+      limit += 9 * 60;
     if (notice.ended > limit && limit + kDelivery < run_->length())
       add(5, "outlasted the recovery", notice, limit);
   }
