@@ -218,6 +218,9 @@ struct Watch::Tell {
 
   void apply(Findings& findings, const health::Problems& problems) {
     const auto held = apply_verdict(round, problems, findings);
+    const bool all_wait = std::ranges::all_of(problems, [](const health::Problem& problem) {
+      return problem.stage == health::Stage::waiting || problem.severity != Severity::critical;
+    });
     for (auto& finding : findings.over()) {
       const auto found = state.open.find({finding.what, finding.subject});
       if (found == state.open.end() || held.contains(found->first) ||
@@ -234,6 +237,9 @@ struct Watch::Tell {
       auto& open = at->second;
       if (const auto problem = held.find(at->first); problem != held.end()) {
         hold(open, problem->second);
+        // Its wait is paused, so no page is on its way.
+        if (round.success && problem->second == health::Presence::unknown && all_wait)
+          open.condition.severity = std::min(open.condition.severity, Severity::warning);
       } else if (round.success && open.heard != round.finished && ends_with_verdict(open)) {
         ended(at, "");
       }
