@@ -57,13 +57,19 @@ class Model(unittest.TestCase):
                 system, name = recording.split(".")
                 self.assertEqual(simulated_pages(system, name, faults), recorded_pages(system, name))
 
-    def test_past_faults_of_paging_stay_fixed(self):
-        text = Path(ROOT, "tests/simulator/regressions.txt").read_text(encoding="utf-8")
+    def check_scenarios(self, file, notification):
+        text = Path(ROOT, "tests/simulator", file).read_text(encoding="utf-8")
         for scenario in re.findall(r"(?m)^\w.*", text):
             with self.subTest(scenario):
                 timeline = simulate(scenario)
-                self.assertRegex(timeline, r"\d  page ")
-                self.assertNotRegex(timeline, r"FAILED +property [1-5]")
+                self.assertRegex(timeline, rf"\d  {notification} ")
+                self.assertNotIn("FAILED", timeline)
+
+    def test_past_faults_of_paging_stay_fixed(self):
+        self.check_scenarios("regressions.txt", "page")
+
+    def test_past_faults_of_the_status_stay_fixed(self):
+        self.check_scenarios("only_warnings.txt", "ticket")
 
     def test_the_views_agree_with_a_lowered_severity_and_with_one_member_down(self):
         faults = "consumer_stopped at=60 for=400; crash part=2 at=60 for=400"
