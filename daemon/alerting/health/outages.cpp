@@ -10,6 +10,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
 namespace {
@@ -27,9 +28,8 @@ void advise(Problem& problem, std::string first_step) {
 
 /// Clients get such an error too. The others concern the daemon's account, settings or host.
 bool is_connection_failure(const Unanswered& failure) {
-  const auto kind = failure.error.kind();
   return failure.error.step() != ErrorStep::resolve &&
-         (kind == ErrorKind::refused || kind == ErrorKind::timeout || kind == ErrorKind::unreachable);
+         (failure.error.kind() == ErrorKind::refused || is_lost(failure.error));
 }
 
 std::string_view explain_failure(ErrorKind kind) {
