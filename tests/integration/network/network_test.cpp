@@ -314,8 +314,7 @@ std::string ping(Pinger& pinger, test::Loop& loop, const net::Endpoint& to) {
   const auto outcomes = loop.run(pinger.send({order}, in(milliseconds(3000))));
   const auto& outcome = outcomes.at(0);
   if (outcome.train.sent == 0) return outcome.error ? outcome.error->message() : "nothing";
-  // The kernel begins to stamp what comes some time after the first socket has asked for it. Half of the
-  // bound is what a reflector cannot stamp before it sends.
+  // Half of the bound is what a reflector cannot stamp before it sends.
   const auto stamped =
       std::ranges::count_if(outcome.trips, [](const auto& trip) { return *trip.error < microseconds(100); });
   return fmt::format("{}/{}{}", outcome.train.received, outcome.train.sent,

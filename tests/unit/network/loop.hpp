@@ -8,6 +8,7 @@
 #include <string>
 
 #include "daemon/core/async/task.hpp"
+#include "tests/support/cpp/receive_timestamps.hpp"
 #include "tests/support/cpp/virtual_time.hpp"
 
 namespace qw::probes::test {
@@ -21,6 +22,7 @@ inline SteadyTime in(milliseconds delay) {
 /// The event loop of one test. Escaped exceptions of its tasks fail the test.
 class Loop {
   qw::test::RealTime real_time_;  // packets have the kernel's timestamps
+  qw::test::ReceiveTimestamps timestamps_;
 
  public:
   Loop()

@@ -228,7 +228,6 @@ TEST_P(PingerTest, IcmpIsAnsweredByTheKernel) {
   EXPECT_EQ(train.received, 10U);
   EXPECT_FALSE(train.lost_forward) << "it cannot tell";
   EXPECT_EQ(trips.size() + train.disturbed, 10U);
-  // The kernel begins to stamp what comes some time after the first socket has asked for it.
   EXPECT_GE(std::ranges::count_if(trips, [](const auto& trip) { return *trip.error < microseconds(150); }),
             5);
 }

@@ -4,6 +4,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <map>
 
+#include "tests/support/cpp/receive_timestamps.hpp"
 #include "tests/support/cpp/virtual_time.hpp"
 #include "tests/unit/core/net/loopback.hpp"
 
@@ -74,32 +75,15 @@ Task<void> echo(DatagramSocket& socket) {
 
 class UdpTest : public test::LoopbackTest {
   qw::test::RealTime real_time_;  // packets have the kernel's timestamps
+  qw::test::ReceiveTimestamps timestamps_;
 
  protected:
-  /// The kernel begins to stamp what comes some time after the first socket has asked for it.
-  void SetUp() override {
-    stamping_ = open("127.0.0.1");
-    const auto text = bytes_of("packet");
-    const std::array<Outgoing, 1> packet{{{.to = stamping_->local(), .bytes = text}}};
-    ASSERT_TRUE(loop().until([&] {
-      stamping_->send(packet);
-      return std::ranges::any_of(stamping_->take().datagrams,
-                                 [](const auto& datagram) { return datagram.arrival.kernel.has_value(); });
-    }));
-  }
-  void TearDown() override {
-    stamping_.reset();
-    LoopbackTest::TearDown();
-  }
   Opened open(const std::string& address, DatagramOptions options = {}) {
     options.local = Endpoint(asio::ip::make_address(address), 0);
     auto opened = DatagramSocket::open(loop().executor(), options);
     EXPECT_TRUE(opened) << opened.error().message();
     return opened ? std::move(*opened) : nullptr;
   }
-
- private:
-  Opened stamping_;
 };
 
 class UdpFamilyTest : public UdpTest, public ::testing::WithParamInterface<const char*> {};
