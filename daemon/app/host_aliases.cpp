@@ -45,6 +45,12 @@ bool is_loopback_name(const std::string& name) {
          label == "ip6-loopback" || host.ends_with(".localhost");
 }
 
+bool is_lab_address(const std::string& name) {
+  const auto host = normalise_host(name);
+  // Debian resolves the machine's own name to 127.0.1.1.
+  return host.starts_with("127.") && is_ip_address(host) && host != "127.0.0.1" && host != "127.0.1.1";
+}
+
 bool is_short_form(const std::string& name, const std::string& full) {
   return full.starts_with(name + ".") && !is_ip_address(full);
 }

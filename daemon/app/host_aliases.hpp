@@ -13,6 +13,8 @@ std::string normalise_host(std::string_view name);
 bool is_ip_address(const std::string& name);
 /// Whether the name means a different machine to each machine that uses it.
 bool is_loopback_name(const std::string& name);
+/// A loopback address that is not a usual name of the whole machine. Labs give one to each simulated host.
+bool is_lab_address(const std::string& name);
 /// "db-1" of "db-1.example".
 bool is_short_form(const std::string& name, const std::string& full);
 bool share_a_name(const HostSet& some, const HostSet& others);

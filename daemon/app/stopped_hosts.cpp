@@ -21,6 +21,10 @@ std::string_view server_kind(std::string_view member) {
   return member.substr(member.rfind(host) + host.size());
 }
 
+bool is_lab_host(const Machine& machine) {
+  return !machine.aliases.contains("localhost") && std::ranges::any_of(machine.aliases, is_lab_address);
+}
+
 bool has_short_form_of(const Machine& machine, const Machine& other) {
   return std::ranges::any_of(machine.aliases, [&other](const std::string& name) {
     return std::ranges::any_of(other.aliases, std::bind_front(is_short_form, name));
@@ -88,7 +92,8 @@ bool StoppedHosts::is_other_machine(const Requested& requested, const std::strin
     return std::ranges::any_of(subject.aliases, kind);
   };
   // A machine has more loopback addresses than it lists.
-  if (has(machine, is_loopback_name) && has(stopped, is_loopback_name)) return false;
+  if (has(machine, is_loopback_name) && has(stopped, is_loopback_name))
+    return is_lab_host(machine) && is_lab_host(stopped);
   const bool is_complete = stopped.is_complete || machine.is_complete || is_loopback_name(host);
   return is_complete && has(machine, is_ip_address) && has(stopped, is_ip_address);
 }

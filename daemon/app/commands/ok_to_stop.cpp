@@ -22,6 +22,11 @@ constexpr Nanoseconds kStopRetryPause = std::chrono::seconds(2);
 /// A manager such as Patroni changes the settings a few seconds after a member has returned.
 constexpr Nanoseconds kPermanentAfter = std::chrono::seconds(30);
 
+/// The daemon refuses a lab's address from another machine.
+bool means_caller(const std::string& host) {
+  return is_loopback_name(host) && !is_lab_address(host);
+}
+
 /// The name and addresses of this machine, if it is one of `hosts`. A Pod may not see those of its node.
 HostSet describe_caller(const std::vector<std::string>& hosts, const probes::OwnNames& own) {
   auto names = own.addresses;
@@ -29,7 +34,7 @@ HostSet describe_caller(const std::vector<std::string>& hosts, const probes::Own
   bool is_requested = false;
   for (const auto& host : hosts) {
     const auto name = normalise_host(host);
-    is_requested = is_requested || is_loopback_name(name) || names.contains(name);
+    is_requested = is_requested || means_caller(name) || names.contains(name);
   }
   return is_requested && own.node.empty() && names.size() <= kMaxCallerNames ? names : HostSet();
 }
@@ -73,7 +78,7 @@ int ok_to_stop_command(const Flags& flags, std::ostream& out, std::ostream& err)
   const SystemClock clock;
   const auto began = clock.steady();
   const auto caller = describe_caller(flags.hosts, probes::own_names(began));
-  if (caller.empty() && std::ranges::any_of(flags.hosts, is_loopback_name)) {
+  if (caller.empty() && std::ranges::any_of(flags.hosts, means_caller)) {
     err << "quorumwatch: cannot tell which machine a loopback name means here; use the name of the host or "
            "node\n";
     return kBadUsage;

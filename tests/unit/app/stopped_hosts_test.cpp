@@ -94,6 +94,16 @@ TEST_F(StoppedHostsTest, ALoopbackNameMeansTheCaller) {
   EXPECT_THAT(stop("localhost"), StartsWith("unknown"));
 }
 
+TEST_F(StoppedHostsTest, ALabHasOneLoopbackAddressForEachHost) {
+  pinged = {"127.0.0.3", "127.0.0.1", "127.0.1.1"};
+  facts = primary_and_replicas({"127.0.0.2:6379"});
+  EXPECT_THAT(stop("127.0.0.3"), StartsWith("yes"));
+  for (const auto* name : {"127.0.0.1", "127.0.1.1", "monitor"})
+    EXPECT_THAT(stop(name), StartsWith("unknown"));
+  facts = primary_and_replicas({"localhost:6379"});
+  EXPECT_THAT(stop("127.0.0.3"), StartsWith("unknown"));
+}
+
 TEST_F(StoppedHostsTest, TwoDomainsAreTwoHosts) {
   facts = primary_and_replicas({"db-1.prod:1", "db-2:1"});
   evidence.lookups = {{"db-2", {"10.0.0.2"}}, {"db-2.prod", {"10.0.0.2"}}};
