@@ -72,7 +72,7 @@ bool Blindness::seems_in_minority(const Round& round) const {
 }
 
 const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::Causes& causes,
-                                const Episodes& of_causes) const {
+                                const std::shared_ptr<const Episodes>& of_causes) {
   if (survey.found().empty()) return nullptr;
   const auto& id = survey.round().target;
   const auto now = survey.round().finished;
@@ -101,10 +101,27 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
   for (auto& problem : survey.found()) {
     if (is_blind && problem.code->inferred) problem.impact = Impact::blind;
   }
-  return find_problem(of_causes, [&target](const Problem& cause) {
+  return find_blinding(target, of_causes);
+}
+
+/// Each lost host has an episode, so a search in every round would be quadratic.
+const Problem* Blindness::find_blinding(const Subject& target,
+                                        const std::shared_ptr<const Episodes>& of_causes) {
+  const auto is_blinding = [&target](const Problem& cause) {
     return (cause.is_headline || cause.wait_reason == WaitReason::starting) &&
            (target.blinded_by.empty() ? cause.impact == Impact::blind : cause.labels == target.blinded_by);
-  });
+  };
+  if (target.blinded_by.empty()) {
+    if (std::exchange(searched_, of_causes) != of_causes)
+      any_blinding_ = find_problem(*of_causes, is_blinding);
+    return any_blinding_;
+  }
+  Problem wanted;
+  wanted.labels = target.blinded_by;
+  const auto episode = of_causes->find({Group::cause, identity_of(wanted)});
+  if (episode == of_causes->end()) return nullptr;
+  const auto found = std::ranges::find_if(episode->second.problems, is_blinding);
+  return found == episode->second.problems.end() ? nullptr : &*found;
 }
 
 bool is_in_doubt(const Subject& target) {

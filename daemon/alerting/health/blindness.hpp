@@ -13,7 +13,7 @@ class Blindness {
   /// Gives the problems that may exist only in the daemon's view the impact `blind`. Returns the problem in
   /// `of_causes` that reports this, if any.
   const Problem* judge(Survey& survey, Subject& target, const causes::Causes& causes,
-                       const Episodes& of_causes) const;
+                       const std::shared_ptr<const Episodes>& of_causes);
 
   /// The diagnosis of an isolated daemon can take longer than the wait of an outage.
   bool seems_isolated() const {
@@ -23,7 +23,10 @@ class Blindness {
 
  private:
   bool seems_in_minority(const Round& round) const;
+  const Problem* find_blinding(const Subject& target, const std::shared_ptr<const Episodes>& of_causes);
 
+  std::shared_ptr<const Episodes> searched_;
+  const Problem* any_blinding_ = nullptr;  ///< in `searched_`
   std::string own_host_;
   std::set<TargetId> reaching_;                           ///< their last round reached another host
   std::map<TargetId, std::set<std::string>> lost_hosts_;  ///< up to two, of the targets that reached none

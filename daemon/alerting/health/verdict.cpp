@@ -16,7 +16,11 @@ using namespace std::chrono_literals;
 
 /// Well within the lookback of a query.
 constexpr Nanoseconds kRenewGauges = 60s;
-constexpr Nanoseconds kCauseInterval = 1s;
+
+/// Unchanged causes only need their clocks advanced, which copies the episode of every lost host.
+Nanoseconds cause_interval(const Episodes& episodes) {
+  return std::clamp<Nanoseconds>(std::ssize(episodes) * 5ms, 1s, 5s);
+}
 
 std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes) {
   std::vector<std::pair<const Code*, Labels>> out;
@@ -107,7 +111,9 @@ void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
 bool Verdict::Impl::update_causes() {
   const auto updated = of_causes().updated;
   if (!updated) of_causes().watched_since = now;
-  if (!std::exchange(causes_changed, false) && updated && now - *updated < kCauseInterval) return false;
+  if (!std::exchange(causes_changed, false) && updated &&
+      now - *updated < cause_interval(*of_causes().episodes))
+    return false;
 
   CauseSurvey survey(causes, subjects, blindness, policy);
   Step step;
@@ -167,7 +173,7 @@ bool Verdict::on_round(const Round& round) {
   target.warns_of_gap = health::warns_of_gap(target, round.finished);
   Step step;
   step.elapsed = advance_time(target, round.finished);
-  step.blinding = self.blindness.judge(survey, target, self.causes, *self.of_causes().episodes);
+  step.blinding = self.blindness.judge(survey, target, self.causes, self.of_causes().episodes);
   set_waits(survey.found(), {.survey = &survey, .interval = step.elapsed}, self.policy);
   std::erase_if(survey.found(), [&](const Problem& problem) {
     return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
