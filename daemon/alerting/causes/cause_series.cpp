@@ -205,11 +205,12 @@ void CauseSeries::add_ended_causes(const Input& input) {
 RoundPtr CauseSeries::update(const Input& input) {
   const auto now = input.now;
   const bool had_series = !entries_.empty();
-  std::erase_if(entries_, [&](const auto& entry) {
-    const auto* const family = entry.second.series->family;
-    return !input.explain || (family != &kExplainedFamily && family != &kSymptomFamily) ||
-           entry.second.until < now;
-  });
+  // An entry that is added again keeps its series, which the store recognises by its address.
+  for (auto& [key, entry] : entries_) {
+    const auto* const family = entry.series->family;
+    if (!input.explain || (family != &kExplainedFamily && family != &kSymptomFamily))
+      entry = {.series = std::move(entry.series), .until = SteadyTime::min()};
+  }
   std::erase_if(explained_, [&](const auto& entry) { return !input.explain || entry.second.until < now; });
   if (input.explain) add(kExplainFamily, {}, now);
   const auto tuning_of = [&input](const TargetId& id) { return input.targets->at(id).tuning.get(); };
@@ -223,6 +224,7 @@ RoundPtr CauseSeries::update(const Input& input) {
     const auto labels = with_label(with_target(labels_of(input.targets->at(target)), target), "scope", scope);
     add(kRivalFamily, with_label(with_label(labels, "member", member), "peer", observer), now);
   }
+  std::erase_if(entries_, [now](const auto& entry) { return entry.second.until < now; });
   lingers_ = entries_.size() > (input.explain ? 1U : 0U);
   if (entries_.empty() && !had_series) return nullptr;
 
