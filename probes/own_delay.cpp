@@ -19,6 +19,11 @@ bool check_timed_out(const ServiceResult& result) {
   return result.outcome == ServiceOutcome::unavailable && !result.reported;
 }
 
+bool states_outage(const ServiceResult& result) {
+  return result.essential && (result.outcome == ServiceOutcome::refused ||
+                              (result.outcome == ServiceOutcome::unavailable && result.reported));
+}
+
 bool has_two_unfenced_leaders(const Facts& facts) {
   if (facts.traits.fencing == Fencing::fenced) return false;
   std::map<std::string_view, std::string_view> leaders;
@@ -34,8 +39,10 @@ bool doubt_timeouts(Facts& facts, const std::set<std::string>& failed_before) {
   const bool has_new_timeout = std::ranges::any_of(facts.unanswered, [&](const Unanswered& member) {
     return member_timed_out(member) && !failed_before.contains(member.member);
   });
-  // A split brain cannot wait for the delay to end.
-  const bool is_urgent = facts.responded.size() > facts.unanswered.size() && has_two_unfenced_leaders(facts);
+  // Harm that the replies show cannot wait for the delay to end.
+  const bool is_urgent =
+      facts.responded.size() > facts.unanswered.size() &&
+      (has_two_unfenced_leaders(facts) || std::ranges::any_of(facts.service, states_outage));
   if (facts.responded.empty() || (has_new_timeout && !is_urgent)) return false;
   std::erase_if(facts.service, check_timed_out);
   return true;

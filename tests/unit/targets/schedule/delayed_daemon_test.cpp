@@ -118,6 +118,17 @@ TEST(DoubtedTimeouts, RepliesCountBesideAKnownFailureOrWithASplitBrain) {
   EXPECT_TRUE(probes::doubt_timeouts(facts, {}));
 }
 
+TEST(DoubtedTimeouts, AnOutageThatAServerStatesCounts) {
+  Facts facts;
+  facts.responded = {{"a"}, {"b"}};
+  facts.unanswered.push_back({.member = "c", .asked = {}, .error = Error(ErrorKind::timeout, "failed")});
+  facts.service.push_back({.member = "a", .outcome = ServiceOutcome::unavailable, .essential = true});
+  EXPECT_FALSE(probes::doubt_timeouts(facts, {}));
+  facts.service.back().outcome = ServiceOutcome::refused;
+  EXPECT_TRUE(probes::doubt_timeouts(facts, {}));
+  EXPECT_EQ(facts.service.size(), 1U);
+}
+
 TEST_F(DelayedDaemon, DiscardsRoundsThatWouldBlameAHealthyMember) {
   EXPECT_EQ(count_discarded({Reply::times_out, Reply::times_out, Reply::never}), 3);
   EXPECT_TRUE(first_round().success);
