@@ -110,6 +110,7 @@ deep_stops() {
   check "Patroni and Ansible" tests/packages recipes
   might "ok-to-stop rules of the databases" tests/deep/database_stops
   might "ok-to-stop rules of the majority systems" tests/deep/quorum_stops
+  might "ok-to-stop with the examples of the manual" tests/deep/example_stops
   might "ok-to-stop on random installations" tests/deep/random_stops
   might "the rolling reboot of the manual" tests/deep/rolling_reboot
 }

@@ -334,14 +334,14 @@ class Accounts(Pasting):
             self.assertEqual(one.values("host_source_up", source=source), [1], source)
 
     def test_every_block_of_the_page_is_used(self):
-        text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py"))
+        text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py", "../deep/example_stops"))
         text += "".join(path.read_text(encoding="utf-8") for folder in ("integration", "support/conformance")
                         for path in pathlib.Path(ROOT, "tests", folder).rglob("*.py"))
         self.assertEqual(len(BLOCKS), len(ALL_BLOCKS), "two blocks have the same name")
         in_setups = {info for column in HARMLESS_COLUMNS.values() for info in column.setup_blocks}
         for block in (block for block in ALL_BLOCKS if block.info not in in_setups):
             kind, name, *_ = block.info.split()
-            call = {"sh": rf"(paste\(|BLOCKS\[)\s*\"(sh )?{name}\"", "yaml": rf"(configure|ask|printed)\(\s*\"{name}\"",
+            call = {"sh": rf"(paste\(|BLOCKS\[)\s*\"(sh )?{name}\"", "yaml": rf"((configure|ask|printed)\(|BLOCKS\[)\s*\"(yaml )?{name}\"",
                     "conf": rf"(admit\(|BLOCKS\[)\s*\"(conf )?{name}( [a-z.]+)?\""}[kind]
             self.assertTrue(re.search(call, text), f"{block.where()}: nothing runs the block '{block.info}'")
 
