@@ -19,8 +19,6 @@ jobs:
       image: debian:12
       # buildah and the installation test create namespaces.
       options: --privileged --init
-    outputs:
-      image: ${{ steps.image.outputs.name }}
     steps:
       - name: Install security updates, because the tarball bundles the installed libraries
         run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git
@@ -43,11 +41,7 @@ jobs:
           tar -xzf build/release/package/*.tar.gz -C /opt/quorumwatch --strip-components=1
           tests/packaging/installed /opt/quorumwatch/quorumwatch
       - name: Build the image
-        id: image
-        run: |
-          deploy/image/build --output build/release/package --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-          name=$(deploy/image/name)
-          echo "name=$name" >>"$GITHUB_OUTPUT"
+        run: deploy/image/build --output build/release/package --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - uses: actions/upload-artifact@v7
         with:
           name: packages
@@ -60,6 +54,7 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: write
+      packages: write
     steps:
       - uses: actions/checkout@v7
         with:
@@ -68,15 +63,18 @@ jobs:
         with:
           name: packages
           path: build/package
-      - name: Package the chart
-        run: helm package deploy/helm/quorumwatch --destination build/package
-      - name: Push the image to the chart's default repository
-        if: needs.build.outputs.image != ''
+      - name: Package the chart, with this repository's image unless the chart names another
+        run: |
+          sed -i "s|^  repository: \"\"$|  repository: ghcr.io/${GITHUB_REPOSITORY,,}|" deploy/helm/quorumwatch/values.yaml
+          helm package deploy/helm/quorumwatch --destination build/package
+      - name: Push the chart's default image
         env:
-          IMAGE: ${{ needs.build.outputs.image }}
+          GH_TOKEN: ${{ github.token }}
           USERNAME: ${{ secrets.REGISTRY_USERNAME }}
           PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
         run: |
+          IMAGE=$(deploy/image/name)
+          if [[ $IMAGE == ghcr.io/* && -z $PASSWORD ]]; then USERNAME=$GITHUB_ACTOR PASSWORD=$GH_TOKEN; fi
           printf %s "$PASSWORD" | skopeo login --username "$USERNAME" --password-stdin "${IMAGE%%/*}"
           skopeo copy --preserve-digests "oci-archive:$(echo build/package/*.oci.tar)" "docker://$IMAGE"
       - name: Create the release

@@ -1,8 +1,7 @@
 # Chart values. Unknown keys are rejected (values.schema.json).
 
 image:
-  # Required while no image is published: build one with deploy/image/Dockerfile and push it to your registry.
-  # The release workflow pushes the image to the repository that this file names.
+  # The chart of a release names its image. In the source tree, build one with deploy/image/Dockerfile and push it to your registry.
   repository: ""
   # Defaults to the chart's appVersion. A digest ("sha256:...") overrides the tag.
   tag: ""
