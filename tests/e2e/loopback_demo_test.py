@@ -27,7 +27,7 @@ ALERT_DELAY = 90
 class LoopbackDemo(unittest.TestCase):
     def start(self, prefix):
         """Runs a copy of the demo, because the checkout may be private to root."""
-        self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-loopback-")))
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-loopback demo-")))
         self.root.chmod(0o755)
         for directory in ("deploy", "dashboards/alerts", "tests/support/lab"):
             shutil.copytree(Path(ROOT, directory), self.root / directory, symlinks=True)

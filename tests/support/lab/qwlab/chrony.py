@@ -13,14 +13,15 @@ from .errors import LabError
 PORT, COMMAND_PORT, DATE_PORT = 123, 323, 8080
 _FOLDER = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "chrony")
 # No `makestep`: it would try to step the clock, which -x refuses, and the offset would stay 0.
+# Paths are relative, because chrony cannot quote a space.
 _CONFIGURATION = """port {port}
 cmdport {command_port}
 bindcmdaddress 0.0.0.0
 bindcmdaddress /
 allow all
 cmdallow all
-refclock SOCK {folder}/reference.sock refid FAKE poll -1 filter 1 precision 1e-6
-pidfile {folder}/chronyd.pid
+refclock SOCK reference.sock refid FAKE poll -1 filter 1 precision 1e-6
+pidfile chronyd.pid
 """
 
 
@@ -70,9 +71,9 @@ def _start(keeper, name, date):
     folder = keeper.data_folder(name)
     configuration = os.path.join(folder, "chrony.conf")
     with open(configuration, "w", encoding="utf-8") as file:
-        file.write(_CONFIGURATION.format(port=PORT, command_port=COMMAND_PORT, folder=folder))
+        file.write(_CONFIGURATION.format(port=PORT, command_port=COMMAND_PORT))
     address = keeper.network.hosts[name]["address"]
-    server = keeper.process(name, "chrony", name, [program(), "-x", "-d", "-u", "root", "-f", configuration])
+    server = keeper.process(name, "chrony", name, ["env", "-C", folder, program(), "-x", "-d", "-u", "root", "-f", configuration])
     server.facts = {"address": address, "port": PORT, "command_port": COMMAND_PORT}
     keeper.start(server)
     feeder = keeper.process(f"{name}-reference", "reference clock", name, [sys.executable, os.path.join(_FOLDER, "feed"), folder])

@@ -128,11 +128,11 @@ class _Group:
         return f"slaves={options.replicas},sentinels={options.sentinels}" in known and "status=ok" in known
 
     def _common(self, name, port, acl):
-        lines = ["protected-mode no", f"dir {self._keeper.data_folder(name)}"]
+        lines = ["protected-mode no", f'dir "{self._keeper.data_folder(name)}"']
         if self._certificates:
             pair = self._certificates[self._options.server_cert]
-            lines += ["port 0", f"tls-port {port}", "tls-replication yes", f"tls-ca-cert-file {self._certificates['ca']}",
-                      f"tls-cert-file {pair['cert']}", f"tls-key-file {pair['key']}",
+            lines += ["port 0", f"tls-port {port}", "tls-replication yes", f"tls-ca-cert-file '{self._certificates['ca']}'",
+                      f"tls-cert-file '{pair['cert']}'", f"tls-key-file '{pair['key']}'",
                       f"tls-auth-clients {'yes' if self._options.client_cert else 'no'}"]
         else:
             lines.append(f"port {port}")
