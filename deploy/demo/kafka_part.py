@@ -9,8 +9,8 @@ PARTS = """\
 kafka-1 kafka-2 kafka-3                 a KRaft cluster; each node is a broker and a controller
 kafka-producer                          produces 20 messages per second to the topic orders
 kafka-consumer                          group shipping: two members that keep up with orders
-kafka-slow                              group analytics: reads orders more slowly than they are produced
-kafka-payments                          produces 1-second transactions to the topic payments
+kafka-slow                              group analytics: reads orders, too slowly during the fault kafka-retention
+kafka-payments                          produces short transactions to the topic payments
 kafka-ledger                            group ledger: reads payments with read_committed"""
 # The daemon's canary sings here.
 CANARY_TOPIC = "quorumwatch-canary"
@@ -41,8 +41,9 @@ def start():
     keep(shown, "kafka-producer", "produce", "orders", "--rate", "20")
     keep(shown, "kafka-consumer", "consume", "orders", "--group", "shipping", "--members", "2",
           "--stall-while", _switch("kafka-stall"), "--rejoin-while", _switch("kafka-rebalance"))
-    keep(shown, "kafka-slow", "consume", "orders", "--group", "analytics", "--slow", "0.08")
-    keep(shown, "kafka-payments", "produce", "payments", "--rate", "10", "--transactional", "payments",
+    keep(shown, "kafka-slow", "consume", "orders", "--group", "analytics", "--slow", "0.5",
+          "--slow-while", _switch("kafka-retention"))
+    keep(shown, "kafka-payments", "produce", "payments", "--rate", "10", "--transactional", "payments", "--per-transaction", "0.3",
           "--hold-while", _switch("kafka-open-transaction"))
     keep(shown, "kafka-ledger", "consume", "payments", "--group", "ledger")
 
@@ -97,7 +98,7 @@ def open_transaction(shown):
 def retention(shown):
     _turn_on(shown, "kafka-retention")
     client(shown, "topic", "set", "orders", "retention.ms=2000", "segment.ms=1000")
-    return ("The topic orders now has a retention of 2 s. The group analytics lags by more than that, so messages are deleted\n"
+    return ("The topic orders now has a retention of 2 s. The group analytics falls further behind, so messages are deleted\n"
             "before it commits them.")
 
 

@@ -7,7 +7,7 @@ import re
 import signal
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, NoReturn
 
 import demo
@@ -121,7 +121,7 @@ def start_if_there(system: str) -> None:
         step(f"NO {system.upper()} in this demo: {error}")
 
 
-def start_daemon(configuration: str, *lab_options: str) -> None:
+def start_daemon(configuration: str, *lab_options: str, addresses: Sequence[str] = ()) -> None:
     path = os.path.join(demo.FOLDER, "quorumwatch.yml")
     write(path, configuration)
     demo.lab(
@@ -133,6 +133,7 @@ def start_daemon(configuration: str, *lab_options: str) -> None:
         "run",
         f"--config.file={path}",
         f"--web.listen-address={demo.listen_address('quorumwatch', demo.DAEMON_PORT)}",
+        *(f"--web.listen-address={address}" for address in addresses),
         f"--storage.path={demo.STATE}",
     )
     wait_for("quorumwatch")

@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -25,7 +26,7 @@ ALERT_DELAY = 90
 
 
 class LoopbackDemo(unittest.TestCase):
-    def start(self, prefix):
+    def start(self, prefix, *options):
         """Runs a copy of the demo, because the checkout may be private to root."""
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-loopback demo-")))
         self.root.chmod(0o755)
@@ -38,7 +39,8 @@ class LoopbackDemo(unittest.TestCase):
         self.prefix = [*prefix, "env", "-iC", str(self.root), "PATH=/usr/bin:/bin", "PGSERVICE=mine", "ETCD_NAME=mine"]
         self.log = self.root / "output"
         with self.log.open("w") as log:
-            self.demo = subprocess.Popen([*self.prefix, "deploy/demo/run", "--no-build"], stdout=log, stderr=log)
+            command = [*self.prefix, "deploy/demo/run", "--no-build", *options]
+            self.demo = subprocess.Popen(command, stdout=log, stderr=log)
         self.addCleanup(self.demo.wait, PATIENCE)
         self.addCleanup(self.demo.terminate)
         self.prints("Ctrl-C removes all of it")
@@ -111,7 +113,7 @@ class LoopbackDemo(unittest.TestCase):
 
     def check_commands(self):
         names = {line.split()[0] for line in self.shell("deploy/demo/break --list").splitlines()}
-        for text in (self.shell("deploy/demo/tour"), self.log.read_text()):
+        for text in (self.shell("deploy/demo/tour"), self.log.read_text().partition("all the faults")[2]):
             offered = re.findall(r"deploy/demo/break (\S+)", text)
             left_out = re.findall(r"[\w-]+", text.partition("are left out")[2].split("\n\n")[1])
             self.assertCountEqual(offered + left_out, names)
@@ -120,6 +122,8 @@ class LoopbackDemo(unittest.TestCase):
         for command in ("break etcd-partition", "break link-loss", "run --no-build --consul", "incident --no-build"):
             self.assertIn("needs network namespaces", self.shell(f"deploy/demo/{command}", code=1))
         self.shell("""unset PGSERVICE; eval "$(deploy/demo/env)"
+            quorumwatch ok-to-stop etcd-1 --wait=2m
+            quorumwatch status --fail-on=warning
             quorumwatch check "$QUORUMWATCH_CONFIG"
             curl -fsS "$QUORUMWATCH_URL/-/ready" "$ALERTMANAGER_URL/-/ready" "$ETCD_MEMBER/version" --fail-early
             psql -X "$PG_PRIMARY" -c 'select count(*) from lab'
@@ -147,6 +151,12 @@ class LoopbackDemo(unittest.TestCase):
         with self.leaving_nothing():
             self.demo.send_signal(signal.SIGINT)
             self.assertEqual(self.demo.wait(PATIENCE), 0)
+
+    def test_the_status_page_on_a_chosen_address(self):
+        with socket.create_server(("127.0.109.79", 0)) as unused:
+            host, port = unused.getsockname()
+        self.start(AS_USER, f"--listen={host}:{port}")
+        self.assertIn("control-plane", Daemon(host, port).get("/"))
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ def add_arguments(what):
     parser.add_argument("--group", required=True)
     parser.add_argument("--members", type=int, default=1, help="in this process (default 1)")
     parser.add_argument("--slow", type=float, default=0, metavar="SECONDS", help="what a message costs")
+    parser.add_argument("--slow-while", metavar="PATH", help="applies --slow only while this file exists")
     parser.add_argument("--stall-after", type=int, metavar="N", help="stays a member but reads no more after N messages")
     parser.add_argument("--stall-while", metavar="PATH", help="likewise while this file exists")
     parser.add_argument("--rejoin-while", metavar="PATH",
@@ -106,7 +107,7 @@ class _Member:
             if message.error().code() == KafkaError._PARTITION_EOF:
                 self._next[place] = message.offset()
             return
-        if self._options.slow:
+        if self._options.slow and (not self._options.slow_while or exists(self._options.slow_while)):
             time.sleep(self._options.slow)
         self._read += 1
         self._next[place] = message.offset() + 1
