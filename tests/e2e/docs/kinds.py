@@ -84,6 +84,7 @@ OWN_TEST = [
     (r"(docs/accounts|probes/(systems/\w+|network/\w+|host)/README)\.md", Elsewhere("tests/support/pasting.py", '("docs/accounts.md", *SYSTEM_PAGES)')),
     (r"docs/systems/\w+\.md", Elsewhere("tests/e2e/docs/generate", "readme_for_users(READMES[system])")),
     (r"dashboards/runbooks/Quorumwatch\w+\.md", Elsewhere("tests/e2e/runbooks_test.py", "runbook_pages.pages()")),
+    (r"docs/production\.md", Elsewhere("tests/e2e/production_test.py", "docs/production.md")),
     (r"docs/maintenance\.md", Elsewhere("tests/deep/rolling_reboot", '"docs/maintenance.md"')),
     (r"probes/README\.md", Elsewhere("tests/unit/toy/CMakeLists.txt", "extract.py ${PROJECT_SOURCE_DIR}/probes/README.md")),
 ]
