@@ -82,6 +82,18 @@ TEST_F(KafkaRisks, AnInternalTopicWithOneReplicaIsAWeaknessBesideReplicatedTopic
   EXPECT_FALSE(is_weakness("__consumer_offsets"));
 }
 
+TEST_F(KafkaRisks, ASingleControllerIsAWeaknessBesideReplicatedTopics) {
+  auto& orders = replicated("orders");
+  controller(0).quorum = {101, 5, false, {{101, 900}}};
+  controller(0).controllers = {&controller(0)};
+  watch("controllers: [" + controller(0).address() + "]");
+  const auto quorum = fresh_risks().requirements.at(0);
+  EXPECT_EQ(quorum.members.at(0).member, controller(0).address());
+  EXPECT_TRUE(quorum.redundant);
+  orders.partitions[0].replicas = orders.partitions[0].in_sync = {1};
+  EXPECT_FALSE(fresh_risks().requirements.at(0).redundant);
+}
+
 TEST(KafkaVoters, CountsControllersThatAreNotProbed) {
   KafkaOptions options;
   options.controller_pods = {"pool-2:9093", "pool-12:9093"};
