@@ -59,6 +59,7 @@ class StatusCommand(unittest.TestCase):
         self.assertEqual(json.loads(status(daemon.url, "--json").stdout)["verdict"]["state"], "critical")
 
         self.assertEqual(status(daemon.url).returncode, 0)
+        self.assertEqual(status(daemon.url.removeprefix("http://")).returncode, 0)
         self.assertEqual(status(daemon.url, "--fail-on=warning").returncode, 3)
         self.assertEqual(status(daemon.url, "redis/jobs", "--fail-on=critical").returncode, 3)
         self.assertEqual(status(daemon.url, "sessions", "--fail-on=critical").returncode, 0)

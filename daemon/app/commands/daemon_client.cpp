@@ -28,7 +28,7 @@ std::string from_environment(const char* name) {
 /// From --web.listen-address or $QUORUMWATCH_URL; by default, the local daemon.
 std::string address_of(net::HostPort listen) {
   auto url = from_environment("QUORUMWATCH_URL");
-  if (!url.empty() && listen.print() == kThisMachine) return url;
+  if (!url.empty() && listen.print() == kThisMachine) return url.contains("://") ? url : "http://" + url;
   if (listen.host == "::" || listen.host == "0.0.0.0") listen.host = "127.0.0.1";
   return "http://" + listen.print();
 }

@@ -29,7 +29,7 @@ struct CommandWord {
 };
 
 constexpr std::array<CommandWord, 20> kCommands{{
-    {"run", Command::run, "", "run the daemon and monitor the configured targets",
+    {"run", Command::run, " [FILE]", "run the daemon and monitor the configured targets",
      "--config.file=quorumwatch.yml --storage.path=state"},
     {"check", Command::check, " [FILE]", "validate the configuration and report all errors",
      "quorumwatch.yml"},
@@ -481,7 +481,9 @@ class Parser {
       const auto longer = std::ranges::find_if(
           names, [name](std::string_view one) { return one.substr(0, one.find('.')) == name; });
       if (meant.empty() && longer != names.end()) meant = fmt::format("; did you mean '--{}'?", *longer);
-      if (meant.empty() && takes_a_name()) meant = "; put '--' before a name that starts with '-'";
+      if (name == "url") meant = "; set QUORUMWATCH_URL to the daemon's address instead";
+      if (meant.empty() && takes_a_name() && !word.starts_with("--"))
+        meant = "; put '--' before a name that starts with '-'";
       return bad(fmt::format("unknown flag '{}'{}", spelled, meant));
     }
     if (!given_.insert(known->name).second && !known->repeatable)
@@ -533,11 +535,10 @@ class Parser {
       flags_.targets.emplace_back(word);
       return {};
     }
-    auto* into = *command_ == Command::check ? &flags_.config_file
-                 : takes_a_name()            ? &flags_.target
-                                             : nullptr;
+    const bool takes_config = *command_ == Command::check || *command_ == Command::run;
+    auto* into = takes_config ? &flags_.config_file : takes_a_name() ? &flags_.target : nullptr;
     if (!into || argument_given_) return bad(fmt::format("unexpected argument '{}'", word));
-    if (*command_ == Command::check && !given_.insert("config.file").second)
+    if (takes_config && !given_.insert("config.file").second)
       return bad("the configuration file is given twice");
     argument_given_ = true;
     *into = word;

@@ -36,6 +36,10 @@ TEST(Flags, AHostToDiscoverHasAnAbsoluteRoot) {
   EXPECT_FALSE(parse({"run", "--root=/host"}));
 }
 
+TEST(Flags, RunTakesAFileAsCheckDoes) {
+  EXPECT_EQ(parse({"run", "a.yml"}).value().config_file, "a.yml");
+}
+
 TEST(Flags, WhatFollowsTwoHyphensIsAName) {
   EXPECT_EQ(parse({"once", "--", "-x"})->target, "-x");
   EXPECT_EQ(parse({"report", "--since=2h", "--", "--"})->target, "--");
@@ -97,7 +101,7 @@ TEST(Flags, BadUsageIsRefusedWithTheNearestWord) {
            Case{{"run", "--config.fil=a.yml"}, "unknown flag '--config.fil'; did you mean '--config.file'?"},
            Case{{"run", "-config.file=a.yml"}, "unknown flag '-config.file'; did you mean '--config.file'?"},
            Case{{"once", "-x"}, "unknown flag '-x'; put '--' before a name that starts with '-'"},
-           Case{{"run", "--", "--web.listen-address=1"}, "unexpected argument '--web.listen-address=1'"},
+           Case{{"rules", "--", "--web.listen-address=1"}, "unexpected argument '--web.listen-address=1'"},
            Case{{"run", "--config.file"}, "--config.file needs a value"},
            Case{{"run", "--config.file="}, "--config.file needs a value"},
            Case{{"run", "--config.file=a", "--config.file=b"}, "--config.file is given twice"},
@@ -108,7 +112,9 @@ TEST(Flags, BadUsageIsRefusedWithTheNearestWord) {
            Case{{"once", "--output=xml"}, "--output: expected text or json, got 'xml'"},
            Case{{"run", "--output=json"}, "--output does not apply to 'run'"},
            Case{{"metrics", "--config.file=a"}, "--config.file does not apply to 'metrics'"},
-           Case{{"run", "a.yml"}, "unexpected argument 'a.yml'"},
+           Case{{"run", "--config.file=a.yml", "b.yml"}, "the configuration file is given twice"},
+           Case{{"status", "--url=a"},
+                "unknown flag '--url'; set QUORUMWATCH_URL to the daemon's address instead"},
            Case{{"once", "a", "b"}, "unexpected argument 'b'"},
            Case{{"run", "--web.listen-address=nowhere:99999"}, "--web.listen-address: "},
        }) {
@@ -152,7 +158,7 @@ TEST(Help, OfOneCommandHasItsFlagsAndNoOthers) {
   EXPECT_EQ(flags->command, Command::help);
   const auto run = help_text(flags->help_of);
   for (const auto* word :
-       {"usage: quorumwatch run [FLAGS]", "--config.file=", "--storage.path=", "--log.level="})
+       {"usage: quorumwatch run [FILE] [FLAGS]", "--config.file=", "--storage.path=", "--log.level="})
     EXPECT_THAT(run, HasSubstr(word));
   for (const auto* word : {"commands:", "--since=", "--output=", "--lint="})
     EXPECT_THAT(run, testing::Not(HasSubstr(word)));
