@@ -83,9 +83,18 @@ MembersInOrder members_of(const Facts& facts) {
   for (const auto& one : facts.unanswered) members[one.member].unanswered = &one;
   for (const auto& claim : facts.claims) {
     auto& member = members[claim.member];
-    member.many_scopes |= member.claim && member.claim->scope != claim.scope;
-    member.claim = member.many_scopes ? nullptr : &claim;
+    // A probe also adds claims for the replicas that other members report.
+    const bool is_offline = claim.abstains && claim.claim == Claim::unknown;
+    const bool has_failed = member.unanswered && member.unanswered->scope.empty();
+    if (is_offline || (has_failed && !claim.scope.empty())) continue;
     member.answered = true;
+    // The role in the cluster takes precedence over the roles in its streams or shards.
+    if (claim.scope.empty()) {
+      member.claim = &claim;
+    } else if (!member.claim || !member.claim->scope.empty()) {
+      member.many_scopes |= member.claim && member.claim->scope != claim.scope;
+      member.claim = member.many_scopes ? nullptr : &claim;
+    }
   }
   for (const auto& position : facts.positions) {
     auto& member = members[position.member];
@@ -155,7 +164,8 @@ class Printer {
     if (std::ranges::none_of(round_.facts->claims, &std::string::empty, &LeadershipClaim::scope)) return "";
     std::vector<const LeadershipClaim*> leaders;
     for (const auto& [name, member] : members_) {
-      if (member.claim && member.claim->claim == Claim::leader) leaders.push_back(member.claim);
+      if (member.claim && member.claim->scope.empty() && member.claim->claim == Claim::leader)
+        leaders.push_back(member.claim);
     }
     claimants_ = leaders.size();
     if (leaders.empty()) {

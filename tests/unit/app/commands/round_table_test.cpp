@@ -106,6 +106,20 @@ TEST_F(TableTest, AHealthyClusterSaysWhoLeadsInWhichEpochAndWhoIsBehind) {
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
 
+TEST_F(TableTest, RolesInStreamsHideNeitherTheLeaderNorAnOfflineReplica) {
+  claim("a:1", Claim::leader);
+  claim("a:1", Claim::not_leader, 7, "b:1").scope = "orders";
+  claim("b:1", Claim::leader).scope = "orders";
+  claim("b:1", Claim::not_leader, 7, "a:1");
+  auto& offline = claim("server-3", Claim::unknown);
+  offline.scope = "orders";
+  offline.abstains = true;
+  const auto text = print();
+  EXPECT_THAT(text, HasSubstr("leader: a:1, epoch 7"));
+  EXPECT_THAT(text, Not(HasSubstr("leader: b:1")));
+  EXPECT_THAT(text, testing::ContainsRegex("server-3 +- "));
+}
+
 TEST_F(TableTest, AMemberThatIsSilentIsUnknownNotZero) {
   claim("a:1", Claim::leader);
   position("a:1", Role::leader, 100);
