@@ -1,11 +1,25 @@
 #include "probes/signals/service/limits.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
+#include "daemon/core/base/byte_size.hpp"
 #include "probes/signals/service/service_metrics.hpp"
 
 namespace qw::signals {
+namespace {
+
+/// The name of a disk is already a label.
+std::string describe_headroom(const Headroom& use, double ratio) {
+  if (use.detail.empty()) return {};
+  if (use.resource != "disk") return fmt::format("{:.0f}% free ({})", ratio * 100, use.detail);
+  return fmt::format("{:.0f}% free ({} of {})", ratio * 100, print_bytes(ratio * use.limit),
+                     print_bytes(use.limit));
+}
+
+}  // namespace
 
 void Limits::observe(const Facts& facts) {
   for (const auto& use : facts.headroom) {
@@ -13,7 +27,7 @@ void Limits::observe(const Facts& facts) {
     const double ratio = std::max(0.0, 1 - (use.used / use.limit));
     // Only file systems get a series each. The database with the oldest transaction changes too often.
     auto& known = remaining_[{use.member, use.resource, use.resource == "disk" ? use.detail : ""}];
-    if (known.read || ratio <= known.ratio) known = {ratio, use.detail, std::nullopt};
+    if (known.read || ratio <= known.ratio) known = {ratio, describe_headroom(use, ratio), std::nullopt};
   }
   if (remaining_.empty()) return;
   std::set<std::string_view> responding;

@@ -7,6 +7,7 @@
 #include "daemon/app/commands/text_table.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/signals/judgement.hpp"
+#include "probes/signals/service/limits.hpp"
 #include "tests/support/cpp/in_order.hpp"
 
 namespace qw {
@@ -118,6 +119,18 @@ TEST_F(TableTest, RolesInStreamsHideNeitherTheLeaderNorAnOfflineReplica) {
   EXPECT_THAT(text, HasSubstr("leader: a:1, epoch 7"));
   EXPECT_THAT(text, Not(HasSubstr("leader: b:1")));
   EXPECT_THAT(text, testing::ContainsRegex("server-3 +- "));
+}
+
+TEST_F(TableTest, ALimitIsShownWithItsFreeShare) {
+  claim("a:1", Claim::leader);
+  facts.responded.emplace_back().member = "a:1";
+  facts.headroom = {{"a:1", "disk", 30e9, 40e9, "/"}, {"a:1", "transaction_ids", 1, 10, "database shop"}};
+  signals::Limits limits;
+  limits.observe(facts);
+  limits.add_readings(facts.readings);
+  const auto text = print();
+  EXPECT_THAT(text, HasSubstr("a:1 disk /: 25% free (10GB of 40GB)\n"));
+  EXPECT_THAT(text, HasSubstr("a:1 transaction_ids: 90% free (database shop)\n"));
 }
 
 TEST_F(TableTest, AMemberThatIsSilentIsUnknownNotZero) {
