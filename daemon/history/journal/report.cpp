@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <iterator>
 #include <map>
 #include <ranges>
@@ -71,6 +72,16 @@ std::string sentence(const Event& event, bool has_ended = false) {
   if (event.kind == Kind::cause && event.change != Change::ended)
     return "**cause**: " + escape_markdown(text);
   return text.empty() ? whom(event) : whom(event) + ": " + escape_markdown(text);
+}
+
+/// An autolink needs no escapes, so the address also works if it is copied from the raw text.
+std::string markdown_link(std::string_view url) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view("-._~:/?#[]@!$&'()+,;=%").contains(c);
+  };
+  const bool is_web = url.starts_with("http://") || url.starts_with("https://");
+  return is_web && std::ranges::all_of(url, is_plain) ? fmt::format("<{}>", url) : escape_markdown(url);
 }
 
 std::string evidence_of(const Event& event) {
@@ -384,7 +395,7 @@ class Report {
       if (const auto step = evidence_named(event, "first_step"); !step.empty())
         line("   First step: {}", escape_markdown(step));
       if (const auto runbook = evidence_named(event, "runbook_url"); !runbook.empty())
-        line("   Runbook: {}", escape_markdown(runbook));
+        line("   Runbook: {}", markdown_link(runbook));
     }
     if (steps.size() > kMostSteps) line("\n{} more are listed below.", steps.size() - kMostSteps);
     out_ += '\n';

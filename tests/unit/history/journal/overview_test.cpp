@@ -168,5 +168,14 @@ TEST_F(Overviews, StandingWarningsAndOtherIncidentsDoNotMoveTheStart) {
   EXPECT_THAT(precursors, Not(testing::AnyOf(HasSubstr("lock delay"), HasSubstr("old note"))));
 }
 
+TEST_F(Overviews, OnlyAWellFormedRunbookAddressIsLeftUnescaped) {
+  add(0, Kind::alert, Change::began, Severity::critical, {"redis", "a"}, "firing", "down",
+      {{"runbook_url", "http://mon:1/runbooks/Down?system=redis&target=a_b"}});
+  add(0, Kind::alert, Change::began, Severity::critical, {"redis", "b"}, "firing", "down",
+      {{"runbook_url", "http://mon/><b>"}});
+  EXPECT_THAT(report(0, 10), HasSubstr("Runbook: <http://mon:1/runbooks/Down?system=redis&target=a_b>\n"));
+  EXPECT_THAT(report(0, 10), Not(HasSubstr("<b>")));
+}
+
 }  // namespace
 }  // namespace qw::journal
