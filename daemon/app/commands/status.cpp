@@ -46,9 +46,17 @@ std::string incident_paragraph(wire::JsonReader& incident, std::string_view url,
   const auto add = [&out](std::string_view label, const std::string& text) {
     if (!text.empty()) out += fmt::format("  {:<12}{}\n", label, text);
   };
-  const auto duration = spoken_duration(static_cast<double>(incident.plain("duration_seconds")));
+  // A daemon up to 0.4.0 sends only the duration of the whole incident.
+  const auto total = incident.plain("duration_seconds");
+  const auto own = incident.maybe_plain("headline_duration_seconds").value_or(total);
+  const auto duration =
+      fmt::format("{} ({})", spoken_duration(static_cast<double>(own)), alerting_state(incident));
   add("Targets:", name_some(incident.names("targets")));
-  add("Open for:", fmt::format("{} ({})", duration, alerting_state(incident)));
+  if (incident.text("headline_ended").empty()) {
+    add("Open for:", duration);
+  } else {
+    add("Lasted:", duration + "; related problems or alerts are still open");
+  }
   add("Alert:", printable_field(incident, "delivery"));
   add("Cause:", printable_field(incident, "cause"));
   add("First step:", printable_field(incident, "first_step"));
@@ -96,7 +104,8 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   const auto shown = std::min(incidents.size(), is_brief ? kIncidentsInBrief : kMaxIncidentsOnScreen);
   for (auto& incident : std::span(incidents).first(shown)) text += incident_paragraph(incident, url, color);
   if (shown < incidents.size())
-    text += fmt::format("\nAll {} open incidents are listed at {}/incident/\n", incidents.size(), url);
+    text +=
+        fmt::format("\n{} incidents are open. The worst are listed at {}/incident/\n", incidents.size(), url);
 
   text += target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color);
   if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));

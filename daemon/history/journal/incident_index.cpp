@@ -13,6 +13,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/incidents.hpp"
+#include "daemon/history/journal/occurrences.hpp"
 #include "daemon/history/journal/open_events.hpp"
 
 namespace qw::journal {
@@ -58,7 +59,7 @@ std::string_view part_of(const Event& event) {
 auto rank_of(const Event& event) {
   // An outage that ended within the failover time says less than the dead member behind it.
   const auto impact = event.severity == Severity::critical ? impact_of(event) : health::Impact::degraded;
-  return std::tuple(event.kind != Kind::cause, event.severity, impact,
+  return std::tuple(event.kind != Kind::cause, event.severity, impact, is_split(event.kind, event.what),
                     event.kind == Kind::split_brain || health::topic_of_alert(evidence_named(
                                                            event, "alertname")) == health::Topic::split_brain,
                     event.what == "member_silent", event.change == Change::began, event.kind != Kind::alert);
@@ -120,6 +121,7 @@ struct IncidentIndex::Entry {
   std::set<std::string, std::less<>> links = {};  ///< other IDs that lead to it
   std::set<std::uint64_t> symptoms = {};          ///< as symptom_hash()
   EntryPtr merged_into = nullptr;
+  Occurrences occurrences = {};
 
   bool is_open() const { return problems + alerts > 0; }
 
@@ -178,6 +180,7 @@ struct IncidentIndex::Entry {
       if (const auto cause = trim(evidence_named(event, "cause")); !cause.empty())
         record.cause_in_alert = cause;
     }
+    occurrences.observe(event, part_of(event), lasts);
     if (symptoms.size() < kMaxLinks) symptoms.insert(symptom_hash(event));
     if (!lasts) return;
     record.open_symptoms[symptom_hash(event)] = event.severity;
@@ -187,6 +190,7 @@ struct IncidentIndex::Entry {
   }
 
   void observe_cause(const Event& event) {
+    occurrences.observe(event, "", /*lasts=*/true);
     const auto known = std::ranges::find(record.causes, about(event),
                                          [](const AttachedCause& cause) { return about(cause.diagnosis); });
     if (known == record.causes.end()) {
@@ -209,6 +213,7 @@ struct IncidentIndex::Entry {
   }
 
   void observe_end(const Event& end) {
+    occurrences.end(end);
     record.open_symptoms.erase(symptom_hash(end));
     std::erase_if(record.ongoing, [&end](const Event& event) { return about(event) == about(end); });
     for (auto& cause : record.causes) {
@@ -221,6 +226,9 @@ struct IncidentIndex::Entry {
     changed = std::max(changed, at);
     record.ended = is_open() ? std::nullopt : std::optional(changed);
     if (record.ended) record.ongoing.shrink_to_fit();
+    const auto& headline = record.headline_event();
+    record.headline_period = occurrences.period_of(headline, part_of(headline))
+                                 .value_or(Period{.since = record.since, .ended = record.ended});
     sort_stably(record.causes, [](const AttachedCause& cause) {
       // A member often stays isolated for a while after the real cause was repaired.
       return std::pair(cause.diagnosis.what == "member_isolated",
@@ -304,10 +312,7 @@ bool IncidentIndex::continues(const Latest& latest, WallTime at) {
 
 IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const Event& event) {
   const auto topic = topic_of(event), part = part_of(event), alert = evidence_named(event, "alertname");
-  std::set<std::string_view> reported;
-  for (const auto& code : health::codes()) {
-    if (!alert.empty() && code.alert == alert) reported.insert(code.what.empty() ? code.name : code.what);
-  }
+  const auto reported = conditions_of_alert(alert);
   EntryPtr same_alert, same_part, outage;
   for (const auto& [key, open] : target.problems) {
     if (!open.incident) continue;
@@ -437,6 +442,7 @@ IncidentIndex::EntryPtr IncidentIndex::merge(EntryPtr first, EntryPtr second) {
   kept.open_symptoms.merge(other.open_symptoms);
   kept.merged_ids.merge(other.merged_ids);
   kept.merged_ids.insert(other.id);
+  first->occurrences.merge(std::exchange(second->occurrences, {}));
   first->links.merge(second->links);
   first->symptoms.merge(second->symptoms);
   first->problems += second->problems;

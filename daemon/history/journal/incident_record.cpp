@@ -14,6 +14,9 @@
 namespace qw::journal {
 namespace {
 
+/// The symptoms and the diagnosis of one fault are up to a few probe rounds apart.
+constexpr Nanoseconds kSameFault = std::chrono::seconds(15);
+
 bool is_among(const std::vector<Event>& events, const Event& event) {
   return std::ranges::count(events, about(event), about) > 0;
 }
@@ -32,7 +35,7 @@ Severity IncidentRecord::current_severity() const {
 }
 
 std::string IncidentRecord::headline() const {
-  const auto& event = alert && alert->severity >= worst.severity ? *alert : worst;
+  const auto& event = headline_event();
   std::string subject(event.kind == Kind::cause ? event.subject : label_of_alert(event, "host"));
   if (!event.target.name.empty()) subject = event.target.system + " " + event.target.name;
   auto title = title_of(event);
@@ -50,9 +53,41 @@ std::string IncidentRecord::summary() const {
                                             : "The alert stated: " + text;
 }
 
+bool IncidentRecord::exceeds_headline() const {
+  const auto& period = headline_period;
+  return period.since - since > kSameFault ||
+         (period.ended && (!ended || *ended - *period.ended > std::chrono::minutes(1)));
+}
+
+std::vector<const AttachedCause*> IncidentRecord::headline_causes() const {
+  const auto& period = headline_period;
+  const auto& target = headline_event().target;
+  std::vector<const AttachedCause*> out;
+  for (const auto& attached : causes) {
+    const auto end = attached.ended.value_or(WallTime::max());
+    if (end < period.since - kSameFault ||
+        attached.since - kSameFault > period.ended.value_or(WallTime::max()))
+      continue;
+    // A diagnosis that replaced another is not a second fault.
+    if (out.empty() ||
+        (end > out.front()->since && attached.since < out.front()->ended.value_or(WallTime::max()) &&
+         attached.diagnosis.what != "member_isolated" &&
+         !members_of_cause(attached.diagnosis, target).empty()))
+      out.push_back(&attached);
+  }
+  return out;
+}
+
 std::string IncidentRecord::cause() const {
   if (causes.empty()) return ended ? in_past_tense(cause_in_alert) : cause_in_alert;
-  return describe(causes.front().diagnosis, causes.front().ended.has_value());
+  std::string out;
+  for (const auto* attached : headline_causes())
+    out += (out.empty() ? "" : " ") + describe(attached->diagnosis, attached->ended.has_value());
+  if (!out.empty()) return out;
+  const auto& other = causes.front();
+  return fmt::format("Not identified. {} in this incident: {}",
+                     other.since < headline_period.since ? "Earlier" : "Later",
+                     describe(other.diagnosis, other.ended.has_value()));
 }
 
 std::string_view IncidentRecord::first_step(std::span<const Condition> current) const {
@@ -105,6 +140,14 @@ const IncidentRecord* incident_of(const std::vector<IncidentRecord>& open, const
     }
   }
   return nullptr;
+}
+
+std::set<std::string_view> conditions_of_alert(std::string_view alert) {
+  std::set<std::string_view> out;
+  for (const auto& code : health::codes()) {
+    if (!alert.empty() && code.alert == alert) out.insert(code.what.empty() ? code.name : code.what);
+  }
+  return out;
 }
 
 health::Impact impact_of(const Event& event) {

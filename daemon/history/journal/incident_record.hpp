@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,6 +14,17 @@
 #include "daemon/history/journal/event.hpp"
 
 namespace qw::journal {
+
+/// In the end event of a problem: when its recovery began. The verdict ends a problem some time after that.
+inline constexpr std::string_view kRecoveredEvidence = "recovered";
+
+struct Period {
+  WallTime since = {};
+  std::optional<WallTime> ended = std::nullopt;
+  bool is_repeated = false;  ///< the same problem had other periods
+
+  Nanoseconds duration(WallTime now) const { return std::max(ended.value_or(now), since) - since; }
+};
 
 struct AttachedCause {
   Event diagnosis;  ///< the latest
@@ -36,15 +48,21 @@ struct IncidentRecord {
   std::vector<WallTime> episode_starts = {};             ///< only the latest are kept
   std::set<std::string, std::less<>> merged_ids = {};    ///< of incidents that turned out to share its cause
   std::map<std::uint64_t, Severity> open_symptoms = {};  ///< all open problems and alerts, by symptom_hash()
+  Period headline_period = {};                           ///< of the problem that the headline names
 
   /// Of the problems and alerts that are still open. A cause alone is a warning.
   Severity current_severity() const;
   bool has_paged() const { return alert && alert->severity == Severity::critical; }
   /// "postgres orders: no leader". Once the worst problem has an alert, it is the title of that notification.
   std::string headline() const;
+  const Event& headline_event() const { return alert && alert->severity >= worst.severity ? *alert : worst; }
+  /// Whether related problems began well before the headline's period, or outlasted it.
+  bool exceeds_headline() const;
+  /// The causes that were present together during the headline's period.
+  std::vector<const AttachedCause*> headline_causes() const;
   /// The worst problem in full. These three texts are in the past tense once their subject has ended.
   std::string summary() const;
-  /// Empty if none was identified.
+  /// Of the headline. Empty if none was identified.
   std::string cause() const;
   /// Of the worst alert that still fires, or else of its worst problem among the `current` conditions.
   std::string_view first_step(std::span<const Condition> current = {}) const;
@@ -63,6 +81,14 @@ const IncidentRecord* incident_of(const std::vector<IncidentRecord>& open, const
 
 /// Identifies a problem or an alert.
 std::uint64_t symptom_hash(const Event& event);
+
+/// The values of Event::what that an alert reports. Empty for an alert with a threshold.
+std::set<std::string_view> conditions_of_alert(std::string_view alert);
+
+/// Whether a condition is a split brain itself, and not its precursor or its lost writes.
+inline bool is_split(Kind kind, std::string_view what) {
+  return kind == Kind::split_brain && what != "isolated" && what != "diverged_writes";
+}
 
 /// The impact that the verdict gave to a condition or an alert.
 health::Impact impact_of(const Event& event);

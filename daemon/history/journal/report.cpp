@@ -108,15 +108,14 @@ bool is_routine(const Event& event) {
 
 std::string describe_cause(const IncidentRecord& record) {
   auto out = escape_markdown(record.cause());
-  if (record.causes.empty()) return out.empty() ? "cause not identified" : out;
-  const auto& cause = record.causes.front();
+  const auto causes = record.headline_causes();
+  if (causes.empty()) return out.empty() ? "cause not identified" : out;
+  const auto& cause = *causes.front();
   if (const auto observed = evidence_named(cause.diagnosis, "observed"); !observed.empty())
     out += fmt::format(" Evidence: {}.", escape_markdown(cause.ended ? in_past_tense(observed) : observed));
   // It cannot explain what came before it.
-  if (cause.since - record.since > std::chrono::seconds(10))
-    out += fmt::format(" The cause appeared {} into the incident.", spoken(cause.since - record.since));
-  for (const auto& other : record.causes | std::views::drop(1))
-    out += " " + escape_markdown(describe(other.diagnosis, other.ended.has_value()));
+  if (const auto delay = cause.since - record.headline_period.since; delay > std::chrono::seconds(10))
+    out += fmt::format(" The cause appeared {} into the incident.", spoken(delay));
   return out;
 }
 
@@ -218,7 +217,7 @@ class Report {
       line("* **Incident:** {} ({}, {})", escape_markdown(record.headline()), name(record.worst.severity),
            record.notification());
       line("* **Cause:** {}", describe_cause(record));
-      line("* **Start:** {} UTC", date_time(record.since));
+      line("* **Start:** {} UTC", date_time(record.headline_period.since));
       line("* **Duration:** {}", describe_duration(record));
       line("* **Affected clusters:** {}", name_clusters(record.targets));
       line("* **Data at risk:** {}\n", describe_risk());
@@ -270,8 +269,17 @@ class Report {
   bool is_running() const { return gaps_.empty() || gaps_.back().to < options_.to; }
 
   std::string describe_duration(const IncidentRecord& record) const {
-    const auto duration = spoken(record.duration(is_running() ? options_.to : gaps_.back().from));
-    if (record.ended) return fmt::format("{}, until {} UTC", duration, date_time(*record.ended));
+    auto out = describe_period(record.headline_period);
+    if (record.headline_period.is_repeated) out += ", one of several occurrences";
+    if (record.exceeds_headline())
+      out += fmt::format(" (with related problems: {})",
+                         describe_period({.since = record.since, .ended = record.ended}));
+    return out;
+  }
+
+  std::string describe_period(const Period& period) const {
+    const auto duration = spoken(period.duration(is_running() ? options_.to : gaps_.back().from));
+    if (period.ended) return fmt::format("{}, until {} UTC", duration, date_time(*period.ended));
     return is_running() ? duration + " so far, **ongoing**"
                         : fmt::format("at least {}; quorumwatch is not running", duration);
   }
@@ -285,7 +293,7 @@ class Report {
       const auto cause = escape_markdown(record->cause());
       line("| {} | {} | {} | {} | {} | {} |", escape_markdown(record->id), name(record->worst.severity),
            escape_markdown(record->headline()), cause.empty() ? "not identified" : cause,
-           date_time(record->since), describe_duration(*record));
+           date_time(record->headline_period.since), describe_duration(*record));
     }
     out_ += '\n';
   }

@@ -10,9 +10,11 @@
 
 #include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/incident_record.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/pace.hpp"
 #include "daemon/history/journal/updates.hpp"
@@ -32,8 +34,8 @@ struct Open {
   std::optional<SteadyTime> gone_since = {};
   WallTime gone_at{};
   Peak peak = {};
-  bool is_recovering = false;  ///< only the verdict keeps it open
-  bool is_observed = true;     ///< by this process
+  std::optional<WallTime> recovered = {};  ///< since then, only the verdict keeps it open
+  bool is_observed = true;                 ///< by this process
 };
 
 /// What was there for a moment is gone at once, too.
@@ -177,7 +179,7 @@ struct Watch::Tell {
     condition.unknown_since.reset();
     open.heard = round.finished;
     open.gone_since.reset();
-    open.is_recovering = false;
+    open.recovered.reset();
     open.is_observed = true;
     const bool begins = open.told == Told::not_yet;
     lasts(open);
@@ -200,6 +202,7 @@ struct Watch::Tell {
     if (one.told == Told::yes) {
       const auto end = one.gone_since ? one.gone_at : round.at;
       add_update(one.peak.final_update(), end);
+      if (one.recovered) evidence.emplace_back(kRecoveredEvidence, print_timestamp(*one.recovered));
       add(end_of(beginning_of(one.condition), end, std::move(text), std::move(evidence)));
     }
     state.remove(at);
@@ -208,7 +211,9 @@ struct Watch::Tell {
   void hold(Open& open, health::Presence presence) const {
     auto& condition = open.condition;
     open.heard = round.finished;
-    open.is_recovering = presence == health::Presence::recovered;
+    open.recovered = presence == health::Presence::recovered
+                         ? std::optional(open.recovered.value_or(round.at))
+                         : std::nullopt;
     if (presence != health::Presence::unknown) {
       condition.unknown_since.reset();
     } else if (!condition.unknown_since) {
@@ -409,7 +414,7 @@ std::vector<Condition> Watch::conditions() const {
           one.condition.unknown_since || state->open.contains({"member_silent", key.subject});
       if (may_not_fire && !ends_with_verdict(one) && policy_ != nullptr && !policy_->alerts.empty())
         out.back().severity = std::min(out.back().severity, Severity::warning);
-      if (one.is_recovering) out.back().text += " (recovering)";
+      if (one.recovered) out.back().text += " (recovering)";
     }
   }
   sort_stably(out,

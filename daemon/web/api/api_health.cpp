@@ -102,6 +102,10 @@ void write_open_incident(const journal::IncidentRecord& incident, const status::
   });
   out.key("start").text(format_time(incident.since));
   out.key("duration_seconds").value(incident.duration(view.wall) / std::chrono::seconds(1));
+  const auto& period = incident.headline_period;
+  out.key("headline_since").text(format_time(period.since));
+  write_text_or_null(period.ended ? format_time(*period.ended) : "", out.key("headline_ended"));
+  out.key("headline_duration_seconds").value(period.duration(view.wall) / std::chrono::seconds(1));
   out.key("notified").value(incident.alert.has_value());
   out.key("paged").value(incident.has_paged());
   write_text_or_null(delivery_of_incident(incident, view), out.key("delivery"));

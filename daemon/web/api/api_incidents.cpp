@@ -15,7 +15,11 @@ namespace {
 
 void write_incident(const journal::IncidentRecord& record, JsonStream& out) {
   const auto& ended = record.ended;
-  const auto& diagnosis = record.causes.empty() ? record.worst : record.causes.front().diagnosis;
+  const auto& period = record.headline_period;
+  const auto causes = record.headline_causes();
+  const auto& diagnosis = !causes.empty()         ? causes.front()->diagnosis
+                          : record.causes.empty() ? record.worst
+                                                  : record.causes.front().diagnosis;
   out.key("id").text(record.id);
   out.key("cause").text(record.causes.empty() ? "" : diagnosis.what);
   out.key("severity").text(journal::name(record.worst.severity));
@@ -29,6 +33,9 @@ void write_incident(const journal::IncidentRecord& record, JsonStream& out) {
   out.key("paged").value(record.has_paged());
   out.key("since").text(print_timestamp(record.since));
   out.key("ended").value(ended ? boost::json::value(print_timestamp(*ended)) : nullptr);
+  out.key("headline_since").text(print_timestamp(period.since));
+  out.key("headline_ended")
+      .value(period.ended ? boost::json::value(print_timestamp(*period.ended)) : nullptr);
   out.key("episodes").value(record.episodes);
 
   out.key("evidence").array([&] {

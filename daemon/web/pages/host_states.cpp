@@ -70,7 +70,7 @@ HostCell* find_cell(const CellsByMember& cells, std::string_view subject) {
 
 void add_condition(const Condition& condition, const CellsByMember& cells) {
   const auto title = title_of(beginning_of(condition));
-  if (condition.kind == journal::Kind::split_brain && condition.subject.empty()) {
+  if (is_split(condition.kind, condition.what) && condition.subject.empty()) {
     for (const auto& [member, cell] : cells) {
       if (cell->leader) worsen(cell->state, condition.severity, title);
     }

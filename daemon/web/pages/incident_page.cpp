@@ -29,15 +29,29 @@ using IncidentProblems = std::vector<journal::Incident>;
 
 constexpr RowList::Limits kIncidentRows{.rows = 60, .bytes = 40'000};
 constexpr RowList::Limits kIncidentEvents{.rows = 300, .bytes = 120'000};
+constexpr RowList::Limits kListedIncidents{.rows = 200, .bytes = 200'000};
 constexpr std::size_t kMaxIncidentSteps = 6;
 
-void write_incident_period(Html& html, WallTime since, std::optional<WallTime> ended, WallTime now) {
-  write_time(html, since, now);
-  if (!ended) {
-    html.text(", ");
-    html.leaf("b", "ongoing");
-  } else if (*ended > since) {
-    html.text(", ended after " + duration(seconds(*ended - since)));
+void write_whole_period(Html& html, const IncidentRecord& record, WallTime now) {
+  if (!record.exceeds_headline()) return;
+  const auto line = html.in("p", {{"class", "soft"}});
+  html.text("With related problems: ");
+  write_period(html, {.since = record.since, .ended = record.ended}, now);
+}
+
+void write_incident_causes(Html& html, const IncidentRecord& record) {
+  html.leaf("h3", "Cause");
+  const auto cause = record.cause();
+  const auto* unknown = record.ended ? "No cause was identified." : "No cause was identified so far.";
+  html.leaf("p", cause.empty() ? unknown : cause);
+  for (const auto& [diagnosis, since, ended] : record.causes) {
+    const auto line = html.in("p", {{"class", "soft"}});
+    if (const auto text = describe(diagnosis, ended.has_value()); !cause.contains(text))
+      html.text(fmt::format("Also in this incident: {} ", text));
+    if (!evidence_named(diagnosis, "observed").empty()) html.text("Evidence:");
+    for (const auto& [fact, value] : diagnosis.evidence) {
+      if (fact == "observed") html.text(" " + sentence(ended ? journal::in_past_tense(value) : value) + ".");
+    }
   }
 }
 
@@ -51,25 +65,16 @@ void write_diagnosis(Html& html, const IncidentRecord& record, WallTime now) {
     const auto line = html.in("p");
     write_severity(html, record.worst.severity);
     html.text(" Began ");
-    write_incident_period(html, record.since, record.ended, now);
+    write_period(html, record.headline_period, now);
     html.text(fmt::format(". The incident {}.", record.notification()));
     if (record.episodes > 1) html.text(" " + count(record.episodes, "episode") + ".");
   }
+  write_whole_period(html, record, now);
   if (record.worst.kind != journal::Kind::cause) html.leaf("p", record.summary());
   if (!record.ongoing.empty() && record.ongoing.front().severity < record.worst.severity)
     html.leaf("p", {{"class", "behind"}},
               "Still ongoing: " + describe(record.ongoing.front(), /*has_ended=*/false));
-  html.leaf("h3", "Cause");
-  const auto* unknown = record.ended ? "No cause was identified." : "No cause was identified so far.";
-  if (record.causes.empty()) html.leaf("p", record.cause().empty() ? unknown : record.cause());
-  for (const auto& [diagnosis, since, ended] : record.causes) {
-    html.leaf("p", describe(diagnosis, ended.has_value()));
-    const auto line = html.in("p", {{"class", "soft"}});
-    if (!evidence_named(diagnosis, "observed").empty()) html.text("Evidence:");
-    for (const auto& [fact, value] : diagnosis.evidence) {
-      if (fact == "observed") html.text(" " + sentence(ended ? journal::in_past_tense(value) : value) + ".");
-    }
-  }
+  write_incident_causes(html, record);
   if (!record.targets.empty()) html.leaf("h3", "Affected");
   for (const auto& target : record.targets) {
     const auto line = html.in("p");
@@ -178,8 +183,10 @@ void write_problem_row(Html& html, const journal::Incident& problem, WallTime no
     html.verbatim(alert + describe(event, has_ended));
   }
   const auto cell = html.in("td", {{"data-n", "began"}});
-  write_incident_period(html, problem.began->at, has_ended ? std::optional(problem.ended->at) : std::nullopt,
-                        now);
+  write_period(
+      html,
+      {.since = problem.began->at, .ended = has_ended ? std::optional(problem.ended->at) : std::nullopt},
+      now);
   if (problem.times > 1) html.text(fmt::format(", {} times", problem.times));
   // The journal has only some of the values of a growing figure.
   if (!has_ended || !alert.empty())
@@ -276,7 +283,7 @@ IncidentProblems problems_of_incident(const IncidentDetails& details) {
   });
   sort_stably(out, [](const journal::Incident& problem) {
     return std::tuple(problem.ended != nullptr, -static_cast<int>(problem.worst->severity),
-                      problem.began->kind != journal::Kind::split_brain);
+                      !is_split(problem.began->kind, problem.began->what));
   });
   return out;
 }
@@ -298,27 +305,53 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
   write_incident_timeline(html, details, view.wall);
 }
 
-void write_incident_list(Html& html, const std::vector<IncidentRecord>& records, WallTime now) {
-  const auto section = begin_section(html, "incidents", "Latest incidents");
-  if (records.empty()) return html.leaf("p", {{"class", "soft"}}, "The journal has no incidents.");
-  const auto table = html.in("table");
-  const auto body = html.in("tbody");
-  for (const auto& record : records) {
-    const auto row = html.in("tr");
-    {
-      const auto cell = html.in("th", {{"scope", "row"}});
-      write_severity(html, record.worst.severity);
-      html.leaf("p", {{"class", "soft"}}, record.notification());
-    }
-    {
-      const auto cell = html.in("td", {{"data-n", "problem"}});
-      html.leaf("a", {{"href", path_of(record)}}, record.headline());
-      const auto cause = record.cause();
-      html.leaf("p", {{"class", "soft"}}, cause.empty() ? record.summary() : "Cause: " + cause);
-    }
-    const auto cell = html.in("td", {{"data-n", "began"}});
-    write_incident_period(html, record.since, record.ended, now);
+void write_incident_row(Html& html, const IncidentRecord& record, WallTime now) {
+  const auto row = html.in("tr");
+  {
+    const auto cell = html.in("th", {{"scope", "row"}});
+    write_severity(html, record.worst.severity);
+    html.leaf("p", {{"class", "soft"}}, record.notification());
   }
+  {
+    const auto cell = html.in("td", {{"data-n", "problem"}});
+    html.leaf("a", {{"href", path_of(record)}}, record.headline());
+    const auto cause = record.cause();
+    const auto line = html.in("p", {{"class", "soft"}});
+    if (!cause.empty()) html.text("Cause: ");
+    html.text(cause.empty() ? record.summary() : cause);
+  }
+  const auto cell = html.in("td", {{"data-n", "began"}});
+  write_period(html, record.headline_period, now);
+  write_whole_period(html, record, now);
+}
+
+void write_incident_list(Html& html, const std::vector<IncidentRecord>& latest, const View& view) {
+  const auto section = begin_section(html, "incidents", "Latest incidents");
+  if (latest.empty()) return html.leaf("p", {{"class", "soft"}}, "The journal has no incidents.");
+  std::vector<const IncidentRecord*> open, ended;
+  std::set<std::string_view> listed;
+  for (const auto& record : latest) {
+    (record.ended ? ended : open).push_back(&record);
+    listed.insert(record.id);
+  }
+  // Newer incidents must not push an open one off the list.
+  for (const auto& record : *view.incidents) {
+    if (latest.size() >= kListedIncidents.rows && !listed.contains(record.id)) open.push_back(&record);
+  }
+  sort_stably(open,
+              [](const IncidentRecord* record) { return -static_cast<int>(record->current_severity()); });
+
+  const auto write = [&](const std::vector<const IncidentRecord*>& records, std::string_view state) {
+    if (records.empty()) return;
+    html.leaf("h3", sentence(std::string(state)));
+    const TableLayout layout{
+        .columns = {"severity", "incident", "began"}, .limits = kListedIncidents, .css_class = state};
+    write_table(html, layout, records,
+                [&](Html& row, const auto* record) { write_incident_row(row, *record, view.wall); });
+  };
+  if (open.empty()) html.leaf("p", {{"class", "good"}}, "\xE2\x9C\x93 No incident is open.");
+  write(open, "open");
+  write(ended, "ended");
 }
 
 }  // namespace
@@ -330,14 +363,14 @@ std::string incident_page(const View& view, std::string_view id, const journal::
     write_incident(html, view, *found.wanted);
   } else if (id.empty()) {
     html.leaf("h1", "Incidents");
-    write_incident_list(html, found.latest, view.wall);
+    write_incident_list(html, found.latest, view);
   } else {
     html.leaf(
         "h1",
         "This daemon's journal does not have the incident. It may have expired, or another daemon may have "
         "recorded it.");
     write_alert_list(view, html);
-    write_incident_list(html, found.latest, view.wall);
+    write_incident_list(html, found.latest, view);
   }
   // The links are relative to the requested path, which may contain slashes.
   const auto path = std::string(rules::kIncidentPages) + std::string(id);

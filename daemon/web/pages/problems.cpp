@@ -46,12 +46,16 @@ const causes::Cause* cause_reported_by(const causes::Causes& all, const AlertVie
   return nullptr;
 }
 
-/// Within a severity, unreachable members come first and CPU load comes last. Otherwise the newest is first,
-/// so that an old condition does not hide a new one. Simultaneous conditions are ordered by kind.
+/// Within a severity, a split brain comes first, then unreachable members, and CPU load comes last. Otherwise
+/// the newest is first, so that an old condition does not hide a new one. Simultaneous conditions are ordered
+/// by kind.
 auto most_important_first(const Condition* condition) {
   constexpr auto kSimultaneous = std::chrono::seconds(10);
   const auto& what = condition->what;
-  const int rank = what == "member_silent" ? 0 : what == "slow_peer" ? 2 : 1;
+  const int rank = is_split(condition->kind, what) ? -1
+                   : what == "member_silent"       ? 0
+                   : what == "slow_peer"           ? 2
+                                                   : 1;
   const auto since = condition->since.time_since_epoch();
   return std::tuple(-static_cast<int>(condition->severity), rank, -(since / kSimultaneous), condition->kind,
                     -since, numeric_order(condition->subject));

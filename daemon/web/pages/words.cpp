@@ -54,6 +54,17 @@ void write_time(Html& html, WallTime at, WallTime now) {
             past < std::chrono::seconds(10) ? " (just now)" : fmt::format(" ({} ago)", age(past)));
 }
 
+void write_period(Html& html, const journal::Period& period, WallTime now) {
+  write_time(html, period.since, now);
+  if (!period.ended) {
+    html.text(", ");
+    html.leaf("b", "ongoing");
+  } else if (*period.ended > period.since) {
+    html.text(", ended after " + duration(seconds(period.duration(now))));
+  }
+  if (period.is_repeated) html.text(", one of several occurrences");
+}
+
 std::string path_of(const TargetId& target) {
   return "/target/" + percent_encode(target.system) + "/" + percent_encode(target.name);
 }

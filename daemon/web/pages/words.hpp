@@ -14,6 +14,8 @@ namespace qw::status {
 std::string age(Nanoseconds duration);
 /// <time>: the time of day, or the date where it was not today, and the age in brackets.
 void write_time(Html& html, WallTime at, WallTime now);
+/// The start, followed by "ongoing" or "ended after 1m 10s".
+void write_period(Html& html, const journal::Period& period, WallTime now);
 /// "/target/redis/sessions", percent-encoded.
 std::string path_of(const TargetId& target);
 std::string path_of(const journal::IncidentRecord& incident);

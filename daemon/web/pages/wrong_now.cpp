@@ -168,7 +168,8 @@ void write_affected(Html& html, const Fault& fault, WallTime now) {
   const auto& cause = *fault.cause;
   const auto line = html.in("p", {{"class", "soft"}});
   html.text("Since ");
-  write_time(html, fault.incident != nullptr ? fault.incident->since : cause.since, now);
+  write_time(html, fault.incident != nullptr ? std::max(fault.incident->since, cause.since) : cause.since,
+             now);
   const auto named = std::min(cause.affected.size(), kMostTargetsNamed);
   for (std::size_t i = 0; i < named; ++i) {
     html.text(i == 0 ? ". Affects " : ", ");
@@ -344,10 +345,12 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
       write_severity(row, incident.worst.severity);
       row.leaf("b", " " + incident.headline());
       row.text(", began ");
-      write_time(row, incident.since, view.wall);
-      row.text(". " + incident.cause());
-      for (const auto& other : incident.causes | std::views::drop(1)) {
-        if (!other.ended) row.text(" " + other.diagnosis.text);
+      write_period(row, incident.headline_period, view.wall);
+      row.text(". ");
+      const auto cause = incident.cause();
+      row.text(cause);
+      for (const auto& other : incident.causes) {
+        if (!other.ended && !cause.contains(other.diagnosis.text)) row.text(" " + other.diagnosis.text);
       }
       write_incident_link(row, &incident);
     });

@@ -85,8 +85,8 @@ class ViewsOfRecording {
     for (const auto& incident : json.at("incidents").as_array()) {
       const auto id = text(incident, "id"), severity = text(incident, "severity"),
                  cause = text(incident, "cause_summary");
-      const auto since = parse_timestamp(text(incident, "since")).value_or(WallTime());
-      const auto ended = parse_timestamp(text(incident, "ended"));
+      const auto since = parse_timestamp(text(incident, "headline_since")).value_or(WallTime());
+      const auto ended = parse_timestamp(text(incident, "headline_ended"));
       const auto duration = spoken_duration(seconds(ended.value_or(now_) - since));
       const auto line = fmt::format("| {} | {} | {} | {} | {} | {}{}", id, severity,
                                     text(incident, "headline"), cause.empty() ? "not identified" : cause,
@@ -184,7 +184,7 @@ class ViewsOfRecording {
       }
       for (const auto& incident : api.at("incidents").as_array()) {
         if (std::ranges::count(incident.at("targets").as_array(), target.at("name")) == 0) continue;
-        for (const auto* key : {"id", "severity", "headline", "cause", "start"})
+        for (const auto* key : {"id", "severity", "headline", "cause", "headline_since"})
           EXPECT_THAT(cluster.str(), HasSubstr(status::escaped(text(incident, key))));
       }
     }

@@ -223,6 +223,58 @@ TEST_F(IncidentsInJournal, EpisodesAreOneIncident) {
   EXPECT_EQ(all[0].ended, std::nullopt);
 }
 
+TEST_F(IncidentsInJournal, TheHeadlineHasItsOwnPeriodAndAllItsCauses) {
+  diagnose(0, 0, "a");
+  repair(40);
+  diagnose(780, 780, "a", 2);
+  const auto first_host = events.back();
+  watch = {};
+  diagnose(781, 780, "b");
+  const auto outage = [this](int second, const char* what) {
+    begin(second, what, "", Severity::critical);
+    events.back().evidence = {{"impact", "outage"}};
+    return events.back();
+  };
+  end(790, outage(782, "no_leader"));
+  const auto lost = outage(790, "lost");
+  fire(800, "QuorumwatchQuorumLost", "cache");
+  const auto alert = events.back();
+  ASSERT_EQ(latest().size(), 1U);
+  EXPECT_EQ(latest()[0].headline_period.duration(wall(812)), std::chrono::seconds(30));
+  end(852, lost);
+  repair(852);
+  end(880, alert);
+  end(2000, first_host);
+  const auto record = latest().at(0);
+  EXPECT_EQ(record.headline_period.duration(wall(3000)), std::chrono::seconds(70));
+  EXPECT_EQ(record.duration(wall(3000)), std::chrono::seconds(2000));
+  EXPECT_EQ(record.cause(), "Host a was unreachable. Host b was unreachable.");
+}
+
+TEST_F(IncidentsInJournal, ACauseThatEndedEarlierIsNotThatOfTheHeadline) {
+  begin(0, "link_down", "a:1");
+  diagnose(1, 0, "a");
+  repair(40);
+  begin(900, "diverged_data", "a:1", Severity::critical);
+  EXPECT_EQ(latest().at(0).cause(), "Not identified. Earlier in this incident: Host a was unreachable.");
+}
+
+TEST_F(IncidentsInJournal, ARecurringProblemIsDatedByItsLongestOccurrence) {
+  for (int start = 0; start < 10'000; start += 100)
+    end(start + (start == 300 ? 50 : 10), begin(start, "member_silent", "a:1"));
+  const auto period = latest().at(0).headline_period;
+  EXPECT_EQ(period.since, wall(300));
+  EXPECT_EQ(period.ended, wall(350));
+  EXPECT_TRUE(period.is_repeated);
+}
+
+TEST_F(IncidentsInJournal, TheHeadlineLastsWhileAnyMemberHasItsProblem) {
+  const auto first = begin(0, "member_silent", "a:1");
+  begin(5, "member_silent", "b:1");
+  end(30, first);
+  EXPECT_EQ(latest().at(0).headline_period.duration(wall(90)), std::chrono::seconds(90));
+}
+
 TEST_F(IncidentsInJournal, AnEventInAFileAndInMemoryCountsOnce) {
   const auto page = fire(0, "NoLeader", "cache");
   resolve_last(30);

@@ -85,7 +85,8 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
                  "* **Incident:** redis sessions: split brain (critical, ended without a critical alert)\n"
                  "* **Cause:** cause not identified\n"
                  "* **Start:** 2026-11-18 11:06:45 UTC\n"
-                 "* **Duration:** 20m 15s, until 2026-11-18 11:27:00 UTC\n"
+                 "* **Duration:** 5m 20s, until 2026-11-18 11:12:05 UTC "
+                 "(with related problems: 20m 15s, until 2026-11-18 11:27:00 UTC)\n"
                  "* **Affected clusters:** redis sessions\n"
                  "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
                  "the same time and accepted writes, for at least 5m 20s, start not observed; "
@@ -142,7 +143,7 @@ TEST_F(Overviews, ACauseIsNamedOnlyForTheClustersThatItAffects) {
   add_cause(102, "etcd/control, nodes/mesh, postgres/orders");
   add(120, Kind::consumer, Change::began, Severity::warning, {"kafka", "events"}, "stalled", "stalled");
   EXPECT_THAT(report(0, 200), HasSubstr("* **Cause:** Host a is down.\n"
-                                        "* **Start:** 2026-11-18 11:08:17 UTC\n"));
+                                        "* **Start:** 2026-11-18 11:08:20 UTC\n"));
   EXPECT_THAT(report(0, 200), HasSubstr("* **Affected clusters:** etcd control, postgres orders\n"));
   EXPECT_THAT(report(0, 200), HasSubstr("| kafka events: consumer stalled | not identified |"));
   EXPECT_THAT(report(0, 200, "orders"), HasSubstr("* **Cause:** Host a is down.\n"));
@@ -175,6 +176,16 @@ TEST_F(Overviews, OnlyAWellFormedRunbookAddressIsLeftUnescaped) {
       {{"runbook_url", "http://mon/><b>"}});
   EXPECT_THAT(report(0, 10), HasSubstr("Runbook: <http://mon:1/runbooks/Down?system=redis&target=a_b>\n"));
   EXPECT_THAT(report(0, 10), Not(HasSubstr("<b>")));
+}
+
+TEST_F(Overviews, AnOutageEndsWithItsRecoveryAndNotWithTheCalmPeriod) {
+  for (int second = 5; second <= 150; second += 5) {
+    const bool is_down = second < 75;
+    rounds.say("leader_claim", is_down ? 0 : 1, {{"member", "a:1"}}).say("leaders", is_down ? 0 : 1);
+    rounds.say("leader_absent_seconds", is_down ? second : 0);
+    probe(second);
+  }
+  EXPECT_THAT(report(0, 150), HasSubstr("* **Duration:** 1m 10s, until "));
 }
 
 }  // namespace

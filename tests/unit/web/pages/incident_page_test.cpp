@@ -99,5 +99,16 @@ TEST(IncidentPage, AnUnknownIdListsTheOtherIncidents) {
   EXPECT_THAT(page.attributes, testing::Contains(R"(href="incident/1-a")"));
 }
 
+TEST(IncidentPage, ListsOpenIncidentsBeforeNewerOnesThatEnded) {
+  auto events = partition_events("", "");
+  auto later = events[1];
+  later.at += std::chrono::minutes(10);
+  later.target.name = "jobs";
+  events.push_back(later);
+  events.push_back(journal::end_of(later, later.at + std::chrono::seconds(70), ""));
+  EXPECT_THAT(incident_markup(events, "").text,
+              testing::ContainsRegex("Open.*redis cache.*ongoing.*Ended.*redis jobs.*ended after 1m 10s"));
+}
+
 }  // namespace
 }  // namespace qw::status

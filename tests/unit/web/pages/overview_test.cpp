@@ -183,6 +183,13 @@ TEST(TargetCard, StartsWithTheAlertThatMakesItCritical) {
   EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("etcd control Alert QuorumwatchDivergedWrites"));
 }
 
+TEST(TargetCard, ASplitBrainComesBeforeItsLostWrites) {
+  auto view = view_with({cluster(kPostgres)});
+  add_condition(view, kPostgres, Kind::split_brain, "diverged_writes", "", "lost writes").since = kNoon;
+  add_condition(view, kPostgres, Kind::split_brain, "unfenced", "", "two leaders");
+  EXPECT_TRUE(appear_in_order(text_in(view, "part-wrong"), "Two leaders", "Lost writes"));
+}
+
 TEST(TargetCard, TheDaemonsOwnLoadMakesNoTargetUnhealthy) {
   auto view = view_with({cluster(kEtcd)});
   add_condition(view, kEtcd, Kind::round_trip, "slow_self", "", "CPU-starved");
