@@ -4,6 +4,7 @@
 #include <cmath>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -20,6 +21,29 @@ struct HostSample {
   std::optional<double> rtt, loss;
 };
 using HostSamples = std::map<std::string_view, HostSample>;
+
+/// The values of quorumwatch_health, by impact.
+struct VerdictLevels {
+  static constexpr double kConfirmed = 2;
+  double outage = 0, data = 0, blind = 0;
+};
+using LevelsByTarget = std::map<std::pair<std::string_view, std::string_view>, VerdictLevels>;
+
+LevelsByTarget read_verdicts(const store::Snapshot& snapshot) {
+  LevelsByTarget out;
+  for (const auto& round : snapshot.derived) {
+    for (const auto& [series, value] : round->samples) {
+      if (value == 0 || series->family->name != metric::kHealth) continue;
+      const auto& labels = series->labels;
+      auto& levels = out[{labels.get("system"), labels.get("target")}];
+      const auto impact = labels.get("impact");
+      if (impact == "outage") levels.outage = value;
+      if (impact == "data") levels.data = value;
+      if (impact == "blind") levels.blind = value;
+    }
+  }
+  return out;
+}
 
 struct TargetSample {
   Reach service = Reach::all;
@@ -68,7 +92,6 @@ void add_value(History::Values& values, const std::optional<double>& value) {
 TargetSample read_round(const Round& round, HostSamples& hosts) {
   TargetSample out;
   if (!round.success) out.service = Reach::none;
-  HostSample reads, writes;
   for (const auto& [series, value] : round.samples) {
     if (!std::isfinite(value)) continue;
     const auto family = series->family->name;
@@ -82,11 +105,8 @@ TargetSample read_round(const Round& round, HostSamples& hosts) {
     if (family == metric::kMemberUp) {
       (value == 1 ? host().any_up : host().any_down) = true;
       if (value == 0) out.service = std::max(out.service, Reach::some);
-    } else if (family == metric::kServiceUp) {
-      auto& checks = labels.has("operation", "write") ? writes : reads;
-      (value == 1 ? checks.any_up : checks.any_down) = true;
-    } else if (family == metric::kQuorumFailuresTolerated && value < 0 && labels.get("scope").empty()) {
-      out.service = Reach::none;
+    } else if (family == metric::kServiceUp && value == 0) {
+      out.service = std::max(out.service, Reach::some);
     } else if (family == metric::kRttSeconds) {
       // The fastest method includes the least processing time, so it is closest to the network's latency.
       auto& rtt = host().rtt;
@@ -103,9 +123,6 @@ TargetSample read_round(const Round& round, HostSamples& hosts) {
     } else if (family == metric::kLeaderAbsentSeconds && value > 0) {
       cluster_has(Leaders::none);
     }
-  }
-  for (const auto& checks : {reads, writes}) {
-    if (checks.any_down) out.service = std::max(out.service, checks.any_up ? Reach::some : Reach::none);
   }
   return out;
 }
@@ -130,13 +147,33 @@ typename Map::mapped_type* find_or_add(Map& map, const typename Map::key_type& k
   return map.size() < most || map.contains(key) ? &map[key] : nullptr;
 }
 
-void add_target(History& history, const TargetId& id, const TargetSample& sample) {
+/// `probed` is what the probe round alone shows.
+Reach availability(Reach probed, const VerdictLevels& verdict) {
+  if (verdict.outage == VerdictLevels::kConfirmed) return Reach::none;
+  if (probed == Reach::none) return verdict.blind > 0 ? Reach::unknown : Reach::none;
+  return verdict.outage > 0 || verdict.data == VerdictLevels::kConfirmed ? Reach::some : probed;
+}
+
+/// A confirmed outage includes the time that the verdict waited for it.
+void backdate_outage(History::Target& target, double level, SteadyTime end) {
+  const auto since = std::exchange(target.suspected, std::nullopt).value_or(end);
+  if (level == VerdictLevels::kConfirmed) {
+    const auto slots = std::clamp<std::int64_t>(((end - since) / History::kSlot) + 1, 1, History::kSlots);
+    std::replace(target.service.end() - slots, target.service.end(), Reach::some, Reach::none);
+  } else if (level > 0) {
+    target.suspected = since;
+  }
+}
+
+void add_target(History& history, const TargetId& id, const TargetSample& sample,
+                const VerdictLevels& verdict) {
   auto* target = find_or_add(history.targets, id, History::kMaxTargets);
   if (target == nullptr) {
     history.truncated = true;
     return;
   }
-  target->service.back() = std::max(target->service.back(), sample.service);
+  target->service.back() = std::max(target->service.back(), availability(sample.service, verdict));
+  backdate_outage(*target, verdict.outage, history.end);
   add_value(target->lag_seconds, sample.lag);
   if (sample.leaders < target->leader.back().count) return;
   History::Leader leader{.count = sample.leaders};
@@ -181,7 +218,11 @@ History with_sample(const History* before, const store::Snapshot& snapshot, Stea
   out.end = end;
   out.truncated = false;
   HostSamples samples;
-  for (const auto& round : snapshot.rounds) add_target(out, round->target, read_round(*round, samples));
+  auto verdicts = read_verdicts(snapshot);
+  for (const auto& round : snapshot.rounds) {
+    const auto& id = round->target;
+    add_target(out, id, read_round(*round, samples), verdicts[{id.system, id.name}]);
+  }
   for (const auto& [name, sample] : samples) add_host(out, name, sample);
   return out;
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,8 +46,9 @@ struct History {
   };
   struct Target {
     Target();
-    /// `none` also if the quorum is lost or if reads or writes fail on every member that is checked.
+    /// `none` during an outage by the verdict, and `unknown` while the daemon cannot see the target.
     Slots<Reach> service{};
+    std::optional<SteadyTime> suspected;  ///< the end of the slot in which an unconfirmed outage began
     Slots<Leader> leader{};
     std::vector<std::string> leader_names;
     Values lag_seconds;  ///< of the slowest replica or consumer

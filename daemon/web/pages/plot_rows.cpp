@@ -9,8 +9,10 @@ namespace qw::status {
 std::string lasted(std::ptrdiff_t slots, const TimeAxis& axis) {
   const auto length = axis.span / static_cast<std::int64_t>(axis.slots) * slots;
   // A long slot shows a short problem as if it had filled the slot.
-  if (axis.span > History::kSlot * History::kSlots) return "at most " + duration(seconds(length));
-  return length < std::chrono::minutes(1) ? "under 1m" : "about " + age(length);
+  if (axis.is_coarse || axis.span > History::kSlot * History::kSlots)
+    return "at most " + duration(seconds(length));
+  return length < std::chrono::minutes(1) ? "under 1m"
+                                          : "about " + age(std::chrono::round<std::chrono::minutes>(length));
 }
 
 void write_plot_row(Html& html, std::string_view name, std::string_view summary, std::string_view style,

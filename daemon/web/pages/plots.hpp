@@ -19,6 +19,7 @@ struct TimeAxis {
   std::vector<Tick> ticks;
   WallTime end = {};
   Nanoseconds span{};
+  bool is_coarse = false;  ///< a problem comes from the stored history, which has longer slots
 };
 /// Covers 5, 15 or 30 minutes: the shortest span that holds all of the history. `end` is History::end.
 TimeAxis time_axis(const History& history, WallTime end);

@@ -26,14 +26,26 @@ void write_availability(Html& html, const History::Target& target, const TimeAxi
                          [&kShades](Reach reach) { return kShades[std::to_underlying(reach)]; });
   const auto failing = std::ranges::count(target.service, Reach::none);
   const auto degraded = std::ranges::count(target.service, Reach::some);
-  const auto summary = failing > 0    ? "failing for " + lasted(failing, axis)
-                       : degraded > 0 ? "degraded for " + lasted(degraded, axis)
-                                      : "no failure seen";
+  auto summary = failing > 0    ? "failing for " + lasted(failing, axis)
+                 : degraded > 0 ? "degraded for " + lasted(degraded, axis)
+                                : "no failure seen";
+  const auto* const first = std::ranges::find_if(target.service.begin(), target.service.end() - 1,
+                                                 [](Reach reach) { return reach != Reach::unknown; });
+  if (std::count(first, target.service.end() - 1, Reach::unknown) > 0) summary += ", with gaps in the data";
   write_plot_row(html, "Availability", summary,
                  failing > 0    ? "bad"
                  : degraded > 0 ? "part"
                                 : "soft",
                  [&](std::string_view description) { write_strip(html, axis, shades, description); });
+}
+
+bool has_problem_before_start(const History::Target& target, const History* history) {
+  const auto recent =
+      static_cast<std::size_t>(history != nullptr ? (history->end - history->began) / History::kSlot : 0);
+  for (std::size_t i = 0; i + recent < History::kSlots; ++i) {
+    if (target.service.at(i) > Reach::all || target.leader.at(i).count > Leaders::one) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -42,7 +54,8 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
   const auto* const range = &kHistoryRanges.at(index_of_range(range_name));
   const auto end = view.history ? view.wall + (view.history->end - view.now) : view.wall;
   const auto target = history_of(id, view.week.get(), view.history.get(), end, range->span);
-  const auto axis = time_axis(end, range->span, range->step);
+  auto axis = time_axis(end, range->span, range->step);
+  axis.is_coarse = has_problem_before_start(target, view.history.get());
 
   const auto section = begin_section(html, "week", "History");
   {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/web/pages/sections.hpp"
 #include "tests/unit/web/pages/small_view.hpp"
 
 namespace qw::status::small {
@@ -42,7 +43,8 @@ RoundPtr round_of(const Moment& moment) {
 class StatusHistory : public testing::Test {
  protected:
   void pass(Nanoseconds length, std::vector<RoundPtr> rounds, Nanoseconds step = History::kSampleEvery) {
-    view.snapshot = view_with(std::move(rounds)).snapshot;
+    view.snapshot =
+        std::make_shared<store::Snapshot>(store::Snapshot{.rounds = std::move(rounds), .derived = verdicts});
     for (Nanoseconds done = 0s; done < length; done += step) {
       view.history =
           std::make_shared<const History>(with_sample(view.history.get(), *view.snapshot, view.now));
@@ -51,7 +53,17 @@ class StatusHistory : public testing::Test {
     }
   }
   std::string text() const { return text_in(view, "part-history"); }
+  void set_verdict(std::string_view impact, double level) {
+    static constexpr MetricFamily kVerdict{"quorumwatch_health", MetricType::gauge, "x", "impact"};
+    verdicts = {RoundBuilder("redis", "sessions").add(kVerdict, level, {{"impact", impact}}).build()};
+  }
+  std::string availability() const {
+    Html html;
+    write_target_history(view, {"redis", "sessions"}, "30m", html);
+    return html.take();
+  }
 
+  std::vector<RoundPtr> verdicts;
   View view = view_with({});
 };
 
@@ -107,6 +119,27 @@ TEST_F(StatusHistory, IsBoundedHoweverManyLeadersAndHostsThereAre) {
   const auto html = html_in(view, "part-history");
   EXPECT_THAT(html, AllOf(HasSubstr("1996 other hosts"), HasSubstr("Only 2000 hosts")));
   EXPECT_LT(html.size(), 10'000U);
+}
+
+TEST_F(StatusHistory, AvailabilityFollowsTheVerdictWhileAllMembersRespond) {
+  pass(1min, {round_of({})});
+  set_verdict("outage", 1);
+  pass(1min, {round_of({})});
+  EXPECT_THAT(availability(), HasSubstr("degraded for about 1m"));
+  set_verdict("outage", 2);
+  pass(105s, {round_of({})});
+  set_verdict("outage", 0);
+  pass(5min, {round_of({})});
+  EXPECT_THAT(availability(), HasSubstr("failing for about 3m"));
+}
+
+TEST_F(StatusHistory, BlindnessIsAGapAndNotAnOutage) {
+  pass(1min, {round_of({})});
+  auto failed = std::make_shared<Round>(*round_of({}));
+  failed->success = false;
+  set_verdict("blind", 2);
+  pass(2min, {failed});
+  EXPECT_THAT(availability(), HasSubstr("no failure seen, with gaps in the data"));
 }
 
 }  // namespace

@@ -76,6 +76,13 @@ TEST_F(StatusWeek, ShowsNothingBeforeTheDaemonStarted) {
   EXPECT_EQ(std::ranges::count(history_of(id, &week, &history, end, 30min).service, History::Reach::none), 4);
 }
 
+TEST_F(StatusWeek, TheDurationOfAStoredOutageIsAnUpperBound) {
+  auto target = half_hour(History::Reach::all, "a:1", 0);
+  target.service.at(110) = History::Reach::none;
+  pass(5min, target);
+  EXPECT_THAT(shown("30m"), HasSubstr("failing for at most 5m"));
+}
+
 TEST_F(StatusWeek, OneBadSampleMarksItsSlot) {
   auto target = half_hour(History::Reach::all, "a:1", 0);
   target.service.at(110) = History::Reach::some;
