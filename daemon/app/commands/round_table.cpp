@@ -25,6 +25,7 @@
 #include "daemon/core/model/role_words.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/model/wires.hpp"
+#include "daemon/web/pages/host_names.hpp"
 
 namespace qw {
 namespace {
@@ -177,7 +178,8 @@ class Printer {
     std::string out;
     for (const auto* leader : leaders) {
       out += fmt::format("  leader: {}",
-                         paint(shown(leader->member), leaders.size() == 1 ? Tone::good : Tone::bad, color_));
+                         paint(shown(status::with_host_names(round_.tuning.get(), leader->member)),
+                               leaders.size() == 1 ? Tone::good : Tone::bad, color_));
       if (leader->tenure.epoch) out += fmt::format(", epoch {}", *leader->tenure.epoch);
       out += ", since ?\n";
     }

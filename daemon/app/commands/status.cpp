@@ -71,10 +71,12 @@ std::string target_table(std::span<wire::JsonReader> targets, bool color) {
     const auto state = printable_field(target, "state");
     const auto members = target.if_count("members").value_or(0);
     const auto up = target.if_count("members_up");
+    auto leaders = target.names("leader_names");
+    if (leaders.empty()) leaders = target.names("leaders");
     table.add({printable_field(target, "name"), printable_field(target, "system"),
                Cell(state, tone_of_verdict(state)),
-               members > 0 && up ? fmt::format("{}/{}", *up, members) : "-",
-               or_dash(name_some(target.names("leaders"), 2)), or_dash(printable_field(target, "summary"))});
+               members > 0 && up ? fmt::format("{}/{}", *up, members) : "-", or_dash(name_some(leaders, 2)),
+               or_dash(printable_field(target, "summary"))});
   }
   return targets.empty() ? "" : "\n" + table.print(color);
 }

@@ -15,6 +15,7 @@
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/pages/cluster.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -29,6 +30,7 @@ struct TargetVerdict {
   health::Impact impact = health::Impact::degraded;
   std::string summary = {};
 
+  const Tuning* tuning() const { return round != nullptr ? round->tuning.get() : nullptr; }
   bool has_problem() const { return severity > journal::Severity::info; }
   std::string_view state() const { return has_problem() ? name(severity) : is_known ? "healthy" : "unknown"; }
 
@@ -56,7 +58,7 @@ void write_text_or_null(std::string_view text, JsonStream& out) {
 void write_verdict(const TargetVerdict& target, JsonStream& out) {
   out.key("state").text(target.state());
   write_text_or_null(target.has_problem() ? name(target.impact) : "", out.key("impact"));
-  out.key("summary").text(target.summary);
+  out.key("summary").text(status::with_host_names(target.tuning(), target.summary));
 }
 
 void write_target_health(const TargetVerdict& target, JsonStream& out) {
@@ -68,6 +70,11 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
   out.key("leaders").array([&] {
     for (const auto& member : members) {
       if (member.leads) out.text(member.name);
+    }
+  });
+  out.key("leader_names").array([&] {
+    for (const auto& member : members) {
+      if (member.leads) out.text(status::with_host_names(target.tuning(), member.name));
     }
   });
   const auto up = std::ranges::count(members, std::optional(true), &status::ClusterMember::is_up);

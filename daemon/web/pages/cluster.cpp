@@ -99,7 +99,8 @@ Cluster cluster_of(const Round& round) {
               .words = role_words(round.target.system),
               .members = {},
               .whole = {},
-              .scopes = {}};
+              .scopes = {},
+              .tuning = round.tuning.get()};
   MembersByName members;
   read_roles(*round.facts, out.words, members);
   read_member_samples(round, members);

@@ -49,6 +49,7 @@ struct Cluster {
   std::vector<ClusterMember> members;  ///< by name
   std::optional<LeadershipRow> whole;  ///< the leadership of the cluster itself
   std::vector<LeadershipRow> scopes;   ///< of its shards, queues or locks
+  const Tuning* tuning = nullptr;
 
   const ClusterMember* find(std::string_view name) const;
   /// Includes two leaders during a failover, which is no split brain yet.

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "daemon/core/base/rfc3339.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/plot_rows.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -81,16 +82,20 @@ void write_reachability(Html& html, const History& history, const TimeAxis& axis
   }
 }
 
-void write_leaders(Html& html, const History& history, const TimeAxis& axis) {
+void write_leaders(Html& html, const View& view, const TimeAxis& axis) {
   std::vector<Plot<History::Leader>> plots;
-  for (const auto& [id, target] : history.targets) {
+  for (const auto& [id, target] : view.history->targets) {
     const auto& slots = target.leader;
     if (recency(slots, [](History::Leader leader) { return leader.count != Leaders::unknown; }) == 0)
       continue;
     const auto interest =
         std::max(recency(slots, [](History::Leader leader) { return leader.count > Leaders::one; }),
                  recency(leader_changes(slots), std::identity()));
-    plots.push_back({.name = name_of(id), .slots = slots, .target = &target, .interest = interest});
+    plots.push_back({.name = name_of(id),
+                     .slots = slots,
+                     .target = &target,
+                     .interest = interest,
+                     .tuning = find_tuning(view, id)});
   }
   if (plots.empty()) return;
   condense(plots, kMaxStrips, "cluster", [](History::Leader leader, History::Leader other) {
@@ -167,7 +172,7 @@ void write_history(const View& view, Html& html) {
   };
   write_axis();
   write_reachability(html, history, axis);
-  write_leaders(html, history, axis);
+  write_leaders(html, view, axis);
   write_quantities(html, history, axis);
   write_axis();
 

@@ -15,6 +15,7 @@
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/week/history.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -55,7 +56,8 @@ void write_incident_causes(Html& html, const IncidentRecord& record) {
   }
 }
 
-void write_diagnosis(Html& html, const IncidentRecord& record, WallTime now) {
+void write_diagnosis(Html& html, const IncidentRecord& record, const View& view) {
+  const auto now = view.wall;
   const auto section =
       html.in("section", {{"id", "wrong"},
                           {"class", record.ended ? "ended" : journal::name(record.worst.severity)},
@@ -70,7 +72,8 @@ void write_diagnosis(Html& html, const IncidentRecord& record, WallTime now) {
     if (record.episodes > 1) html.text(" " + count(record.episodes, "episode") + ".");
   }
   write_whole_period(html, record, now);
-  if (record.worst.kind != journal::Kind::cause) html.leaf("p", record.summary());
+  if (record.worst.kind != journal::Kind::cause)
+    html.leaf("p", with_host_names(find_tuning(view, record.worst.target), record.summary()));
   if (!record.ongoing.empty() && record.ongoing.front().severity < record.worst.severity)
     html.leaf("p", {{"class", "behind"}},
               "Still ongoing: " + describe(record.ongoing.front(), /*has_ended=*/false));
@@ -80,7 +83,7 @@ void write_diagnosis(Html& html, const IncidentRecord& record, WallTime now) {
     const auto line = html.in("p");
     write_target(html, target);
     if (const auto members = record.members_of(target); !members.empty())
-      html.text(fmt::format(": {}", members));
+      html.text(fmt::format(": {}", with_host_names(find_tuning(view, target), members)));
   }
 }
 
@@ -235,6 +238,7 @@ void write_incident_plots(Html& html, const View& view, const IncidentRecord& re
     return !std::ranges::binary_search(record.targets, entry.first);
   });
   View plotted;
+  plotted.snapshot = view.snapshot;
   plotted.wall = view.wall;
   plotted.now = view.now;
   plotted.history = std::move(history);
@@ -296,7 +300,7 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
     html.text("Incident ");
     html.leaf("span", {{"class", "soft"}}, record.id);
   }
-  write_diagnosis(html, record, view.wall);
+  write_diagnosis(html, record, view);
   write_incident_steps(html, find_incident_steps(record, problems), record.ended.has_value());
   write_problem_table(html, problems, false, view.wall);
   write_problem_table(html, problems, true, view.wall);

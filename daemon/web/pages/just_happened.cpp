@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -78,7 +79,7 @@ void write_just_happened(const View& view, Html& html) {
       write_target(html, line.event->target);
       html.text(" ");
     }
-    html.text(words_of(line) + " ");
+    html.text(with_host_names(find_tuning(view, line.event->target), words_of(line)) + " ");
     const auto since = html.in("span", {{"class", "since"}});
     write_time(html, line.event->at, view.wall);
   }

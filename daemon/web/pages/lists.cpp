@@ -17,6 +17,7 @@
 #include "daemon/core/model/requirements.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/web/pages/cluster.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/host_states.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/problems.hpp"
@@ -217,15 +218,17 @@ class ListWriter {
 
   void write_maintenance(std::string_view host, const HostOutcomes& outcomes) {
     html_->leaf("h3", fmt::format("Stopping {}", host));
-    write_rows(outcomes, {"target", "can be stopped", "reason"}, kListRows, [](Html& row, const auto& entry) {
-      {
-        const auto cell = row.in("th", {{"scope", "row"}});
-        write_target(row, *entry.first);
-      }
-      row.leaf("td", {{"data-n", "can be stopped"}},
-               kStopAnswerNames.at(std::to_underlying(entry.second->answer)));
-      row.leaf("td", {{"data-n", "reason"}}, entry.second->reason);
-    });
+    write_rows(outcomes, {"target", "can be stopped", "reason"}, kListRows,
+               [this](Html& row, const auto& entry) {
+                 {
+                   const auto cell = row.in("th", {{"scope", "row"}});
+                   write_target(row, *entry.first);
+                 }
+                 row.leaf("td", {{"data-n", "can be stopped"}},
+                          kStopAnswerNames.at(std::to_underlying(entry.second->answer)));
+                 row.leaf("td", {{"data-n", "reason"}},
+                          with_host_names(find_tuning(*view_, *entry.first), entry.second->reason));
+               });
     if (!locates_all_clusters(*view_))
       html_->leaf("p", "Only clusters that this daemon probes and can assign to hosts are shown.");
 
@@ -254,7 +257,8 @@ class ListWriter {
                   round.success ? "\xE2\x9C\x93 no problem found" : "\xE2\x9C\x95 all probes failed");
       }
     }
-    html.leaf("td", {{"data-n", "leader"}}, cluster.whole ? name_leaders(*cluster.whole) : "");
+    html.leaf("td", {{"data-n", "leader"}},
+              cluster.whole ? with_host_names(round.tuning.get(), name_leaders(*cluster.whole)) : "");
     const auto probed =
         std::ranges::count_if(cluster.members, [](const auto& member) { return member.is_up.has_value(); });
     const auto up =

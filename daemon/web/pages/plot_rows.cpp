@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::status {
@@ -51,7 +52,10 @@ void write_leader_plot(Html& html, const Plot<History::Leader>& plot, const Time
     if (shared) {
       shades[i].tip = "one leader each";
     } else {
-      shades[i].text = plot.target->leader_names[leader.name];
+      const std::string_view member = plot.target->leader_names[leader.name];
+      const auto host = configured_host(plot.tuning, member);
+      shades[i].text = host.empty() ? member : host;
+      shades[i].tip = member;
     }
   }
 

@@ -17,6 +17,7 @@ struct Plot {
   History::Slots<Value> slots;
   const History::Target* target = nullptr;  ///< for the names of leaders; null in a shared plot
   double interest = 0;                      ///< 0: nothing happened
+  const Tuning* tuning = nullptr;           ///< for the names of the leaders' hosts
 };
 
 /// Grows with the time of the last slot that `is_bad`, so that current problems come first. 0: there is none.

@@ -8,6 +8,7 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/web/pages/drawings.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/lag_cells.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -57,7 +58,9 @@ void write_replica(Html& html, const Replica& replica, const View& view) {
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_target(html, replica.round->target);
-    html.leaf("div", {{"class", "member"}}, name_in_scope(replica.row.member, replica.row.scope));
+    html.leaf(
+        "div", {{"class", "member"}},
+        name_in_scope(with_host_names(replica.round->tuning.get(), replica.row.member), replica.row.scope));
   }
   html.leaf("td", {{"data-n", "lag"}, {"class", "number"}},
             describe_lag(replica.row.seconds, replica.row.lower_bound == 1.0));
@@ -106,7 +109,8 @@ std::string replicas_behind(const View& view) {
            condition.target == target && condition.subject == worst.row.member;
   });
   return fmt::format("{} {} lagging: {} {} {}{}{}.", count(behind.size(), "replica"),
-                     behind.size() == 1 ? "is" : "are", target.system, target.name, worst.row.member,
+                     behind.size() == 1 ? "is" : "are", target.system, target.name,
+                     with_host_names(worst.round->tuning.get(), worst.row.member),
                      behind.size() == 1 ? "" : " is furthest behind",
                      reason == view.conditions.end() ? "" : ": " + reason->text);
 }

@@ -6,6 +6,7 @@
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/wires.hpp"
 #include "daemon/web/pages/heat.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -45,7 +46,7 @@ void write_way(Html& html, const Way& way) {
   const auto line = html.in("tr");
   {
     const auto cell = html.in("th", {{"scope", "row"}});
-    html.leaf("strong", row.member);
+    html.leaf("strong", with_host_names(way.round->tuning.get(), row.member));
     html.leaf("div", {{"class", "soft"}}, fmt::format("{}, via {}", way.round->target.name, row.method));
   }
   html.leaf("td", {{"data-n", "RTT"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));

@@ -6,6 +6,7 @@
 #include "daemon/core/model/role_words.hpp"
 #include "daemon/history/week/week.hpp"
 #include "daemon/web/pages/history_ranges.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/plot_rows.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -75,7 +76,8 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
     write_leader_plot(html,
                       {.name = sentence(std::string(role_words(id.system).leader)),
                        .slots = target.leader,
-                       .target = &target},
+                       .target = &target,
+                       .tuning = find_tuning(view, id)},
                       axis);
   if (const float peak = std::ranges::max(target.lag_seconds); peak >= 0) {
     const auto print = [](double value) { return duration(value); };

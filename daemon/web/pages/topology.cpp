@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/model/fact_members.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -159,9 +159,9 @@ class Forest {
                   fmt::format("{}{}{}", member.leads ? "\xE2\x98\x85 " : "", member.role,
                               member.votes && !member.leads ? ", votes" : ""));
     }
-    html_->leaf("strong", member.name);
-    if (!member.host.empty() && member.host != host_of(member.name))
-      html_->leaf("span", {{"class", "soft"}}, fmt::format("on {}", member.host));
+    const auto host = configured_host(cluster_->tuning, member.name);
+    html_->leaf("strong", host.empty() ? member.name : host);
+    if (!host.empty()) html_->leaf("span", {{"class", "soft"}}, member.name);
     if (has_failed(member))
       html_->leaf("span", {{"class", "bad"}}, fmt::format("\xE2\x9C\x95 {}", member.problem()));
     if (cluster_->has_two_leaders() && !heads_side(member) && !member.evidence.empty())
@@ -175,7 +175,7 @@ class Forest {
   std::set<const ClusterMember*> drawn_;
 };
 
-void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes) {
+void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes, const Tuning* tuning) {
   std::vector<std::pair<std::string, const LeadershipRow*>> shards;
   shards.reserve(scopes.size());
   for (const auto& row : scopes) shards.emplace_back(describe(row), &row);
@@ -190,11 +190,11 @@ void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes) {
   {
     const auto grid = html.in("div", {{"class", "shards"}});
     for (const auto& shard : shards) {
-      const auto write = [&shard](Html& cell) {
+      const auto write = [&shard, tuning](Html& cell) {
         const auto& [problem, row] = shard;
         const auto box = cell.in("div", {{"class", problem.empty() ? "box" : "box failed"}});
         cell.leaf("strong", row->scope);
-        cell.leaf("span", {{"class", "soft"}}, name_leaders(*row));
+        cell.leaf("span", {{"class", "soft"}}, with_host_names(tuning, name_leaders(*row)));
         if (!problem.empty()) cell.leaf("span", {{"class", "bad"}}, "\xE2\x9C\x95 " + problem);
       };
       if (!cells.add(write)) break;
@@ -222,7 +222,7 @@ void write_topology(Html& html, const Cluster& cluster) {
   if (const auto quorum = cluster.whole ? describe_quorum(*cluster.whole) : ""; !quorum.empty())
     html.leaf("p", {{"class", "soft"}}, quorum);
   Forest(html, cluster).write();
-  if (!cluster.scopes.empty()) write_shard_grid(html, cluster.scopes);
+  if (!cluster.scopes.empty()) write_shard_grid(html, cluster.scopes, cluster.tuning);
 }
 
 }  // namespace qw::status

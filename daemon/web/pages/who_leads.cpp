@@ -8,6 +8,7 @@
 #include "daemon/core/base/byte_size.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -33,7 +34,8 @@ std::string silent_members(const Round& round, const LeadershipRow& row) {
     if (one.scope.empty() || one.scope == row.scope) members.insert(one.member);
   }
   if (members.empty()) return {};
-  return members.size() == 1 ? std::string(*members.begin()) : count(members.size(), "member");
+  return members.size() == 1 ? with_host_names(round.tuning.get(), *members.begin())
+                             : count(members.size(), "member");
 }
 
 bool is_healthy(const Cluster& cluster) {
@@ -129,7 +131,7 @@ void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
     write_target(html, cluster.round->target);
     if (!row.scope.empty()) html.leaf("div", {{"class", "member"}}, row.scope);
   }
-  html.leaf("td", {{"data-n", "leader"}}, name_leaders(row));
+  html.leaf("td", {{"data-n", "leader"}}, with_host_names(cluster.round->tuning.get(), name_leaders(row)));
   html.leaf("td", {{"data-n", "epoch"}, {"class", "number"}}, number(row.epoch));
   write_state(html, cluster);
   write_change(html, cluster, now);

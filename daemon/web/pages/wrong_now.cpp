@@ -10,6 +10,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/service_checks.hpp"
+#include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -45,13 +46,15 @@ void write_incident_link(Html& html, const journal::IncidentRecord* incident) {
   html.text(fmt::format("({})", incident->notification()));
 }
 
-void write_condition(Html& html, const Condition& condition, WallTime now) {
+void write_condition(Html& html, const Condition& condition, const View& view) {
   const auto line = html.in("p", {{"class", "what"}});
-  html.text(condition.subject.empty() ? sentence(condition.text) : condition.subject + ": " + condition.text);
+  html.text(with_host_names(
+      find_tuning(view, condition.target),
+      condition.subject.empty() ? sentence(condition.text) : condition.subject + ": " + condition.text));
   const auto since = html.in("span", {{"class", "since"}});
   html.text(" since ");
-  write_time(html, condition.since, now);
-  write_unknown(html, condition.unknown_since, now);
+  write_time(html, condition.since, view.wall);
+  write_unknown(html, condition.unknown_since, view.wall);
 }
 
 /// `others`: as many of the same name, which this line stands for.
@@ -99,7 +102,7 @@ bool says_more(const AlertView& alert, const Problem& trouble) {
       trouble.conditions, [&](const Condition* condition) { return condition->severity >= alert.severity; });
 }
 
-void write_card(Html& html, const Problem& trouble, WallTime now) {
+void write_card(Html& html, const Problem& trouble, const View& view) {
   const auto item = html.in("li", {{"class", fmt::format("card {}", journal::name(trouble.severity))}});
   const auto alerts = by_name(trouble.alerts);
   {
@@ -117,24 +120,24 @@ void write_card(Html& html, const Problem& trouble, WallTime now) {
   const auto write_alerts = [&](bool alone) {
     for (const auto& same : alerts) {
       if (says_more(*same.newest, trouble) == alone && lines++ < kMostLines)
-        write_alert(html, *same.newest, alone, now, same.count - 1);
+        write_alert(html, *same.newest, alone, view.wall, same.count - 1);
     }
   };
   // The alert that gives the card its severity must not be hidden behind lesser conditions.
   write_alerts(true);
   for (const auto* condition : trouble.conditions) {
-    if (lines++ < kMostLines) write_condition(html, *condition, now);
+    if (lines++ < kMostLines) write_condition(html, *condition, view);
   }
   write_alerts(false);
   if (lines > kMostLines) html.leaf("p", {{"class", "more"}}, fmt::format("and {} more", lines - kMostLines));
 }
 
-void write_cards(Html& html, const std::vector<Problem>& troubles, WallTime now) {
+void write_cards(Html& html, const std::vector<Problem>& troubles, const View& view) {
   RowList cards(html, kCards);
   {
     const auto list = html.in("ul", {{"class", "cards"}});
     for (const auto& trouble : troubles) {
-      const auto write = [&](Html& row) { write_card(row, trouble, now); };
+      const auto write = [&](Html& row) { write_card(row, trouble, view); };
       if (!cards.add(write)) break;
     }
   }
@@ -147,10 +150,10 @@ bool is_minor(const Problem& problem) {
 }
 
 /// Below a cause, other warnings take one line, so that the grid stays near the top.
-void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, WallTime now) {
+void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, const View& view) {
   std::vector<Problem> damage, minor;
   for (const auto& trouble : troubles) (is_minor(trouble) ? minor : damage).push_back(trouble);
-  if (!damage.empty()) write_cards(html, damage, now);
+  if (!damage.empty()) write_cards(html, damage, view);
   if (minor.empty()) return;
   std::vector<std::string> names;
   names.reserve(minor.size());
@@ -161,7 +164,7 @@ void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, W
   const auto line = "Other warnings: " + name_some(names, kMostTargetsNamed);
   const auto details = html.in("details", {{"id", "other-warnings"}});
   html.leaf("summary", {{"class", "behind part"}}, line);
-  write_cards(html, minor, now);
+  write_cards(html, minor, view);
 }
 
 void write_affected(Html& html, const Fault& fault, WallTime now) {
@@ -180,7 +183,7 @@ void write_affected(Html& html, const Fault& fault, WallTime now) {
   write_incident_link(html, fault.incident);
 }
 
-void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, WallTime now) {
+void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, const View& view) {
   const auto& cause = *fault.cause;
   std::size_t symptoms = 0;
   for (const auto& trouble : fault.symptoms) symptoms += trouble.conditions.size() + trouble.alerts.size();
@@ -205,15 +208,16 @@ void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, Wall
       });
     };
     for (const auto* condition : trouble.conditions)
-      add([&](Html& row) { write_condition(row, *condition, now); });
+      add([&](Html& row) { write_condition(row, *condition, view); });
     for (const auto* alert : trouble.alerts)
-      add([&](Html& row) { write_alert(row, *alert, says_more(*alert, trouble), now); });
+      add([&](Html& row) { write_alert(row, *alert, says_more(*alert, trouble), view.wall); });
   }
   lines.finish(html, symptoms);
 }
 
 /// `in_headline`: the summary of the cause is directly above.
-void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t symptom_bytes, WallTime now) {
+void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t symptom_bytes,
+                 const View& view) {
   const auto item = html.in(
       "div",
       {{"class", in_headline ? "cause" : fmt::format("cause card {}", journal::name(fault.severity))}});
@@ -222,17 +226,18 @@ void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t s
     write_severity(html, fault.severity);
     html.text(" " + fault.cause->summary);
   }
-  write_affected(html, fault, now);
-  for (const auto& same : by_name(fault.alerts)) write_alert(html, *same.newest, false, now, same.count - 1);
-  write_symptoms(html, fault, symptom_bytes, now);
+  write_affected(html, fault, view.wall);
+  for (const auto& same : by_name(fault.alerts))
+    write_alert(html, *same.newest, false, view.wall, same.count - 1);
+  write_symptoms(html, fault, symptom_bytes, view);
 }
 
-void write_faults(Html& html, const std::vector<Fault>& faults, bool first_in_headline, WallTime now) {
+void write_faults(Html& html, const std::vector<Fault>& faults, bool first_in_headline, const View& view) {
   RowList rows(html, kFaults);
   for (const auto& fault : faults) {
     const auto write = [&](Html& row) {
       write_fault(row, fault, first_in_headline && rows.rows() == 0,
-                  kSymptomBytes / std::min(faults.size(), kFaults.rows), now);
+                  kSymptomBytes / std::min(faults.size(), kFaults.rows), view);
     };
     if (!rows.add(write)) break;
   }
@@ -306,17 +311,17 @@ void write_wrong_now(const View& view, Html& html) {
     html.text(cause_first ? faults.front().cause->summary : headline(view));
   }
   if (cause_first) {
-    write_faults(html, faults, true, view.wall);
+    write_faults(html, faults, true, view);
   } else {
     html.leaf("p", {{"class", "soft"}}, what_else(view));
   }
   const auto behind = replicas_behind(view);
   if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
   if (cause_first) {
-    write_cards_below_cause(html, unexplained, view.wall);
+    write_cards_below_cause(html, unexplained, view);
   } else {
-    if (!unexplained.empty()) write_cards(html, unexplained, view.wall);
-    write_faults(html, faults, false, view.wall);
+    if (!unexplained.empty()) write_cards(html, unexplained, view);
+    write_faults(html, faults, false, view);
   }
   // Below the problems, which must fit on a phone's first screen.
   if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);
@@ -359,14 +364,14 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   for (const auto& condition : view.conditions) {
     if (condition.target == target && condition.kind == journal::Kind::replication &&
         condition.severity == Severity::info)
-      summaries.add([&](Html& row) { write_condition(row, condition, view.wall); });
+      summaries.add([&](Html& row) { write_condition(row, condition, view); });
   }
   write_warnings(view, &target, html);
   if (fine) return;
   RowList lines(html, {.rows = 100, .bytes = 20'000});
   const auto card = html.in("div", {{"class", fmt::format("card {}", worst)}});
   for (const auto* condition : found->conditions) {
-    const auto write = [&](Html& row) { write_condition(row, *condition, view.wall); };
+    const auto write = [&](Html& row) { write_condition(row, *condition, view); };
     if (!lines.add(write)) break;
   }
   // Without their descriptions, alerts of the same name would be identical lines.

@@ -54,5 +54,15 @@ TEST(StatusScreen, AThousandTargetsFitOneScreen) {
   EXPECT_TRUE(screen->text.contains("listed at http://daemon/incident/\n"));
 }
 
+TEST(StatusScreen, ShowsTheHeadlinesOwnDurationAndTheLeadersHost) {
+  const auto screen = status_screen(R"json({"verdict": {"state": "warning"},
+"incidents": [{"duration_seconds": 850, "headline_duration_seconds": 70, "headline_ended": "2026-11-18T11:00:00Z"}],
+"targets": [{"leaders": ["a:1"], "leader_names": ["db-1 (a:1)"]}]})json",
+                                    "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  EXPECT_TRUE(screen->text.contains("Lasted:     1m 10s")) << screen->text;
+  EXPECT_TRUE(screen->text.contains("db-1 (a:1)")) << screen->text;
+}
+
 }  // namespace
 }  // namespace qw

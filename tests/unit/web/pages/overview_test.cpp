@@ -254,6 +254,17 @@ TEST(HostGrid, JoinsTheAddressesOfOneMachine) {
               HasSubstr("db-1✕★ 1 of 2 down"));
 }
 
+TEST(NamedHosts, AppearOnceBesideTheirMembers) {
+  auto tuning = std::make_shared<Tuning>();
+  tuning->hosts = std::make_shared<const HostNames>(HostNames{{"a", "db-1"}, {"b", "db-2"}});
+  auto round = std::make_shared<Round>(*cluster(kEtcd));
+  round->tuning = tuning;
+  auto view = view_with({round});
+  add_condition(view, kEtcd, Kind::replication, "lag", "a:1", "a while behind b:1 on db-2 and c:1.");
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("db-1 (a:1): a while behind b:1 on db-2 and c:1."));
+  EXPECT_THAT(text_in(view, "part-leaders"), HasSubstr("db-2 (b:1)"));
+}
+
 TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
   std::vector<RoundPtr> rounds;
   for (int i = 0; i < 300; ++i)
