@@ -495,6 +495,8 @@ status::View App::Impl::view() const {
   out.alerts =
       alert_handlers.alerts("", [this](const Labels& labels) { return notifier.delivery_of(labels); });
   out.delivery_note = notifier.delivery_note();
+  if (const auto deliveries = notifier.stats(); !deliveries.empty())
+    out.alertmanager_url = std::ranges::max_element(deliveries, {}, &Delivery::last_success)->alertmanager;
   node_alerts.add_to(out.alerts);
   out.conditions = chronicle.watch().conditions();
   out.events = chronicle.journal().recent();

@@ -73,6 +73,23 @@ bool locates_all_clusters(const View& view) {
   return has_clusters;
 }
 
+void write_stop_answer(Html& html, StopAnswer answer) {
+  constexpr std::array<std::string_view, 3> kMarks{"\xE2\x9C\x93", "?", "\xE2\x9C\x95"};
+  constexpr std::array<std::string_view, 3> kStyles{"answer good", "answer part", "answer bad"};
+  const auto index = std::to_underlying(answer);
+  html.leaf("span", {{"class", kStyles.at(index)}},
+            fmt::format("{} {}", kMarks.at(index), kStopAnswerNames.at(index)));
+}
+
+std::string maintenance_commands(std::string_view host, std::string_view alertmanager_url) {
+  std::string url;
+  for (const char c : alertmanager_url) url += c == '\'' ? "%27" : std::string(1, c);
+  return fmt::format(
+      "quorumwatch ok-to-stop {0} --wait=10m &&\n"
+      "  amtool silence add{1} --duration=1h --comment=maintenance 'host=\"{0}\"'",
+      host, url.empty() ? "" : fmt::format(" --alertmanager.url='{}'", url));
+}
+
 /// Writes the tables of one list page.
 class ListWriter {
  public:
@@ -126,8 +143,13 @@ class ListWriter {
       });
     });
     if (hosts.empty()) return false;
+    names_host_ = std::ranges::count(hosts, std::string_view(query_->text), &HostState::name) > 0;
+    // The page of db-1 must not show the answer for db-10.
+    if (is_host_page())
+      std::erase_if(hosts, [this](const HostState& host) { return host.name != query_->text; });
     sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
-    const auto section = begin_section(*html_, "hosts", "Hosts");
+    const auto section =
+        is_host_page() ? begin_section(*html_, "hosts", "State") : begin_section(*html_, "hosts", "Hosts");
     auto outcomes = outcomes_by_host(*view_);
     const auto best = locates_all_clusters(*view_) ? StopAnswer::yes : StopAnswer::unknown;
     write_rows(hosts, {"host", "state", "members of", "can be stopped"}, kListRows,
@@ -137,13 +159,16 @@ class ListWriter {
                  for (const auto& [target, outcome] : outcomes[host.name])
                    worst = std::max(worst, outcome->answer);
                  const auto cell = row.in("td", {{"data-n", "can be stopped"}});
-                 row.leaf("a", {{"href", "/hosts?q=" + percent_encode(host.name)}},
-                          kStopAnswerNames.at(std::to_underlying(worst)));
+                 write_stop_answer(row, worst);
+                 if (host.name != query_->text)
+                   row.leaf("a", {{"href", "/hosts?q=" + percent_encode(host.name)}}, "why");
                });
-    const auto named = std::ranges::find(hosts, std::string_view(query_->text), &HostState::name);
-    if (named != hosts.end()) write_maintenance(named->name, outcomes[named->name]);
+    if (names_host_) write_maintenance(query_->text, outcomes[query_->text]);
     return true;
   }
+
+  /// Valid after write_hosts().
+  bool is_host_page() const { return names_host_ && query_->list == List::hosts; }
 
   bool write_alerts() {
     View shown;
@@ -224,8 +249,10 @@ class ListWriter {
                    const auto cell = row.in("th", {{"scope", "row"}});
                    write_target(row, *entry.first);
                  }
-                 row.leaf("td", {{"data-n", "can be stopped"}},
-                          kStopAnswerNames.at(std::to_underlying(entry.second->answer)));
+                 {
+                   const auto cell = row.in("td", {{"data-n", "can be stopped"}});
+                   write_stop_answer(row, entry.second->answer);
+                 }
                  row.leaf("td", {{"data-n", "reason"}},
                           with_host_names(find_tuning(*view_, *entry.first), entry.second->reason));
                });
@@ -235,11 +262,12 @@ class ListWriter {
     // Servers can report any text as a member's name, and it must not reach a shell.
     if (!is_valid_host(host)) return;
     html_->leaf("p", "This page can be out of date. Check with fresh probes, and then silence the host:");
-    const auto block = html_->in("pre");
-    html_->verbatim(
-        fmt::format("quorumwatch ok-to-stop {0} --wait=10m &&\n"
-                    "  amtool silence add --duration=1h --comment=maintenance 'host=\"{0}\"'",
-                    host));
+    const auto block = html_->in("div", {{"class", "copyable"}});
+    {
+      const auto commands = html_->in("pre");
+      html_->verbatim(maintenance_commands(host, view_->alertmanager_url));
+    }
+    html_->leaf("button", {{"type", "button"}, {"aria-live", "polite"}}, "Copy");
   }
 
   static void write_cluster_cells(Html& html, const Round& round, Severity severity) {
@@ -303,6 +331,7 @@ class ListWriter {
   const ListQuery* query_;
   Html* html_;
   std::string text_;
+  bool names_host_ = false;
   std::map<TargetId, const Round*> rounds_;  ///< of the team
 };
 
@@ -312,11 +341,10 @@ std::string list_page(const View& view, const ListQuery& query) {
   const auto name = kListNames.at(std::to_underlying(query.list));
   const bool is_search = query.list == List::search;
   Html html;
-  if (!query.text.empty()) html.leaf("h1", fmt::format("Results for \xE2\x80\x9C{}\xE2\x80\x9D", query.text));
+  ListWriter writer(view, query, html);
   {
     // A search reads every queue, so its results are not refreshed.
     const auto part = html.in("div", {{"id", is_search ? "results" : "part-list"}});
-    ListWriter writer(view, query, html);
     writer.write_teams();
     bool found = false;
     if (is_search || query.list == List::clusters) found |= writer.write_clusters();
@@ -325,9 +353,14 @@ std::string list_page(const View& view, const ListQuery& query) {
     if (is_search && !query.text.empty()) found |= writer.write_consumers();
     if (!found) html.leaf("p", {{"class", "soft"}}, "Nothing matches.");
   }
-  return page_head(fmt::format("{} \xE2\x80\x93 quorumwatch", name), list_url(query, query.team), "",
-                   view.wall) +
-         html.take() + page_tail();
+  const auto title = writer.is_host_page() ? "Host " + query.text : std::string(name);
+  Html heading;
+  if (!query.text.empty())
+    heading.leaf("h1", writer.is_host_page()
+                           ? title
+                           : fmt::format("Results for \xE2\x80\x9C{}\xE2\x80\x9D", query.text));
+  return page_head(title + " \xE2\x80\x93 quorumwatch", list_url(query, query.team), "", view.wall) +
+         heading.take() + html.take() + page_tail();
 }
 
 }  // namespace qw::status

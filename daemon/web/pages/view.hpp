@@ -38,6 +38,7 @@ struct View {
   std::shared_ptr<const Week> week = nullptr;
   journal::OpenIncidents incidents = std::make_shared<const std::vector<journal::IncidentRecord>>();
   std::string_view delivery_note = {};  ///< a literal that says why this daemon notifies nobody
+  std::string alertmanager_url = {};    ///< of the Alertmanager that responded last
 };
 
 }  // namespace qw::status

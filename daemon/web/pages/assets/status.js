@@ -92,6 +92,20 @@
   addEventListener('hashchange', unfold);
   unfold();
 
+  addEventListener('click', async ({ target: button }) => {
+    if (!button.matches?.('.copyable button')) return;
+    const commands = button.previousElementSibling;
+    let copied = true;
+    try {
+      await navigator.clipboard.writeText(commands.textContent);
+    } catch {
+      // Browsers have navigator.clipboard only with HTTPS and on localhost.
+      getSelection().selectAllChildren(commands);
+      copied = document.execCommand('copy');
+    }
+    button.textContent = copied ? 'Copied' : 'Press Ctrl+C';
+  });
+
   // A plot lists its runs as "SLOTS:TEXT|...", and the period that it covers in seconds since 1970.
   const valueAt = (plot, x) => {
     const box = plot.getBoundingClientRect(), share = Math.min((x - box.left) / box.width, 0.9999);

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/requirements.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/web/pages/lists.hpp"
 #include "tests/unit/web/pages/small_view.hpp"
@@ -263,6 +264,21 @@ TEST(ListPages, FilterByTextAndTeamAndStaySmall) {
               AllOf(ContainsRegex("Clusters.*cache-250.*Hosts.*DB-250"), Not(HasSubstr("cache-251"))));
   EXPECT_THAT(found({.list = List::search, .text = "db-250", .team = "pay & co"}),
               HasSubstr("Nothing matches."));
+}
+
+TEST(ListPages, AHostHasItsOwnAnswerAndACompleteCommand) {
+  auto risks = std::make_shared<Risks>();
+  risks->by_host = {{"db-1", {.answer = StopAnswer::no}}, {"db-10", {}}};
+  RoundBuilder round("redis", "cache");
+  round.round.risks = risks;
+  auto view =
+      view_with({round.add(kUp, 1, {{"member", "db-1:1"}}).add(kUp, 1, {{"member", "db-10:1"}}).build()});
+  view.alertmanager_url = "http://pager:9093/a'b";
+  EXPECT_THAT(list_page(view, {.list = List::hosts}),
+              AllOf(HasSubstr("bad\">✕ no"), HasSubstr("good\">✓ yes")));
+  EXPECT_THAT(read_markup(list_page(view, {.list = List::hosts, .text = "db-1"})).text,
+              AllOf(HasSubstr("Host db-1"), Not(HasSubstr("db-10")),
+                    HasSubstr("--alertmanager.url='http://pager:9093/a%27b' ")));
 }
 
 }  // namespace
