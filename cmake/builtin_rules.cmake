@@ -18,7 +18,7 @@ foreach(path IN LISTS rule_files)
   string(APPEND entries "      {\"${name}\", R\"rules(${text})rules\"sv},\n")
 endforeach()
 file(WRITE ${OUT} "// Generated from dashboards/alerts by cmake/builtin_rules.cmake.
-#include \"daemon/alerting/loading/builtin_rules.hpp\"
+#include \"daemon/alerting/rules/builtin_rules.hpp\"
 
 std::span<const qw::BuiltinRuleFile> qw::builtin_rule_files() {
   using namespace std::string_view_literals;

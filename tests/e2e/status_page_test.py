@@ -209,7 +209,7 @@ def navigates_and_searches(url):
     with browser.Browser(width=390, height=844) as page:
         page.open(url + "/")
         for name, shows in (("clusters", "control-plane"), ("hosts", "127.0.0.1"), ("incidents", "sessions"), ("alerts", "NobodyAnswers"),
-                            ("runbooks", "QuorumwatchSplitBrain"), ("overview", "Timeline")):
+                            ("runbooks", "quorum and split brain"), ("overview", "Timeline")):
             follow("header nav", name)
             assert page.text("header [aria-current=page]") == name and shows in page.text("main"), (name, page.text())
             assert page.run("document.documentElement.scrollWidth") <= 390, f"{name} is too wide"

@@ -10,8 +10,8 @@
 
 #include "config/document.hpp"
 #include "config/files.hpp"
-#include "daemon/alerting/loading/builtin_rules.hpp"
 #include "daemon/alerting/loading/rule_overrides.hpp"
+#include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
 
 namespace qw {

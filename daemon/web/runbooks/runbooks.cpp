@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <vector>
 
+#include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/web/pages/html.hpp"
 #include "daemon/web/pages/page.hpp"
+#include "daemon/web/pages/words.hpp"
 #include "daemon/web/runbooks/runbook_html.hpp"
 
 namespace qw::exporting {
@@ -95,21 +98,50 @@ std::string_view between(std::string_view text, std::string_view before, std::st
   return end == std::string_view::npos ? std::string_view() : text.substr(begin, end - begin);
 }
 
+/// Also the topic of the alerts that have no rule, such as the watchdog.
+constexpr std::string_view kMonitoringTopic = "Reachability, hosts and monitoring";
+
+/// The topic of an alert is that of its rule file.
+std::map<std::string_view, std::string> topics_by_alert() {
+  const std::map<std::string_view, std::string_view> titles{{"clock", "Clocks"},
+                                                            {"daemon", kMonitoringTopic},
+                                                            {"scrapes", kMonitoringTopic},
+                                                            {"leadership", "Leaders, quorum and split brain"},
+                                                            {"round_trip", "Network latency and loss"},
+                                                            {"service", "Reads, writes and limits"}};
+  constexpr std::string_view kKey = "- alert: ";
+  std::map<std::string_view, std::string> out;
+  for (const auto& [name, text] : builtin_rule_files()) {
+    const auto stem = name.substr(0, name.find('.'));
+    const auto title = status::sentence(std::string(titles.contains(stem) ? titles.at(stem) : stem));
+    for (auto at = text.find(kKey); at != std::string_view::npos; at = text.find(kKey, at + 1))
+      out.emplace(between(text.substr(at), kKey, "\n"), title);
+  }
+  return out;
+}
+
 /// Each with the two sentences that it begins with: impact, and whether it can wait.
 net::ServerReply index() {
-  std::string body =
-      "<h1>Runbooks</h1>\n<p><a href=\"VARIABLES\">Variables used in the commands</a></p>\n<table>\n"
-      "<thead><tr><th>alert</th><th>impact</th><th>can it wait until "
-      "morning?</th></tr></thead>\n<tbody>\n";
+  static const auto kTopics = topics_by_alert();
+  std::map<std::string_view, std::string> rows;
   for (const auto& source : runbook_sources()) {
     if (source.name == kVariables) continue;
-    body += fmt::format(
+    const auto topic = kTopics.find(source.name);
+    rows[topic == kTopics.end() ? kMonitoringTopic : topic->second] += fmt::format(
         "<tr><th scope=\"row\"><a href=\"{0}\">{0}</a></th><td>{1}</td><td data-n=\"can it "
         "wait?\">{2}</td></tr>\n",
         status::escaped(source.name), between(source.html, "Impact</h2>\n<p>", "</p>"),
         between(source.html, "morning?</strong>", "</p>"));
   }
-  return page(200, "Runbooks", body + "</tbody></table>\n");
+  std::string body = "<h1>Runbooks</h1>\n<p><a href=\"VARIABLES\">Variables used in the commands</a></p>\n";
+  for (const auto& [topic, table] : rows) {
+    body += fmt::format(
+        "<details><summary>{}</summary><table>\n"
+        "<thead><tr><th>alert</th><th>impact</th><th>can it wait until morning?</th></tr></thead>\n"
+        "<tbody>\n{}</tbody></table></details>\n",
+        topic, table);
+  }
+  return page(200, "Runbooks", body);
 }
 
 net::ServerReply not_found(std::string_view wanted) {

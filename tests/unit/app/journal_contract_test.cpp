@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "daemon/alerting/loading/builtin_rules.hpp"
+#include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
 #include "daemon/app/commands/reference.hpp"

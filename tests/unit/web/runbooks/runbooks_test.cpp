@@ -142,6 +142,8 @@ TEST(Runbooks, TheIndexNamesThemAllAndAWrongNameTheNearest) {
   for (const auto& source : runbook_sources())
     EXPECT_THAT(*index.body, HasSubstr("href=\"" + std::string(source.name) + "\""));
   EXPECT_THAT(*index.body, HasSubstr("<td>Writes fail because there is no leader."));
+  const auto topic = index.body->rfind("<summary>", index.body->find("href=\"QuorumwatchNoLeader\""));
+  EXPECT_THAT(index.body->substr(topic), testing::StartsWith("<summary>Leaders, quorum and split brain"));
   const auto wrong = runbook_reply("/runbooks/QuorumwatchNoLaeder");
   EXPECT_EQ(wrong.status, 404U);
   EXPECT_THAT(*wrong.body, HasSubstr("href=\"QuorumwatchNoLeader\""));
