@@ -146,9 +146,15 @@ def no_complaints(page):
     assert not page.complaints, page.complaints
 
 
+def unfold(page, *sections):
+    for section in sections:
+        page.run(f"document.querySelector('#{section} summary').click()")
+
+
 def shows_what_the_api_says(url):
     with browser.Browser() as page:
         page.open(url + "/#leaders")
+        unfold(page, "targets", "alerts")
         targets = get(url + "/api/v1/targets")["targets"]
         listed = page.run("[...document.querySelectorAll('#targets .links a')].map((a) => a.innerText.trim())")
         assert sorted(name.split(" ", 1)[1] for name in listed) == sorted(target["target"] for target in targets), listed
@@ -294,6 +300,7 @@ def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
         lab(lab_folder, "start", victim)
         gone = "![...document.querySelectorAll('#wrong .card')].some((card) => card.innerText.includes('control-plane'))"
         assert page.wait_for(gone, 30), "the healed fault is still shown:\n" + page.text("#wrong")
+        unfold(page, "timeline")
         assert page.wait_for("document.querySelector('#timeline').innerText.includes('ended')", 20), page.text("#timeline")
         no_complaints(page)
 
@@ -316,6 +323,7 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
             assert f"{host}:2379" not in page.text("#wrong").split("Last 5 minutes")[0], "a symptom is not folded:\n" + page.text("#wrong")
             page.run("document.querySelector('#wrong summary').click()")
             assert f"{host}:2379: probe failed" in page.text("#wrong"), page.text("#wrong")
+            unfold(page, "history")
             edges = page.run("[...document.querySelectorAll('#history .plot > svg')].map((svg) => svg.getBoundingClientRect()).map((box) => [box.left, box.right])")
             assert len(edges) > 4 and all(edge == edges[0] for edge in edges), f"the plots do not share one axis: {edges}"
             assert page.run("[document.documentElement, document.getElementById('hosts')].every((one) => one.scrollWidth <= one.clientWidth)"), "too wide"

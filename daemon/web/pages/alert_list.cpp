@@ -71,17 +71,16 @@ void write_alerts(const View& view, bool may_fold, RowList::Limits limits, Html&
   const auto& alerts = view.alerts;
   if (alerts.shown.empty() && alerts.any_rules)
     return write_healthy_section(html, "alerts", "Alerts", "No alerts are pending or firing.");
-  const bool only_pending = may_fold && alerts.firing == 0 && alerts.pending > 0;
-  const auto section =
-      begin_folded(html, "alerts", "Alerts",
-                   only_pending ? fmt::format("None firing, {} pending.", alerts.pending) : "", false);
-  if (alerts.shown.empty()) {
-    html.leaf("p", {{"class", "soft"}}, "No alerting rules are loaded.");
-    return;
-  }
-  html.leaf("p", {{"class", "soft"}},
-            fmt::format("{} firing, {} pending{}.", alerts.firing, alerts.pending,
-                        alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown)));
+  const auto line =
+      alerts.shown.empty()
+          ? "No alerting rules are loaded."
+          : fmt::format("{} firing, {} pending{}.", alerts.firing, alerts.pending,
+                        alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown));
+  const bool folds = may_fold && !alerts.shown.empty();
+  const auto section = begin_folded(html, "alerts", "Alerts", folds ? line : "",
+                                    alerts.firing > 0 ? LineStyle::problem : LineStyle::neutral);
+  if (!folds) html.leaf("p", {{"class", "soft"}}, line);
+  if (alerts.shown.empty()) return;
   const TableLayout layout{.columns = {"alert", "state", "details", "runbook"},
                            .limits = limits,
                            .more = " alerts",

@@ -124,8 +124,8 @@ void write_clock_offsets(const View& view, Html& html) {
   const auto wrong = static_cast<std::size_t>(
       std::ranges::count_if(found, [](const Clocks& clocks) { return clocks.wrong > 0; }));
   const auto others = count_verdicts(all.subspan(wrong));
-  const auto section =
-      begin_folded(html, "clocks", "Clocks", wrong == 0 ? line_of(others) : "", others.unverified == 0);
+  const auto section = begin_folded(html, "clocks", "Clocks", wrong == 0 ? line_of(others) : "",
+                                    others.unverified == 0 ? LineStyle::healthy : LineStyle::neutral);
   html.leaf("p", {{"class", "soft"}}, kClockLegend);
   const auto shown = wrong == 0 ? all : all.first(wrong);
   RowList targets(html, kTargets);

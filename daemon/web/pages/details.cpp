@@ -18,7 +18,8 @@ void write_details(const View& view, Html& html) {
   }
   if (shown.empty()) return;
 
-  const auto section = begin_section(html, "details", "Other details");
+  const auto section =
+      begin_folded(html, "details", "Other details", count(all, "reading") + ".", LineStyle::neutral);
   RowList lines(html, {.rows = 30, .bytes = 8'000});
   {
     const auto list = html.in("ul", {{"class", "just"}});

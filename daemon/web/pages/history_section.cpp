@@ -173,6 +173,9 @@ void write_history(const View& view, Html& html) {
   write_axis();
   write_reachability(html, history, axis);
   write_leaders(html, view, axis);
+
+  const auto details = html.in("details", {{"id", "history-details"}});
+  html.leaf("summary", "Round-trip time, packet loss and lag");
   write_quantities(html, history, axis);
   write_axis();
 

@@ -373,7 +373,7 @@ std::string incident_page(const View& view, std::string_view id, const journal::
         "h1",
         "This daemon's journal does not have the incident. It may have expired, or another daemon may have "
         "recorded it.");
-    write_alert_list(view, html);
+    write_all_alerts(view, html);
     write_incident_list(html, found.latest, view);
   }
   // The links are relative to the requested path, which may contain slashes.

@@ -50,7 +50,8 @@ void write_placement(const View& view, Html& html) {
   std::ranges::sort(rows, {}, [](const auto& row) {
     return std::tuple<bool, const TargetId&>(doubt(*row.second).empty(), *row.first);
   });
-  const auto section = begin_section(html, "placement", "Target placement");
+  const auto line = doubt(*rows.front().second).empty() ? count(rows.size(), "shared target") + "." : "";
+  const auto section = begin_folded(html, "placement", "Target placement", line, LineStyle::neutral);
   const TableLayout layout{
       .columns = {"target", "probed by", "uncertainty"}, .limits = kRows, .more = " in /api/v1/placement"};
   write_table(html, layout, rows, [](Html& row, const auto& entry) {

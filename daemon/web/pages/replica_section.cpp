@@ -82,8 +82,7 @@ void write_replicas(const View& view, Html& html) {
                   count(found.all, "replica"),
                   found.unknown == 0 ? "" : fmt::format(" The lag of {} is unknown.", found.unknown));
   if (found.behind.empty()) return write_healthy_section(html, "replicas", "Replication lag", summary);
-  const auto section = begin_section(html, "replicas", "Replication lag");
-  if (found.all > found.behind.size()) html.leaf("p", {{"class", "soft"}}, summary);
+  const auto section = begin_folded(html, "replicas", "Replication lag", summary, LineStyle::problem);
   const TableLayout layout{.columns = {"replica", "lag", "trend", "time to catch up", "reason"},
                            .limits = kReplicas,
                            .more = " lagging replicas"};

@@ -71,15 +71,18 @@ void write_round_trips(const View& view, Html& html) {
   if (ways.empty()) return;
   const auto partition = std::ranges::find(view.causes, causes::Kind::host_partitioned, &causes::Cause::kind);
   const bool partitioned = partition != view.causes.end();
-  std::string verdict;
-  if (!in_trouble(ways.front().row)) {
+  const auto unhealthy = std::ranges::count_if(ways, [](const Way& way) { return in_trouble(way.row); });
+  auto verdict = fmt::format("{} of {} unhealthy.", unhealthy, count(ways.size(), "path"));
+  auto style = LineStyle::problem;
+  if (unhealthy == 0) {
+    style = partitioned ? LineStyle::neutral : LineStyle::healthy;
     verdict = partitioned ? fmt::format(
                                 "The partition between {} and its peers is not visible here, because only "
                                 "paths from this daemon are measured.",
                                 partition->host)
                           : fmt::format("Healthy on {} from this daemon.", count(ways.size(), "path"));
   }
-  const auto section = begin_folded(html, "round-trips", "Network latency and loss", verdict, !partitioned);
+  const auto section = begin_folded(html, "round-trips", "Network latency and loss", verdict, style);
   html.leaf("p", {{"class", "soft"}},
             "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute. "
             "The page of a mesh also has the paths between its peers.");

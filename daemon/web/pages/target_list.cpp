@@ -83,7 +83,6 @@ std::size_t write_links(const std::vector<RoundPtr>& rounds, Html& html) {
 void write_target_list(const View& view, Html& html) {
   const auto& rounds = view.snapshot->rounds;
   if (rounds.empty()) return;
-  const auto section = begin_section(html, "targets", "Targets");
   std::vector<const Round*> failing;
   for (const auto& round : rounds) {
     if (is_failing(*round)) failing.push_back(round.get());
@@ -91,6 +90,11 @@ void write_target_list(const View& view, Html& html) {
   std::ranges::sort(failing, {}, [](const Round* round) {
     return std::tuple<bool, const TargetId&>(round->success, round->target);
   });
+  const auto targets = count(rounds.size(), "target");
+  const auto line = failing.empty() ? fmt::format("Probes succeed on {}.", targets)
+                                    : fmt::format("Probes fail on {} of {}.", failing.size(), targets);
+  const auto section = begin_folded(html, "targets", "Targets", line,
+                                    failing.empty() ? LineStyle::healthy : LineStyle::problem);
   if (!failing.empty()) write_failing_ones(failing, html);
   const auto shown = write_links(rounds, html);
   if (shown < rounds.size()) {

@@ -6,7 +6,6 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/web/pages/page.hpp"
-#include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/topology.hpp"
@@ -49,6 +48,7 @@ void write_target_details(Html& html, const Round& round) {
 
 void write_cluster_parts(Html& html, const View& view, const Round& round, std::string_view range) {
   const auto cluster = cluster_of(round);
+  write_part(html, "part-wrong", [&] { write_conditions_of(view, round.target, html); });
   write_part(html, "part-topology", [&] {
     const auto& system = round.target.system;
     if (system != "nodes" && system != "clocks") return write_topology(html, cluster);
@@ -56,12 +56,11 @@ void write_cluster_parts(Html& html, const View& view, const Round& round, std::
     write_target_clocks(round, html);
   });
   write_part(html, "part-consumers", [&] { write_target_consumers(view, round, html); });
-  write_part(html, "part-wrong", [&] { write_conditions_of(view, round.target, html); });
   write_part(html, "part-members", [&] { write_member_table(html, cluster); });
   write_part(html, "part-week", [&] { write_target_history(view, round.target, range, html); });
   write_part(html, "part-details", [&] { write_target_details(html, round); });
   write_part(html, "part-timeline", [&] {
-    const auto section = begin_section(html, "timeline", "Timeline");
+    const auto section = begin_folded(html, "timeline", "Timeline", "The latest events.", LineStyle::neutral);
     write_events(view, &round.target, 40, 20'000, html);
   });
 }
@@ -77,12 +76,7 @@ std::string target_page(const View& view, const Round& round, const TargetQuery&
     html.text(" ");
     html.leaf("strong", round.target.name);
     html.text(" ");
-    if (query.raw) return html.leaf("a", {{"class", "soft"}, {"href", path}}, "back to the cluster");
-    const auto problems = problems_by_target(view);
-    const auto problem = std::ranges::find(problems, round.target, &Problem::target);
-    if (problem == problems.end()) return;
-    const auto link = html.in("a", {{"href", path + "#wrong"}, {"class", "verdict"}});
-    write_severity(html, problem->severity);
+    if (query.raw) html.leaf("a", {{"class", "soft"}, {"href", path}}, "back to the cluster");
   });
   if (query.raw) {
     write_part(html, "part-raw", [&] { write_raw_facts(view, round, html); });

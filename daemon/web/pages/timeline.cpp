@@ -62,7 +62,7 @@ void write_events(const View& view, const TargetId* target, std::size_t most, st
 }
 
 void write_timeline(const View& view, Html& html) {
-  const auto section = begin_section(html, "timeline", "Timeline");
+  const auto section = begin_folded(html, "timeline", "Timeline", "The latest events.", LineStyle::neutral);
   write_events(view, nullptr, 40, 7'000, html);
 }
 

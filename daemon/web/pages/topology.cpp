@@ -117,7 +117,7 @@ class Forest {
               .title = fmt::format("\xE2\x9C\x95 Give up this {}", leader),
               .advice = "Stop the writes to this side, then copy its data."};
     }
-    return {.style = "tree rival",
+    return {.style = row.unfenced == 1.0 ? "tree rival split" : "tree rival",
             .title = fmt::format("? Competing {}", leader),
             .advice = "The evidence does not show which side to keep, so you must choose."};
   }

@@ -138,13 +138,21 @@ void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
   html.leaf("td", {{"data-n", "elections"}}, elections_of(row));
 }
 
-/// Empty unless every cluster is healthy. A target that is unreachable has no row, and may be a cluster.
-std::string healthy_line(const View& view, const std::vector<Cluster>& clusters) {
-  if (!std::ranges::all_of(clusters, is_healthy)) return {};
-  if (!std::ranges::all_of(view.snapshot->rounds, &Round::success)) return {};
-  std::set<const Round*> targets;
-  for (const auto& cluster : clusters) targets.insert(cluster.round);
-  return fmt::format("Healthy in {}.", count(targets.size(), "target"));
+/// A target that is unreachable has no row, and may be a cluster.
+std::pair<std::string, LineStyle> summarize_leaders(const View& view, const std::vector<Cluster>& clusters) {
+  std::set<const Round*> all, wrong, unverified;
+  for (const auto& cluster : clusters) {
+    all.insert(cluster.round);
+    if (!is_healthy(cluster)) (cluster.wrong.empty() ? unverified : wrong).insert(cluster.round);
+  }
+  for (const auto& round : view.snapshot->rounds) {
+    if (!round->success) unverified.insert(round.get());
+  }
+  if (!wrong.empty())
+    return {fmt::format("Problems in {}.", count(wrong.size(), "target")), LineStyle::problem};
+  if (!unverified.empty())
+    return {fmt::format("Not verified in {}.", count(unverified.size(), "target")), LineStyle::problem};
+  return {fmt::format("Healthy in {}.", count(all.size(), "target")), LineStyle::healthy};
 }
 
 }  // namespace
@@ -152,7 +160,8 @@ std::string healthy_line(const View& view, const std::vector<Cluster>& clusters)
 void write_who_leads(const View& view, Html& html) {
   const auto clusters = find_clusters(view);
   if (clusters.empty()) return;
-  const auto section = begin_folded(html, "leaders", "Leaders", healthy_line(view, clusters));
+  const auto [line, style] = summarize_leaders(view, clusters);
+  const auto section = begin_folded(html, "leaders", "Leaders", line, style);
   const TableLayout layout{.columns = {"cluster", "leader", "epoch", "state", "last election", "elections"},
                            .limits = kRows,
                            .more = " clusters (unhealthy ones are listed first)"};

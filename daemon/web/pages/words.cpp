@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <utility>
 
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/duration.hpp"
@@ -18,10 +19,12 @@ Html::Element begin_brief(Html& html, Literal id) {
       {{"id", id.view()}, {"class", "brief"}, {"aria-labelledby", fmt::format("{}-title", id.view())}});
 }
 
-void write_brief(Html& html, Literal id, Literal title, std::string_view line, bool healthy) {
+void write_brief(Html& html, Literal id, Literal title, std::string_view line, LineStyle style) {
   html.leaf("h2", {{"id", fmt::format("{}-title", id.view())}}, title.view());
-  html.leaf("span", {{"class", healthy ? "good" : "soft"}},
-            fmt::format(" {}{}", healthy ? "\xE2\x9C\x93 " : "", line));
+  constexpr std::pair<std::string_view, std::string_view> kLooks[] = {
+      {"good", "\xE2\x9C\x93 "}, {"soft", ""}, {"part", "! "}};
+  const auto [css_class, mark] = kLooks[std::to_underlying(style)];
+  html.leaf("span", {{"class", css_class}}, fmt::format(" {}{}", mark, line));
 }
 
 }  // namespace
@@ -135,18 +138,18 @@ Html::Element begin_section(Html& html, Literal id, Literal title) {
   return section;
 }
 
-FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, bool healthy) {
+FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, LineStyle style) {
   if (line.empty()) return {.section = begin_section(html, id, title), .details = std::nullopt};
   FoldedSection out{.section = begin_brief(html, id),
                     .details = html.in("details", {{"id", fmt::format("{}-details", id.view())}})};
   const auto summary = html.in("summary");
-  write_brief(html, id, title, line, healthy);
+  write_brief(html, id, title, line, style);
   return out;
 }
 
 void write_healthy_section(Html& html, Literal id, Literal title, std::string_view line) {
   const auto section = begin_brief(html, id);
-  write_brief(html, id, title, line, true);
+  write_brief(html, id, title, line, LineStyle::healthy);
 }
 
 }  // namespace qw::status

@@ -1,4 +1,5 @@
 #pragma once
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,8 +48,9 @@ struct FoldedSection {
   Html::Element section;
   std::optional<Html::Element> details;
 };
-/// An empty `line` begins an ordinary section. `healthy` makes the line green.
-FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, bool healthy = true);
+enum class LineStyle : std::uint8_t { healthy, neutral, problem };
+/// An empty `line` begins an ordinary section.
+FoldedSection begin_folded(Html& html, Literal id, Literal title, std::string_view line, LineStyle style);
 /// A section that consists of its heading and one green line.
 void write_healthy_section(Html& html, Literal id, Literal title, std::string_view line);
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 #include <utility>
 
 #include "daemon/core/base/name_some.hpp"
@@ -10,6 +9,8 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/service_checks.hpp"
+#include "daemon/history/journal/open_events.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -253,12 +254,22 @@ std::string all_clear(const View& view, const TargetId* target) {
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
+/// The headline of the target's incident, if it names the worst problem that the target has now.
+std::optional<std::string> current_headline(const Problem& problem) {
+  const auto* incident = problem.incident;
+  if (incident == nullptr || incident->headline_period.ended) return std::nullopt;
+  const auto& event = incident->headline_event();
+  if (event.target != problem.target || event.severity != problem.severity) return std::nullopt;
+  return incident->headline();
+}
+
 std::string headline(const View& view) {
   const auto unhealthy = problems_by_target(view);
   if (unhealthy.empty() && !view.incidents->empty()) return view.incidents->front().headline();
   if (unhealthy.empty())
     return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
   const auto critical = std::ranges::count(unhealthy, Severity::critical, &Problem::severity);
+  if (auto title = current_headline(unhealthy.front()); title && critical == 1) return std::move(*title);
   const auto targets = static_cast<std::size_t>(std::ranges::count(unhealthy, std::string(), &Problem::host));
   auto subjects = targets > 0 ? count(targets, "target") : "";
   if (targets < unhealthy.size())
@@ -293,10 +304,48 @@ std::string what_else(const View& view) {
   return out;
 }
 
+/// The title of the worst problem that the target has now. That of its notification is preferred.
+std::string verdict_of(const Problem& problem) {
+  if (auto title = current_headline(problem)) return std::move(*title);
+  for (const auto* alert : problem.alerts) {
+    if (alert->severity == problem.severity && says_more(*alert, problem))
+      return alert->summary.empty() ? alert->name : alert->summary;
+  }
+  return sentence(title_of(beginning_of(*problem.conditions.front())));
+}
+
+/// Only the most severe problems are unfolded, so that the topology stays near the top.
+void write_target_problems(Html& html, const Problem& problem, const View& view) {
+  Html folded;
+  RowList worst(html, {.rows = kMostLines, .bytes = 8'000}), rest(folded, {.rows = 100, .bytes = 20'000});
+  std::size_t others = 0;
+  const auto add = [&](bool is_worst, const auto& write) {
+    if (is_worst && worst.add(write)) return;
+    ++others;
+    rest.add(write);
+  };
+  const auto card = html.in("div", {{"class", fmt::format("card {}", journal::name(problem.severity))}});
+  for (const auto* condition : problem.conditions)
+    add(condition->severity == problem.severity, [&](Html& row) { write_condition(row, *condition, view); });
+  // Without their descriptions, alerts of the same name would be identical lines.
+  std::vector<const AlertView*> described, named;
+  for (const auto* alert : problem.alerts) (says_more(*alert, problem) ? described : named).push_back(alert);
+  for (const auto* alert : described)
+    add(true, [&](Html& row) { write_alert(row, *alert, true, view.wall); });
+  for (const auto& same : by_name(named))
+    add(same.newest->severity == problem.severity,
+        [&](Html& row) { write_alert(row, *same.newest, false, view.wall, same.count - 1); });
+  if (others == 0) return;
+  const auto details = html.in("details", {{"id", "other-problems"}});
+  html.leaf("summary", fmt::format("{} more", others));
+  html.append(folded);
+  rest.finish(html, others);
+}
+
 }  // namespace
 
 void write_wrong_now(const View& view, Html& html) {
-  const auto [faults, unexplained] = find_problems(view);
+  auto [faults, unexplained] = find_problems(view);
   const auto worst = overall_severity(view);
   // A minor fault must not take the headline from an unrelated outage.
   const bool cause_first = !faults.empty() && faults.front().severity >= worst;
@@ -318,6 +367,10 @@ void write_wrong_now(const View& view, Html& html) {
   const auto behind = replicas_behind(view);
   if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
   if (cause_first) {
+    // The cause already links to its incident.
+    for (auto& problem : unexplained) {
+      if (problem.incident == faults.front().incident) problem.incident = nullptr;
+    }
     write_cards_below_cause(html, unexplained, view);
   } else {
     if (!unexplained.empty()) write_cards(html, unexplained, view);
@@ -325,9 +378,17 @@ void write_wrong_now(const View& view, Html& html) {
   }
   // Below the problems, which must fit on a phone's first screen.
   if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);
-  write_warnings(view, nullptr, html);
+  Html notes;
+  write_warnings(view, nullptr, notes);
   // Beside a cause, recent elections are more of its symptoms. The plots and the timeline show them.
-  if (!cause_first) write_just_happened(view, html);
+  if (!cause_first) write_just_happened(view, notes);
+  const bool is_urgent = std::ranges::any_of(*view.incidents, [](const journal::IncidentRecord& incident) {
+    return incident.has_paged() && !incident.headline_period.ended;
+  });
+  if (!is_urgent || notes.size() == 0) return html.append(notes);
+  const auto details = html.in("details", {{"id", "notes"}});
+  html.leaf("summary", "Other notes");
+  html.append(notes);
 }
 
 void write_conditions_of(const View& view, const TargetId& target, Html& html) {
@@ -337,10 +398,11 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   const auto section =
       html.in("section", {{"id", "wrong"}, {"class", worst}, {"aria-labelledby", "wrong-title"}});
   const bool fine = found == troubles.end();
+  const auto verdict = fine ? all_clear(view, &target) : verdict_of(*found);
   {
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
-    html.text(fine ? all_clear(view, &target) : "This target is unhealthy.");
+    html.text(verdict);
   }
   RowList summaries(html, kFaults);
   for (const auto& incident : *view.incidents) {
@@ -348,8 +410,9 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
     summaries.add([&](Html& row) {
       const auto line = row.in("p");
       write_severity(row, incident.worst.severity);
-      row.leaf("b", " " + incident.headline());
-      row.text(", began ");
+      const auto title = incident.headline();
+      if (title != verdict) row.leaf("b", " " + title + ".");
+      row.text(" Began ");
       write_period(row, incident.headline_period, view.wall);
       row.text(". ");
       const auto cause = incident.cause();
@@ -366,23 +429,8 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
         condition.severity == Severity::info)
       summaries.add([&](Html& row) { write_condition(row, condition, view); });
   }
+  if (!fine) write_target_problems(html, *found, view);
   write_warnings(view, &target, html);
-  if (fine) return;
-  RowList lines(html, {.rows = 100, .bytes = 20'000});
-  const auto card = html.in("div", {{"class", fmt::format("card {}", worst)}});
-  for (const auto* condition : found->conditions) {
-    const auto write = [&](Html& row) { write_condition(row, *condition, view); };
-    if (!lines.add(write)) break;
-  }
-  // Without their descriptions, alerts of the same name would be identical lines.
-  std::vector<const AlertView*> described, named;
-  for (const auto* alert : found->alerts) (says_more(*alert, *found) ? described : named).push_back(alert);
-  for (const auto* alert : described)
-    lines.add([&](Html& row) { write_alert(row, *alert, true, view.wall); });
-  const auto groups = by_name(named);
-  for (const auto& same : groups)
-    lines.add([&](Html& row) { write_alert(row, *same.newest, false, view.wall, same.count - 1); });
-  lines.finish(html, found->conditions.size() + described.size() + groups.size());
 }
 
 }  // namespace qw::status

@@ -89,6 +89,19 @@ TEST_F(ClusterPage, ASplitBrainIsTwoTreesAndNamesTheSideToStop) {
                                               "up this primaryThis side is idle. Stop the writes.*a:1$"));
 }
 
+TEST_F(ClusterPage, ASplitBrainIsTheHeadingAboveTwoRedTrees) {
+  add_member("a:1", "");
+  add_member("c:1", "");
+  samples.add(kSplit, 1, {{"kind", "unfenced"}});
+  auto& split = view.conditions.emplace_back();
+  split.target = round()->target;
+  split.kind = journal::Kind::split_brain;
+  split.severity = journal::Severity::critical;
+  split.what = "unfenced";
+  EXPECT_THAT(text("wrong"), testing::StartsWith("! Split brain"));
+  EXPECT_THAT(target_page(view, *round()), ContainsRegex("id=.wrong.*tree rival split.*tree rival split"));
+}
+
 TEST_F(ClusterPage, FencingDecidesForTheNewerLeader) {
   add_member("a:1", "");
   add_member("c:1", "");

@@ -101,8 +101,7 @@ TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
       visible_in(view, "part-wrong"),
       AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2m ago). Affects etcd control, "
                        "postgres orders. View incident (has not paged yet)Alert QuorumwatchHostUnreachable"),
-            HasSubstr("Evidence and 4 symptoms"),
-            HasSubstr("critical postgres orders View incident (has not paged yet)No known leader"),
+            HasSubstr("Evidence and 4 symptoms"), HasSubstr("critical postgres ordersNo known leader"),
             Not(HasSubstr("probe failed")), Not(HasSubstr("MemberUnanswered")),
             Not(HasSubstr("quorumwatch itself"))));
   EXPECT_THAT(text_in(view, "part-wrong"),
@@ -188,6 +187,14 @@ TEST(TargetCard, ASplitBrainComesBeforeItsLostWrites) {
   add_condition(view, kPostgres, Kind::split_brain, "diverged_writes", "", "lost writes").since = kNoon;
   add_condition(view, kPostgres, Kind::split_brain, "unfenced", "", "two leaders");
   EXPECT_TRUE(appear_in_order(text_in(view, "part-wrong"), "Two leaders", "Lost writes"));
+}
+
+TEST(TargetCard, TheOnlyCriticalProblemIsTheHeadline) {
+  auto view = view_with({cluster(kPostgres)});
+  add_condition(view, kPostgres, Kind::split_brain, "unfenced", "", "two leaders").severity =
+      Severity::critical;
+  add_incidents(view);
+  EXPECT_THAT(text_in(view, "part-wrong"), StartsWith("! postgres orders: split brain"));
 }
 
 TEST(TargetCard, TheDaemonsOwnLoadMakesNoTargetUnhealthy) {
@@ -279,7 +286,9 @@ TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
 
 TEST(FoldedSections, OneLeaderIsNotClaimedWhileAMemberIsUnreachable) {
   EXPECT_EQ(visible_in(view_with({cluster(kPostgres)}), "part-leaders"), "Leaders ✓ Healthy in 1 target.");
-  EXPECT_THAT(visible_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
+  EXPECT_EQ(visible_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
+            "Leaders ! Not verified in 1 target.");
+  EXPECT_THAT(text_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
               AllOf(HasSubstr("a:1 did not respond and may be acting as leader"),
                     Not(HasSubstr("one leader")), Not(HasSubstr("✓"))));
 }
@@ -315,7 +324,9 @@ TEST(FoldedSections, PathsAreNotGreenDuringAPartitionOrAnOutage) {
   dead.add(kPackets, 9, {peer}).add(kLoss, 1, {peer});
   for (const auto* direction : {"forward", "backward"})
     dead.add(kByDirection, 0, {peer, {"direction", direction}});
-  EXPECT_THAT(visible_in(view_with({dead.build()}), "part-round-trips"), HasSubstr("100%unknownunknown"));
+  view = view_with({dead.build()});
+  EXPECT_THAT(visible_in(view, "part-round-trips"), testing::EndsWith("! 1 of 1 path unhealthy."));
+  EXPECT_THAT(text_in(view, "part-round-trips"), HasSubstr("100%unknownunknown"));
 }
 
 }  // namespace

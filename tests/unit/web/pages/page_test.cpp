@@ -494,7 +494,7 @@ TEST(Timeline, ShowsOneLinePerAlertTransition) {
   add(1, Change::ended, "firing", "resolved: No reply.");
   view.events = events;
   EXPECT_HAS(text_of(section(view, "part-timeline")),
-             "Timeline09:32:34 (1m ago) resolved: Down: No reply."
+             "The latest events.09:32:34 (1m ago) resolved: Down: No reply."
              "09:31:34 (2m ago) firing: Down: No reply."
              "09:30:34 (3m ago) pending: Down: No reply.Full journal");
 }
