@@ -102,18 +102,29 @@ class Grouping {
   std::map<std::pair<TargetId, std::string_view>, Problem> problems_;
 };
 
-/// The incident with the worst problem that the target has now.
-const journal::IncidentRecord* incident_of(const View& view, const Problem& problem) {
-  const journal::IncidentRecord* found = nullptr;
+using IncidentList = std::vector<const journal::IncidentRecord*>;
+
+/// The empty target has the incidents with an alert about a host or about the daemon.
+std::map<TargetId, IncidentList> incidents_by_target(const View& view) {
+  std::map<TargetId, IncidentList> out;
   for (const auto& incident : *view.incidents) {
-    const auto is_worst = [&problem](const journal::Event& event) {
-      return event.target == problem.target && event.severity >= problem.severity &&
-             (problem.host.empty() || label_of_alert(event, "host") == problem.host);
-    };
-    if (std::ranges::any_of(incident.ongoing, is_worst)) return &incident;
-    if (found == nullptr && std::ranges::binary_search(incident.targets, problem.target)) found = &incident;
+    for (const auto& target : incident.targets) out[target].push_back(&incident);
+    if (std::ranges::count(incident.ongoing, TargetId(), &journal::Event::target) > 0)
+      out[{}].push_back(&incident);
   }
-  return found;
+  return out;
+}
+
+/// The incident with the worst problem that the target has now.
+const journal::IncidentRecord* incident_of(const IncidentList& of_target, const Problem& problem) {
+  const auto is_worst = [&problem](const journal::Event& event) {
+    return event.target == problem.target && event.severity >= problem.severity &&
+           (problem.host.empty() || label_of_alert(event, "host") == problem.host);
+  };
+  for (const auto* incident : of_target) {
+    if (std::ranges::any_of(incident->ongoing, is_worst)) return incident;
+  }
+  return of_target.empty() || problem.target.name.empty() ? nullptr : of_target.front();
 }
 
 /// The cause of the condition's incident. Of several causes, the one that affects its member is preferred.
@@ -157,7 +168,8 @@ Problems group(const View& view, const causes::Causes& all) {
   }
 
   out.unexplained = std::move(groups[nullptr]).sorted();
-  for (auto& problem : out.unexplained) problem.incident = incident_of(view, problem);
+  auto incidents = incidents_by_target(view);
+  for (auto& problem : out.unexplained) problem.incident = incident_of(incidents[problem.target], problem);
   for (auto& fault : out.faults) {
     fault.alerts = std::move(own_alerts[fault.cause]);
     fault.symptoms = std::move(groups[fault.cause]).sorted();
