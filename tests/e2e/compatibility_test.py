@@ -283,7 +283,8 @@ class SinceVerdict(SinceHistory):
         self.assertTrue(ids)
         self.start()
         for incident in ids:
-            self.assertRegex(self.site.get(f"/incident/{incident}"), r"Host db-1 is unreachable|is not running")
+            page = self.site.get(f"/incident/{incident}")
+            self.assertRegex(page, r"Host db-1 is unreachable|is not running|refuses connections")
 
 
 class Release955eb63(Release, unittest.TestCase):

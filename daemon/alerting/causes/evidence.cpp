@@ -30,7 +30,7 @@ bool is_silence(const Observation& observation) {
 
 std::string describe_report(const Observation& observation) {
   return fmt::format("{} {}: {} {} {}", observation.system, observation.target, observation.reporter,
-                     observation.outcome == Outcome::stalled ? "is behind and receives nothing from"
+                     observation.outcome == Outcome::stalled ? "is behind and is not applying changes from"
                                                              : "has lost its link to",
                      observation.member);
 }

@@ -58,6 +58,10 @@ std::optional<std::uint64_t> read_positions(TargetState& target, const Facts& fa
     if (member == nullptr) continue;
     auto& standing = member->standing;
     standing.clustered = standing.replica = true;
+    if (position.scope.empty() && !position.source.empty()) {
+      standing.source = position.source;
+      standing.announced = position.source_position;
+    }
     if (position.link != Link::unknown)
       standing.link_up = standing.link_up.value_or(true) && position.link == Link::up;
     if (has_head && position.scope.empty() && position.lineage == head->lineage && !position.delay)
@@ -66,13 +70,27 @@ std::optional<std::uint64_t> read_positions(TargetState& target, const Facts& fa
   return has_head ? std::optional(head->position) : std::nullopt;
 }
 
+/// A disconnected replica may no longer name its source. A voter chooses a new source by itself.
+void follow_relay(MemberState& member, const TargetState& target) {
+  const auto& standing = member.standing;
+  if (standing.source.empty() && standing.follows.empty() && !member.votes) return;
+  const auto* const source = target.find(standing.source);
+  const bool is_relay = source != nullptr && !source->standing.leads && source->name != standing.follows;
+  member.upstream.relay = is_relay ? source->name : "";
+}
+
 void follow_position(MemberState& member, std::optional<std::uint64_t> head, const Round& round) {
   auto& link = member.upstream;
   const auto& position = member.standing.position;
   const auto before = std::exchange(link.position, position);
   const auto read_before = std::exchange(link.read_at, round.started);
   if (position && before && *position > *before) link.advanced = read_before;
-  if (!position || position != before || head <= position) link.behind_since.reset();
+  // The link works if news of the source's writes arrives, even if the replica does not apply them.
+  const auto& announced = member.standing.announced;
+  const bool receives =
+      std::exchange(link.announced, announced) < announced || (announced && announced >= head);
+  if (!position || position != before || head <= position || receives || member.standing.only_receives)
+    link.behind_since.reset();
   if (position && head > position && !link.behind_since) link.behind_since = round.started;
   link.is_stalled = link.behind_since && round.started - *link.behind_since >= kReplicaStalls;
 }
@@ -92,7 +110,8 @@ void follow_upstream(MemberState& member, const Round& round) {
   // A replica's link state is more reliable than a missed heartbeat, and a witness has no link.
   const bool misses_heartbeats =
       !member.failure && !standing.link_up && link.was_in_contact && !standing.hears_leader;
-  const bool is_lost = standing.link_up == false || standing.lacks_leader || misses_heartbeats;
+  const bool is_lost =
+      (standing.link_up == false && !standing.only_receives) || standing.lacks_leader || misses_heartbeats;
   if (is_lost) link.is_stalled = false;
   const bool is_broken = !standing.leads && (is_lost || link.is_stalled);
   link.connected.note(!is_broken && !standing.leads && (standing.hears_leader || standing.link_up == true),
@@ -129,6 +148,10 @@ void update_member_links(TargetState& target, const Round& round) {
   with_member(facts.claims,
               [&](const auto& claim, MemberState& member) { read_claim(claim, round, member); });
   const auto head = read_positions(target, facts);
+  with_member(facts.writers, [](const WriterState& writer, MemberState& member) {
+    member.standing.only_receives = std::ranges::all_of(writer.channels, &ReplicationChannel::receives) &&
+                                    !std::ranges::all_of(writer.channels, &ReplicationChannel::applies);
+  });
   with_member(facts.memberships, [](const Membership& membership, MemberState& member) {
     if (membership.voters > 2 && membership.heard_from && membership.scope.empty())
       member.standing.has_peers = *membership.heard_from > 1;
@@ -142,7 +165,9 @@ void update_member_links(TargetState& target, const Round& round) {
   for (auto& member : target.members) {
     const auto& standing = member.standing;
     member.was_clustered = member.was_clustered || standing.clustered;
-    follow_position(member, head, round);
+    follow_relay(member, target);
+    const auto* const relay = target.find(member.upstream.relay);
+    follow_position(member, relay != nullptr ? relay->standing.position : head, round);
     // A replica that was promoted while in contact with its leader is alone, but was not cut off.
     auto& link = member.upstream;
     const bool is_rival = leaders > 1 && standing.leads;
@@ -158,6 +183,9 @@ void update_member_links(TargetState& target, const Round& round) {
 }
 
 const MemberState* find_upstream(const TargetState& target, const MemberState& member) {
+  // A voter exchanges heartbeats with the leader, wherever its data comes from.
+  const bool misses_leader = member.votes && !member.standing.hears_leader;
+  if (!member.upstream.relay.empty() && !misses_leader) return target.find(member.upstream.relay);
   if (!member.standing.follows.empty()) return target.find(member.standing.follows);
   // A replica that has lost its link often no longer names its leader.
   if (const auto* leader = target.leader()) return leader == &member ? nullptr : leader;

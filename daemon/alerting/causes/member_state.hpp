@@ -28,21 +28,25 @@ struct Standing {
   bool leads = false;
   bool replica = false;
   std::string follows;
+  std::string source;  ///< the server that it replicates from directly
   bool hears_leader = false;
-  bool lacks_leader = false;  ///< it is campaigning, or is not serving clients
+  bool only_receives = false;  ///< its receiver is connected, but its applier is stopped
+  bool lacks_leader = false;   ///< it is campaigning, or is not serving clients
   std::optional<bool> link_up;
-  std::optional<std::uint64_t> position;  ///< only if it is comparable with the leader's
-  std::optional<bool> has_peers;          ///< whether it is in contact with any other voter or node
-  std::vector<std::string> dead_peers;    ///< the members that it considers dead
+  std::optional<std::uint64_t> position;   ///< only if it is comparable with the leader's
+  std::optional<std::uint64_t> announced;  ///< the furthest position that its source has reported to it
+  std::optional<bool> has_peers;           ///< whether it is in contact with any other voter or node
+  std::vector<std::string> dead_peers;     ///< the members that it considers dead
 };
 
 /// The connection of a member to its leader, over time.
 struct Upstream {
   std::string leader;  ///< the last one that it followed
+  std::string relay;   ///< the replica that it last replicated from; empty if that was the leader
   /// It has changed its leader and has not been connected yet, as during a resynchronisation.
   std::optional<SteadyTime> attaching_since;
   bool was_in_contact = false;  ///< so the system reports that, and its absence means something
-  std::optional<std::uint64_t> position;
+  std::optional<std::uint64_t> position, announced;
   SteadyTime read_at;                      ///< of `position`
   std::optional<SteadyTime> advanced;      ///< data has arrived after this time
   std::optional<SteadyTime> behind_since;  ///< the leader has been ahead while `position` stood still

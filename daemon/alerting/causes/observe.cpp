@@ -229,8 +229,8 @@ class TargetObserver {
 
   void add_upstream_success(const MemberState& member, const HostSet& hosts) {
     const auto& link = member.upstream;
-    // The link of a cascading replica does not end at the leader.
-    if (!link.connected || (!member.failure && !member.standing.hears_leader)) return;
+    // A replica may be connected to a relay that is not a member.
+    if (!link.connected || (!member.failure && !member.standing.hears_leader && link.relay.empty())) return;
     const auto* const upstream = find_upstream(*target_, member);
     if (upstream == nullptr || upstream->host.empty() || upstream->host == member.host) return;
     if (!hosts.contains(member.host) && !hosts.contains(upstream->host)) return;

@@ -187,21 +187,24 @@ class Wording {
     if (probe.step == Step::echo || probe.outcome == Outcome::stalled) return std::nullopt;
     // A server that still replicates may hang in part, or its large responses may be lost.
     if (!all(Type::path, {Mode::large}).empty() && !any(Step::large_echo)) return std::nullopt;
+    std::string_view subject = "process at";
     std::string state;
     if (probe.step == Step::resolve) {
       state = "has no address";
     } else if (!all(Type::path, {Mode::all}).empty()) {
       state =
           fmt::format("is unreachable from quorumwatch, but its peers still reach its host {}", probe.host);
+    } else if (probe.outcome == Outcome::refused) {
+      // The process may still run, behind a firewall or without this listener.
+      subject = "endpoint";
+      state = fmt::format("refuses connections, but its host {} responds", probe.host);
     } else {
-      state = fmt::format("{}, but its host {} responds",
-                          probe.outcome == Outcome::refused ? "is not running" : "hangs or is firewalled",
-                          probe.host);
+      state = fmt::format("hangs or is firewalled, but its host {} responds", probe.host);
     }
     return Cause{.kind = Kind::process_unresponsive,
                  .host = probe.host,
                  .member = std::string(process.first),
-                 .summary = fmt::format("The {} process at {} {}.", probe.system, process.first, state)};
+                 .summary = fmt::format("The {} {} {} {}.", probe.system, subject, process.first, state)};
   }
 
   Cause firewalled_process(const Resource& process) const {
@@ -227,18 +230,21 @@ class Wording {
     // A single lost link is only the symptom again, unless the network as a whole is ruled out.
     if (peers.size() < 2 && !all(Type::path, {Mode::all}).empty()) return std::nullopt;
     const bool reports = report.reporter == member;
-    return Cause{
-        .kind = Kind::member_isolated,
-        .host = reports ? report.observer : report.host,
-        .member = std::string(member),
-        .summary = peers.size() > 1
-                       ? fmt::format("The {} member {} is not exchanging data with its peers on {}.",
-                                     report.system, member, name_some(peers, 3))
-                       : fmt::format(
-                             "The {} member {} is not exchanging data with {}, although other traffic "
-                             "passes between {} and {}.",
-                             report.system, member, reports ? report.member : report.reporter,
-                             std::min(report.observer, report.host), std::max(report.observer, report.host))};
+    // A position that stands still does not show whether the data arrives.
+    std::string_view state = "is not exchanging data with";
+    if (only_replication_stalls())
+      state = reports ? "is not applying changes from" : "has changes that are not being applied by";
+    return Cause{.kind = Kind::member_isolated,
+                 .host = reports ? report.observer : report.host,
+                 .member = std::string(member),
+                 .summary = peers.size() > 1 ? fmt::format("The {} member {} {} its peers on {}.",
+                                                           report.system, member, state, name_some(peers, 3))
+                                             : fmt::format("The {} member {} {} {}, although other traffic "
+                                                           "passes between {} and {}.",
+                                                           report.system, member, state,
+                                                           reports ? report.member : report.reporter,
+                                                           std::min(report.observer, report.host),
+                                                           std::max(report.observer, report.host))};
   }
 
   std::optional<Cause> faulty_disk(const Resource& disk) const {

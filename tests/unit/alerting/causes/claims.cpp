@@ -132,7 +132,7 @@ std::string_view Claims::false_phrase(const Faults& faults) const {
       {"is full.", physics.disk(host) == Disk::full},
       {"Writes to a disk", physics.disk(host) == Disk::hung},
       {"is full or hangs", physics.disk(host) != Disk::fine},
-      {"is not running", member != kNobody && !physics.is_running(member)},
+      {"refuses connections", member != kNobody && !physics.is_running(member)},
       {"hangs or is firewalled", member != kNobody && is_member_impaired(member, physics)},
       {"on its own host", member == kNobody || (physics.is_running(member) && !physics.hangs(member))},
       {"other traffic passes", cause_->kind == Kind::member_isolated && is_on_working_path(physics)},

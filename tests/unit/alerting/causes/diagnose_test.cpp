@@ -65,7 +65,8 @@ TEST_F(Naming, ARefusalOutweighsTheTimeoutOfAnotherObserverInAnyOrder) {
   probe("c", "b:1", Step::connect, Outcome::refused);
   probe("c", "b:2", Step::probe, Outcome::succeeded);
   for (int order = 0; order < 2; ++order) {
-    EXPECT_THAT(summaries(), ElementsAre("The toy process at b:1 is not running, but its host b responds."));
+    EXPECT_THAT(summaries(),
+                ElementsAre("The toy endpoint b:1 refuses connections, but its host b responds."));
     std::ranges::reverse(observations_);
   }
 }

@@ -242,7 +242,8 @@ TEST_F(Estate, TwoFaultsAreTwoCauses) {
   EXPECT_THAT(found(), ElementsAre("host_unreachable c")) << "the rest of b may be about to follow";
   run(3);
   ASSERT_THAT(found(), ElementsAre("host_unreachable c", "process_unresponsive b:1"));
-  EXPECT_EQ(finder_.causes()[1].summary, "The toy process at b:1 is not running, but its host b responds.");
+  EXPECT_EQ(finder_.causes()[1].summary,
+            "The toy endpoint b:1 refuses connections, but its host b responds.");
 }
 
 TEST_F(Estate, AMemberOnTheIsolatedHostIsExplainedWhileItRejoins) {
@@ -399,6 +400,57 @@ TEST_F(Estate, ASingleLostLinkIsLocatedOnceOtherTrafficRulesOutThePath) {
   EXPECT_THAT(explained(), IsEmpty());
   finder_.forget({.system = "toy", .name = "two"});
   EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, AReplicaThatReceivesButDoesNotApplyHasAWorkingLink) {
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    if (!member.starts_with("c:")) return;
+    auto& replica = round.facts->positions.back();
+    replica.source = round.facts->claims.front().member;
+    replica.source_position = std::exchange(replica.position, 1) - 1;
+  };
+  run(15);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, AStoppedApplierIsNoLostConnection) {
+  links_down_ = {"c:1", "c:2"};
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    if (!member.starts_with("c:")) return;
+    auto& writer = round.facts->writers.emplace_back();
+    writer.member = member;
+    auto& channel = writer.channels.emplace_back();
+    channel.receives = true;
+    channel.applies = false;
+  };
+  run(15);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(Estate, AnUnmovingPositionIsNotCalledABrokenLink) {
+  more_ = [](const std::string& member, Round& round, Samples&) {
+    if (member == "c:1") round.facts->positions.back().position = 1;
+  };
+  run(40);
+  ASSERT_THAT(found(), ElementsAre("member_isolated c:1"));
+  EXPECT_THAT(finder_.causes()[0].summary, testing::HasSubstr("c:1 is not applying changes from a:1"));
+}
+
+TEST_F(Estate, TheLinkOfACascadingReplicaEndsAtItsSource) {
+  more_ = [this](const std::string& member, Round& round, Samples&) {
+    if (links_down_.contains(member)) {
+      round.facts->claims.back().follows.reset();
+    } else if (member.starts_with("c:")) {
+      round.facts->positions.back().source = "b" + member.substr(1);
+    }
+    round.facts->claims.back().votes = false;
+  };
+  run(2);
+  links_down_ = {"c:1"};
+  run(12);
+  ASSERT_THAT(found(), ElementsAre("member_isolated c:1"));
+  EXPECT_THAT(finder_.causes()[0].summary,
+              testing::EndsWith("with b:1, although other traffic passes between b and c."));
 }
 
 TEST_F(Estate, ALeaderThatAllReplicasHaveLostIsPartitioned) {
