@@ -9,6 +9,7 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/signals/common/position_history.hpp"
+#include "probes/signals/common/rewound_leader.hpp"
 #include "probes/signals/replication/shard_lag.hpp"
 #include "probes/signals/replication/upstream_lag.hpp"
 
@@ -99,7 +100,10 @@ struct Standpoint {
   // As in Replication::Log.
   std::optional<Fork> as_replica = std::nullopt;
   bool was_watched = false, was_rewound = false;
-  bool own_before = false;  ///< `own_now` of the previous round
+  bool own_before = false;              ///< `own_now` of the previous round
+  std::uint64_t compared_position = 0;  ///< when it was last compared with a leader
+  bool is_stranded = false;             ///< the leader's log no longer contains its position
+  bool needs_rewind_hint = false;       ///< in this round
 
   /// Call it before `next` replaces `own`.
   void track_origin(const ReplicaPosition& next) {
@@ -149,6 +153,14 @@ struct Standpoint {
     if (linked() && passed && !passed->at_latest) until = passed->at;
     complete_until = std::max(complete_until, until);
   }
+  /// A connected replica can be ahead because it was polled later, but not by a whole round. A disconnected
+  /// one stays stranded when the leader passes its position, because the leader has other data there.
+  void compare_with_leader(std::uint64_t end, bool has_shrunk) {
+    const auto current = position()->position;
+    const auto before = std::exchange(compared_position, current);
+    is_stranded = linked() ? has_shrunk && std::min(before, current) > end
+                           : current > end || (is_stranded && current == before);
+  }
   void learn_link() {
     if (linked()) {
       down_since.reset();
@@ -170,6 +182,7 @@ struct History {
   };
   std::optional<Now> now;
   bool interrupted = false;  ///< since the last point there was a round without a leader
+  std::uint64_t peak = 0;    ///< the furthest position that a leader has had
 };
 
 struct Lag {
@@ -265,7 +278,8 @@ void Replication::begin() {
   for (auto& member : members) {
     if (!member.own_now && !member.reported_now) member.down_since.reset();
     member.own_before = member.own_now;
-    member.own_now = member.reported_now = member.is_gap = member.is_sourceless = false;
+    member.own_now = member.reported_now = member.is_gap = member.is_sourceless = member.needs_rewind_hint =
+        false;
     member.writes_in_round = ClientWrites::unreported;
   }
   for (auto& history : state_->histories) {
@@ -359,6 +373,7 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
 
 void Replication::add_gaps(std::vector<Warning>& into) const {
   for (const auto& member : state_->members) {
+    if (member.needs_rewind_hint) into.push_back(rewound_leader_hint(member.member));
     if (!member.is_gap) continue;
     const std::string text =
         state_->leader_answered
@@ -460,8 +475,9 @@ void Replication::State::follow_leaders() {
     }
   }
   // A point that bounds dates instead of giving them counts from when the answer was there.
-  for (auto& [lineage, forked_from, past, now, interrupted] : histories) {
+  for (auto& [lineage, forked_from, past, now, interrupted, peak] : histories) {
     if (!now) continue;
+    peak = std::max(peak, now->position);
     if (interrupted) {
       past.add_after_gap(now->asked.received, now->position);
     } else {
@@ -508,6 +524,14 @@ std::optional<Lag> Replication::State::measure(Standpoint& member, SteadyTime no
   }
   const auto* history = find_history(replica);
   if (!history || !history->past.last()) return std::nullopt;
+  if (history->now) {
+    member.compare_with_leader(history->now->position, history->now->position < history->peak);
+    if (member.is_stranded) {
+      member.needs_rewind_hint = !fenced;
+      return member.down_since.transform(
+          [now](SteadyTime since) { return Lag{now - since, true, std::nullopt}; });
+    }
+  }
 
   Lag lag;
   const auto passed = history->past.passed(replica.position, replica.unit != PositionUnit::timestamp);

@@ -103,6 +103,15 @@ void Positions::observe(const Topology& topology, const Writer& writer) {
   replica.cut_off =
       link == Link::down && (has_answered(source) || has_answered(topology.other_leader(writer)) ||
                              std::ranges::any_of(writer.state.channels, &ReplicationChannel::receives));
+
+  if (link != Link::down || source == nullptr || !source->leads) {
+    replica.is_stranded = false;
+  } else if (has_answered(source) && source->state.transactions_known) {
+    // The source may have responded before the replica, but not before the replica's previous report.
+    const auto& origin = source->state.origin;
+    const auto has = std::min(replica.previous.progress_of(origin), replica.latest.progress_of(origin));
+    replica.is_stranded |= origin != writer.state.origin && has > source->transactions.progress_of(origin);
+  }
 }
 
 void Positions::track_gap(const Writer& writer, const Writer* source, Gap& gap) {
@@ -196,6 +205,7 @@ void Positions::add(const Topology& topology, const Writer& writer, Facts& into)
     set_log_position(topology, writer, *leader, position);
   } else if (state.transactions_known && (writer.leads || !mixes_sources(writer, *leader))) {
     add_gtid_position(topology, writer, into);
+    if (!writer.leads && is_stranded(writer)) position.lineage.clear();
   }
 }
 

@@ -16,6 +16,8 @@ class Positions {
   /// Call for every server that answered, before add().
   void observe(const Topology& topology, const Writer& writer);
   void add(const Topology& topology, const Writer& writer, Facts& into) const;
+  /// Whether the server is disconnected from a leader that has lost GTIDs of its own, and uses them again.
+  bool is_stranded(const Writer& writer) const { return replicas_.at(writer.state.member).is_stranded; }
 
  private:
   /// A replica that follows by file and offset never fetches the GTIDs before its starting point. Those that
@@ -32,6 +34,7 @@ class Positions {
     /// It has nothing that its source logged after this time, unless its link is up.
     std::optional<SteadyTime> current_until;
     bool cut_off = false;  ///< its link is down although there is a server to replicate from
+    bool is_stranded = false;
     Transactions latest, previous;
   };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "daemon/core/model/warnings.hpp"
+#include "probes/signals/common/rewound_leader.hpp"
 #include "probes/signals/leadership/side_metrics.hpp"
 #include "probes/signals/writers/writer_metrics.hpp"
 
@@ -98,6 +99,7 @@ void Writers::derive(Facts& facts) {
     if (!topology_.is_leaderless() && !state.elected) add_claim(writer, facts);
     if (!topology_.is_leaderless() || writer.has_source()) {
       positions_.add(topology_, writer, facts);
+      if (first_poll && positions_.is_stranded(writer)) hints_.push_back(rewound_leader_hint(state.member));
     } else if (!state.multi_primary && !state.elected && state.channels_known) {
       add_missing_link(state, facts);
     }

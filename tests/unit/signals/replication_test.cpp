@@ -376,6 +376,29 @@ TEST(Replication, TakesUpAPositionThatWentBack) {
   EXPECT_LE(*story.value(kLag), 1.002);
 }
 
+TEST(Replication, ADisconnectedReplicaOfARewoundLeaderIsNeverCaughtUp) {
+  Story story(redis());
+  story.round({pair(0, 5000, 5000)});
+  for (std::uint64_t second = 1; second < 100; ++second) {
+    story.round({pair(static_cast<double>(second) * 1000, second * 100, 5000, Link::down)});
+    ASSERT_GE(story.value(kLag), static_cast<double>(second - 1));
+    ASSERT_EQ(story.value(kLowerBound), 1);
+    ASSERT_EQ(story.value(kBytes), kNothing);
+  }
+  story.round({pair(100'000, 10'000, 10'000)});
+  EXPECT_EQ(story.value(kLag), 0);
+}
+
+TEST(Replication, AConnectedReplicaOfARewoundLeaderHasAnUnknownLag) {
+  Story story(redis());
+  story.round({pair(0, 5000, 5000)});
+  story.round({pair(1000, 100, 5000)});
+  EXPECT_EQ(story.value(kLag), kNothing);
+  story.round({pair(2000, 200, 200)});
+  story.round({pair(3000, 300, 310)});
+  EXPECT_EQ(story.value(kLag), 0) << "the replica was only polled later";
+}
+
 TEST(Replication, ALinkAloneIsAllThatSomeReplicasTell) {
   Story story(redis());
   for (double t = 0; t < 5000; t += 1000) {

@@ -59,6 +59,22 @@ TEST_F(MysqlPositions, WithoutGtidsTheLagOfAStoppedApplierGrows) {
   EXPECT_FALSE(seen_("replication_lag_bytes"));
 }
 
+TEST_F(MysqlPositions, GtidsThatThePrimaryUsesAgainDoNotCountAsApplied) {
+  add("a", true, "a:1-900");
+  add("b", false, "a:1-900", "a");
+  poll();
+  channel("b").receives = false;
+  for (const auto* executed : {"a:1-5", "a:1-400", "a:1-900"}) {
+    write("a", executed);
+    poll(10);
+    EXPECT_GE(lag("b"), 45) << executed;
+    EXPECT_FALSE(entries("b")) << executed;
+  }
+  channel("b").receives = true;
+  poll();
+  EXPECT_EQ(lag("b"), 0);
+}
+
 TEST_F(MysqlPositions, WithoutGtidsThePositionOverridesTheReportedLag) {
   pair_without_gtids();
   channel("b").behind = 2880h;
