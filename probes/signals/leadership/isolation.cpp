@@ -124,7 +124,15 @@ bool Isolation::is_isolated(const Roster& roster, const Standing& standing, cons
 
 bool is_unchecked(const Member& member, const Roster& roster, const Standing& standing,
                   const Traits& traits) {
-  if (!member.failed() || !member.may_lead() || member.failure == ErrorKind::refused) return false;
+  if (!member.failed() || !member.may_lead()) return false;
+  if (member.failure == ErrorKind::refused) {
+    // A server that still feeds a replica is running, although it refuses the daemon.
+    return traits.fencing == Fencing::unfenced &&
+           std::ranges::any_of(roster.members(), [&](const Member& replica) {
+             return replica.denies() && replica.may_lead() && replica.said.hears_leader &&
+                    replica.said.follows == member.name;
+           });
+  }
   // In a fenced system only voters lead. If all of them are known, this is a broker or a client.
   return member.known || traits.fencing == Fencing::unfenced || standing.voters == 0 ||
          count_members(roster, &Member::votes) < standing.voters;

@@ -246,12 +246,25 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     same_.join(facts);
     // Refused connections alone are not a response if they yield no facts, as with scopes.
     if (facts.round_trips.empty() && facts.claims.empty() && facts.readings.empty()) facts.responded.clear();
-    // If all roles are known, a follower proves nothing: it may be connected to another follower.
-    if (std::ranges::find(facts.claims, Claim::unknown, &LeadershipClaim::claim) == facts.claims.end()) {
-      for (auto& claim : facts.claims) claim.hears_leader = false;
-    }
     name_tenures(facts, is_confirmation);
     if (lock_ && !is_confirmation) lock_->add_claims(std::exchange(keeper_, nullptr).get(), facts);
+    // If all roles are known, a follower proves nothing: it may be connected to another follower.
+    if (std::ranges::find(facts.claims, Claim::unknown, &LeadershipClaim::claim) == facts.claims.end() &&
+        !may_follow_unreachable_leader(facts)) {
+      for (auto& claim : facts.claims) claim.hears_leader = false;
+    }
+  }
+
+  /// Followers can be slow to notice a dead leader, so a second sign is required.
+  bool may_follow_unreachable_leader(const Facts& facts) const {
+    // In a cascade, only the first follower loses its connection.
+    if (facts.unanswered.empty() || !std::ranges::all_of(facts.claims, &LeadershipClaim::hears_leader))
+      return false;
+    if (!facts.lock_claims.empty() && facts.lock_claims.back().holds.has_value())
+      return std::ranges::count(facts.unanswered, facts.lock_claims.back().holder, &Unanswered::member) > 0;
+    // A host that refuses connections would also have closed the WAL stream of a stopped server.
+    return options_.selectors[Part::follower].pointer == "/replication_state" &&
+           facts.unanswered.size() == 1 && facts.unanswered.front().error.kind() == ErrorKind::refused;
   }
 
   /// Applications do not identify a tenure. It lasts until the instance reports that it is not the leader, or

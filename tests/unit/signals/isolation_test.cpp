@@ -204,6 +204,17 @@ TEST(Isolation, ASplitBrainIsNotRuledOutWhileAPossibleLeaderIsUnreachable) {
   }
 }
 
+TEST(Isolation, AMemberThatRefusesTheDaemonMayLeadWhileItFeedsAReplica) {
+  for (const bool is_streaming : {true, false}) {
+    Story story(redis());
+    auto poll = Look(0, 2).leads("a").follows("b", "c").silent("c");
+    poll.facts().claims.back().hears_leader = is_streaming;
+    poll.facts().unanswered.back().error = Error(ErrorKind::refused, "connection refused");
+    story.round({poll});
+    EXPECT_EQ(story.value("split_brain_unchecked{member=c}").has_value(), is_streaming);
+  }
+}
+
 TEST(Isolation, AnUnreachableBrokerIsNoControllerOnceAllVotersAreKnown) {
   Story story(etcd());
   story.round({led_by(0).silent("broker")});

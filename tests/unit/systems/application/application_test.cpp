@@ -98,6 +98,20 @@ TEST(Application, AnInstanceThatFailsAConditionIsNotServing) {
   EXPECT_EQ(serving(2), 1) << "there is no leader to follow";
 }
 
+TEST(Application, AnUnreachableInstanceLeadsWhileItHasTheLockAndItsFollowers) {
+  TextCluster jobs(kApplication, {job(1, true), page(R"({"name":"job-2","leads":false,"follows":true})")},
+                   kByName + ", follower: {pointer: /follows}, lock: {target: consul/c, scope: l}");
+  const auto absence_with_holder = [&jobs](const std::string& holder) {
+    poll_with_holder(jobs, holder);
+    return jobs.value("quorumwatch_leader_absent_seconds");
+  };
+  jobs.member(0) = {};
+  EXPECT_EQ(absence_with_holder("job-1"), 0);
+  EXPECT_GT(absence_with_holder(""), 0);
+  jobs.member(1) = job(2, false);
+  EXPECT_GT(absence_with_holder("job-1"), 0);
+}
+
 TEST(Application, AnOldVersionMayOmitTheFollowerValue) {
   const TextCluster jobs(
       kApplication,
