@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <array>
 
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::signals {
 namespace {
 
+constexpr std::size_t kMaxFaultText = 300;
 constexpr std::array<std::string_view, 5> kFaultSubjectLabels{"backend", "member", "name", "part", "scope"};
 
 bool is_fault_reading(const Reading& reading) {
@@ -47,7 +48,7 @@ void FaultTexts::note(std::string_view what, Subject subject, std::string_view t
   }
   auto& state = texts[std::move(subject)];
   if (std::exchange(state.current, true)) return;
-  auto safe = sanitize(text);
+  auto safe = shorten(text, kMaxFaultText);
   if (state.exported.empty()) state.exported = safe;
   state.candidate_rounds = safe == state.candidate ? state.candidate_rounds + 1 : 1;
   state.candidate = std::move(safe);

@@ -38,6 +38,11 @@ class FaultTextsTest : public testing::Test {
   Samples samples_{"rabbitmq", "jobs"};
 };
 
+TEST_F(FaultTextsTest, ALongTextIsCutBetweenWordsAndMarked) {
+  const std::string word(250, 'x');
+  EXPECT_THAT(exported(nodes_down(word + " " + word)), ElementsAre("members_down a: " + word + "…"));
+}
+
 TEST_F(FaultTextsTest, ExportsTheDetailOnlyDuringTheFault) {
   EXPECT_THAT(exported(nodes_down("b")), ElementsAre("members_down a: b"));
   EXPECT_THAT(exported(nodes_down("b", 0)), IsEmpty());
