@@ -23,7 +23,7 @@ std::string step_for_split(Survey& survey, std::string_view scope) {
   const auto keep = sides_in(survey, scope, {"keep"});
   const auto other = sides_in(survey, scope, {"stop", "save"});
   if (other.size() == 1) {
-    const auto member = label(other[0], "member");
+    const auto member = survey.with_host(label(other[0], "member"));
     if (keep.size() != 1)
       return fmt::format(
           "Copy the data of {} before it becomes a replica. It is no longer a leader, but may have "
@@ -31,17 +31,17 @@ std::string step_for_split(Survey& survey, std::string_view scope) {
           member);
     if (label(other[0], "state") == "save")
       return fmt::format("Keep {}. Copy the data of {} before it becomes a replica.",
-                         label(keep[0], "member"), member);
+                         survey.with_host(label(keep[0], "member")), member);
     return fmt::format(
         "Keep {}, which has all the data of {}. Stop writes to the other side, and copy its data "
         "before it becomes a replica.",
-        label(keep[0], "member"), member);
+        survey.with_host(label(keep[0], "member")), member);
   }
   if (const auto unreachable = sides_in(survey, scope, {"unreachable"}); !unreachable.empty())
     return fmt::format(
         "Find out whether {} is running and serving clients. Leave the other side in service, and copy the "
         "data before you reconnect the two.",
-        label(unreachable[0], "member"));
+        survey.with_host(label(unreachable[0], "member")));
   return "The evidence does not show which side to keep, so you must choose. Compare the sides in the "
          "runbook before you stop or reconnect either side.";
 }
@@ -53,18 +53,6 @@ std::string describe_order(const Survey& survey, Survey::Selection order) {
   return fmt::format(" The old leader is {}. The new leader is {}.",
                      survey.with_host(label(order[0], "member")),
                      survey.with_host(label(order[1], "member")));
-}
-
-std::string describe_partitions(Survey& survey) {
-  auto views = survey.select(metric::kFaultInfo, "what", "members_unseen");
-  if (views.size() > 3) views.resize(3);
-  std::string text;
-  for (const auto* view : views)
-    text += fmt::format(" {} cannot reach {}.", label(view, "member"), label(view, "reason"));
-  std::vector<std::string> sizes;
-  for (const auto* size : survey.select(survey.profile().partition_size_metric))
-    sizes.push_back(fmt::format("{} ({})", label(size, "member"), size->value));
-  return sentence("Nodes in each member's partition:", std::move(sizes)) + text;
 }
 
 std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders) {
@@ -110,7 +98,7 @@ void find_splits(Survey& survey) {
     auto& problem =
         survey.add(ProblemCode::identity_split, sample,
                    "members belong to different clusters, each of which may elect its own leader." +
-                       sentence("Current leaders:", leaders));
+                       survey.members("Current leaders:", leaders));
     problem.entry.kind = journal::Kind::split_brain;
     problem.entry.evidence = journal::evidence_of_split(survey.leadership(label(sample, "scope")));
     problem.first_step =
@@ -147,24 +135,25 @@ void find_isolated_leaders(Survey& survey) {
     problem.first_step = fmt::format(
         "Check from another host whether the other members have a leader. If they do, choose the side to "
         "keep before you stop or reconnect {}.",
-        member);
+        survey.with_host(member));
   }
 }
 
 std::string describe_diverged_writes(Survey& survey, std::string_view scope) {
   if (const auto former = sides_in(survey, scope, {"save", "rejoined"}); former.size() == 1) {
-    auto text =
-        fmt::format("some writes went only to {}, which is no longer a leader.", label(former[0], "member"));
+    auto text = fmt::format("some writes went only to {}, which is no longer a leader.",
+                            survey.with_host(label(former[0], "member")));
     for (const auto* kept : sides_in(survey, scope, {"undecided", "keep", "kept"}))
-      text += fmt::format(" {} does not have them.", label(kept, "member"));
+      text += fmt::format(" {} does not have them.", survey.with_host(label(kept, "member")));
     return text;
   }
   const auto order =
       describe_order(survey, survey.select(metric::kSplitBrainLeaderOrder, "scope", scope, is_positive));
+  if (order.empty())
+    return "some writes went only to one of two leaders, so clients of the other do not see them." +
+           survey.members("The leaders were", survey.select(metric::kSplitBrainLeaderOrder, "scope", scope));
   return "some writes went only to the older of two leaders, so clients of the new leader do not see them." +
-         (order.empty()
-              ? sentence("The leaders were", survey.select(metric::kSplitBrainLeaderOrder, "scope", scope))
-              : order);
+         order;
 }
 
 void find_lost_data(Survey& survey) {
@@ -181,12 +170,12 @@ void find_lost_data(Survey& survey) {
       problem.first_step = fmt::format(
           "{} has rejoined the cluster, so no server needs a repair. The discarded writes remain only in a "
           "copy, if one was made.",
-          label(side, "member"));
+          survey.with_host(label(side, "member")));
   }
   for (const auto* sample : survey.select(metric::kClusterReset, is_positive)) {
     const std::string change = label(sample, "reason") == "identity"
                                    ? "the members report a different cluster identity than before."
-                                   : "the cluster's log is less than half as long as before.";
+                                   : "the cluster's log or data set is less than half as large as before.";
     survey
         .add(ProblemCode::cluster_reset, sample,
              change + " Unless the cluster was rebuilt or restored on purpose, its data is missing.")
@@ -199,7 +188,7 @@ void find_lost_data(Survey& survey) {
     const auto text = fmt::format(
         "{} has applied the same log as its peers, but its revision differs from theirs. Clients get "
         "different results depending on the member that they use.{}",
-        member, survey.reason("Observed:", metric::kMemberDiverged, member));
+        survey.with_host(member), survey.reason("Observed:", metric::kMemberDiverged, member));
     survey.add(ProblemCode::member_diverged, sample, text).first_step = fmt::format(
         "Check that the other members agree with each other and form a quorum without {}. Save a snapshot "
         "from one of them before you remove any member.",
@@ -208,6 +197,19 @@ void find_lost_data(Survey& survey) {
 }
 
 }  // namespace
+
+std::string describe_partitions(Survey& survey) {
+  auto views = survey.select(metric::kFaultInfo, "what", "members_unseen");
+  if (views.size() > 3) views.resize(3);
+  std::string text;
+  for (const auto* view : views)
+    text +=
+        fmt::format(" {} cannot reach {}.", survey.with_host(label(view, "member")), label(view, "reason"));
+  std::vector<std::string> sizes;
+  for (const auto* size : survey.select(survey.profile().partition_size_metric))
+    sizes.push_back(fmt::format("{} ({})", label(size, "member"), size->value));
+  return sentence("Nodes in each member's partition:", std::move(sizes)) + text;
+}
 
 void describe_ended_split(Problem& problem) {
   const std::vector<std::string> leaders(problem.witnesses.begin(), problem.witnesses.end());

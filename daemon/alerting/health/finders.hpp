@@ -38,6 +38,11 @@ Labels labels_of_cause(const causes::Cause& cause);
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
 
+/// Which members cannot reach which nodes, in whole sentences. May be empty.
+std::string describe_partitions(Survey& survey);
+/// For the requests through one member, or through any.
+std::string step_for_failing_requests(Survey& survey, Operation operation, std::string_view member = {});
+
 /// `sample` has the failures tolerated, and `rest` continues "2 of 3 voters are available".
 Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* sample, std::string_view rest);
 

@@ -6,6 +6,7 @@
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
 namespace {
@@ -17,6 +18,16 @@ constexpr double kLastingGap = 60;
 
 bool is_zero_for(Survey& survey, std::string_view name, const Sample* sample) {
   return !survey.select(name, "member", label(sample, "member"), is_zero).empty();
+}
+
+std::string_view step_for_failed_probe(const Error* error) {
+  if (error != nullptr && error->step() == ErrorStep::resolve)
+    return "Check that the member's name resolves on the quorumwatch host.";
+  if (error != nullptr && error->kind() != ErrorKind::refused && !is_lost(*error))
+    return "Connect to the member with its own client, using the credentials and TLS settings of "
+           "quorumwatch, and read its log.";
+  return "Check whether the member is running and reachable from another host, and read its log. Consult the "
+         "runbook before you start it.";
 }
 
 void find_unanswered_members(Survey& survey, Memory& memory) {
@@ -37,10 +48,19 @@ void find_unanswered_members(Survey& survey, Memory& memory) {
     }
     if (error.empty()) error = " The target's status page shows the error.";
     const std::string clause = "probe failed";
-    auto& entry = survey
-                      .add(ProblemCode::member_unanswered, sample,
-                           fmt::format("{}: {} repeatedly.{}", survey.with_host(member), clause, error))
-                      .entry;
+    auto& problem = survey.add(
+        ProblemCode::member_unanswered, sample,
+        fmt::format("{}: {} repeatedly.{}{}", survey.with_host(member), clause, error, survey.hints(member)));
+    problem.first_step = step_for_failed_probe(latest[member]);
+    if (!survey.select(metric::kLeaderLockHolder, "holder", member).empty()) {
+      problem.text +=
+          " The member still holds the leader lock. A proxy that checks this address may stop sending "
+          "clients to the leader.";
+      problem.first_step =
+          "Check whether clients still reach the leader, and read its log. Restarting this member interrupts "
+          "the leader's work.";
+    }
+    auto& entry = problem.entry;
     entry.statement = clause;
     if (const auto* failure = latest[member]) {
       entry.statement += ": " + shorten(failure->message(), journal::kMaxText);
@@ -90,40 +110,86 @@ bool has_no_source(const Facts& facts, std::string_view member) {
   });
 }
 
+/// By member, for the replicas of the cluster itself.
+std::map<std::string_view, std::string_view> replication_sources(const Facts& facts) {
+  std::map<std::string_view, std::string_view> sources;
+  for (const auto& position : facts.positions) {
+    if (position.scope.empty() && !position.source.empty()) sources[position.member] = position.source;
+  }
+  return sources;
+}
+
+std::string_view step_for_broken_link(Survey& survey, const Sample* link, bool has_leader) {
+  if (is_zero_for(survey, metric::kMemberUp, link))
+    return "Check whether the replica is running and its host is reachable, and read its log.";
+  if (!has_leader)
+    return "Check the server that this replica should follow. Do not rebuild the replica, because it may "
+           "have the only copy of the data.";
+  const auto own = survey.profile().problem(ProblemCode::link_down).first_step;
+  return own.empty() ? "Read the replica's log, and check that it can connect to the other members." : own;
+}
+
 void find_broken_links(Survey& survey) {
   const auto links = survey.select(metric::kReplicationLinkUp, is_zero);
   if (links.empty()) return;
   std::map<std::string, ReplicaRow> rows;
   for (const auto& row : replicas_of(survey.round().samples))
     rows[name_in_scope(row.member, row.scope)] = row;
+  const auto sources = replication_sources(*survey.round().facts);
   ReplicaRow without_lag;
   without_lag.link_up = 0;
   for (const auto* sample : links) {
     const auto member = label(sample, "member");
     const auto scope = label(sample, "scope");
     auto text = fmt::format("{}: {}.", survey.with_host(member), describe(without_lag));
-    if (scope.empty() && has_no_source(*survey.round().facts, member))
+    const bool is_detached = scope.empty() && has_no_source(*survey.round().facts, member);
+    if (is_detached)
       text +=
           " The server has no replication source, and may have writes that the leader lacks. Copy its data "
           "before you make it a replica.";
     text += survey.reason("Reason:", survey.profile().replication_stopped_metric, member);
     text += survey.reason("Its probes fail:", metric::kMemberUp, member);
+    if (const auto failures = survey.select(metric::kServiceFailureInfo, "member", member); !failures.empty())
+      text += fmt::format(" Its {}s fail: {}.", label(failures.front(), "operation"),
+                          label(failures.front(), "reason"));
+    if (scope.empty()) text += survey.hints(member);
 
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", scope, is_positive);
+    const auto source = scope.empty() ? sources.find(member) : sources.end();
+    if (source != sources.end() &&
+        (leaders.size() != 1 || label(leaders.front(), "member") != source->second))
+      text += fmt::format(" Its source is {}.", survey.with_host(source->second));
     if (leaders.size() == 1 && label(leaders.front(), "member") != member)
-      text += sentence("The current leader is", leaders);
-    text += sentence("No leader is reachable. No replica has applied more than",
-                     survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive));
+      text += survey.members("The current leader is", leaders);
+    if (survey.select(metric::kReplicationFurthestAhead, "scope", scope).size() > 1)
+      text += survey.members("No leader is reachable. No replica has applied more than",
+                             survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive));
     const auto& row = rows[name_in_scope(member, scope)];
-    survey.add(ProblemCode::link_down, sample, std::move(text)).entry = {
-        .kind = journal::Kind::replication,
-        .statement = describe(row),
-        .evidence = journal::evidence_of_replica(row),
-        .size = row.seconds};
+    auto& problem = survey.add(ProblemCode::link_down, sample, std::move(text));
+    problem.first_step = is_detached
+                             ? "Find out whether a promotion or a repair of this server is unfinished."
+                             : step_for_broken_link(survey, sample, !leaders.empty());
+    problem.entry = {.kind = journal::Kind::replication,
+                     .statement = describe(row),
+                     .evidence = journal::evidence_of_replica(row),
+                     .size = row.seconds};
   }
 }
 
+using NamesByScope = std::map<std::string_view, std::vector<std::string>>;
+
+NamesByScope find_leaderless_voters(const Survey& survey) {
+  NamesByScope out;
+  for (const auto& claim : survey.round().facts->claims) {
+    if (claim.votes && claim.claim == Claim::not_leader && claim.names_leader && !claim.follows &&
+        !claim.hears_leader)
+      out[claim.scope].push_back(survey.with_host(claim.member));
+  }
+  return out;
+}
+
 void find_quorums_at_risk(Survey& survey) {
+  std::optional<NamesByScope> leaderless;
   // One or two voters tolerate no failure by design. Some systems remove a dead voter.
   const auto is_redundant = [](double voters) { return voters > 2; };
   for (const auto* sample : survey.select(metric::kQuorumFailuresTolerated, is_zero)) {
@@ -134,9 +200,16 @@ void find_quorums_at_risk(Survey& survey) {
     auto unlinked = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
     std::erase_if(unlinked,
                   [&survey](const Sample* link) { return is_zero_for(survey, metric::kMemberUp, link); });
-    add_quorum_problem(
-        survey, ProblemCode::quorum_at_risk, sample,
-        "; one more failure loses quorum." + survey.unreachable() + sentence("Not replicating:", unlinked));
+    auto missing = survey.unreachable() + survey.members("Not replicating:", unlinked);
+    if (missing.empty())
+      missing = survey.members("Not serving clients:", survey.select(metric::kMemberServing, is_zero));
+    if (missing.empty()) {
+      if (!leaderless) leaderless = find_leaderless_voters(survey);
+      missing = sentence("Not following a leader:", (*leaderless)[scope]);
+    }
+    if (missing.empty()) missing = describe_partitions(survey);
+    add_quorum_problem(survey, ProblemCode::quorum_at_risk, sample,
+                       "; one more failure loses quorum." + missing);
   }
 }
 
@@ -151,7 +224,7 @@ void find_members_out_of_service(Survey& survey) {
   }
   for (const auto* sample : survey.select(survey.metric_of(ProblemCode::member_without_quorum), is_zero)) {
     survey.add(ProblemCode::member_without_quorum, sample,
-               fmt::format("{}: {} and will not start resources.", label(sample, "member"),
+               fmt::format("{}: {} and will not start resources.", survey.with_host(label(sample, "member")),
                            sample->series->family->fault.text));
   }
 }
@@ -174,10 +247,12 @@ void find_failing_member_requests(Survey& survey) {
     for (const auto* failure : survey.select(metric::kServiceFailureInfo, "member", member)) {
       if (label(failure, "operation") == operation) text += fmt::format(": {}", label(failure, "reason"));
     }
-    survey
-        .add(operation == "read" ? ProblemCode::member_reads_failing : ProblemCode::member_writes_failing,
-             sample, text + ".")
-        .entry.statement = text;
+    auto& problem = survey.add(
+        operation == "read" ? ProblemCode::member_reads_failing : ProblemCode::member_writes_failing, sample,
+        text + ".");
+    problem.entry.statement = text;
+    problem.first_step =
+        step_for_failing_requests(survey, operation == "read" ? Operation::read : Operation::write, member);
   }
 }
 

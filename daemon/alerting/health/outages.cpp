@@ -21,11 +21,6 @@ std::string fault_text(const Sample* sample) {
   return std::string(sample->series->family->fault.text) + ".";
 }
 
-/// Sets the general first step, unless the system has its own.
-void advise(Problem& problem, std::string first_step) {
-  if (problem.first_step.empty()) problem.first_step = std::move(first_step);
-}
-
 /// Clients get such an error too. The others concern the daemon's account, settings or host.
 bool is_connection_failure(const Unanswered& failure) {
   return failure.error.step() != ErrorStep::resolve &&
@@ -62,7 +57,8 @@ void find_target_down(Survey& survey) {
         text += fmt::format(" Error: {}.", label(info, "reason"));
     }
     const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
-    if (!failures.empty() && !is_not_ready) text += explain_failure(failures.front().error.kind());
+    if (!failures.empty() && !is_not_ready && !is_unreachable)
+      text += explain_failure(failures.front().error.kind());
     text += is_down ? " Clients that use these addresses probably fail too."
                     : " The state of the target is unknown.";
 
@@ -78,9 +74,10 @@ void find_target_down(Survey& survey) {
           "Read the server's log for the progress of its start, recovery or shutdown. Do not restart a "
           "server that is recovering.";
     } else if (survey.is_refused()) {
-      problem.first_step =
+      problem.first_step = fmt::format(
           "Check whether the servers are running. If they are not, read their logs and start them with their "
-          "existing data. Do not start a primary that was replaced or has lost its data.";
+          "existing data. Do not start a {} that was replaced or has lost its data.",
+          survey.profile().roles.leader == "primary" ? "primary" : "server");
     } else {
       problem.first_step =
           "Connect with the system's own client from another host. If that works, check the network of the "
@@ -93,10 +90,11 @@ void find_lost_quorum(Survey& survey) {
   for (const auto* sample :
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
     const bool still_serves = survey.profile().serves_without_quorum;
+    const auto* const work = survey.profile().has_clients ? "commit writes" : "start resources";
     const auto text =
         fmt::format(".{} {} cluster cannot {}.", survey.unreachable(),
                     survey.unreachable().empty() ? "The" : "Unless they are running and have a majority, the",
-                    still_serves ? "fail over" : "commit writes");
+                    still_serves ? "fail over" : work);
     if (still_serves) {
       add_quorum_problem(survey, ProblemCode::failover_quorum_lost, sample, text);
     } else {
@@ -107,16 +105,61 @@ void find_lost_quorum(Survey& survey) {
   }
   for (const auto* sample : survey.select(survey.metric_of(ProblemCode::no_majority), is_zero)) {
     const auto text = "no reachable node is in a partition with a majority, so writes to these nodes fail." +
-                      sentence("Not serving clients:", survey.select(metric::kMemberServing, is_zero)) +
+                      survey.members("Not serving clients:", survey.select(metric::kMemberServing, is_zero)) +
                       survey.unreachable();
     survey.add(ProblemCode::no_majority, sample, text);
   }
 }
 
-std::string step_without_leader(std::string_view scope) {
+std::string step_without_leader(Survey& survey, std::string_view scope) {
+  if (survey.leadership(scope).voters && survey.unreachable().empty())
+    return "The probed members respond, so read their logs, and check their disks and the network between "
+           "them.";
   return fmt::format(
       "Check the {}{} and the network between them. Start those that are down, and restart any that hang.",
       scope.empty() ? "members" : "processes that can lead ", scope);
+}
+
+struct FormerLeader {
+  std::string state;       ///< continues its name; empty if unknown
+  std::string first_step;  ///< empty if the general step fits
+};
+
+FormerLeader describe_former_leader(Survey& survey, const std::string& member, const LeadershipRow& row) {
+  if (row.held) return {};
+  const bool responds = !survey.select(metric::kMemberUp, "member", member, is_positive).empty();
+  const auto own = std::ranges::find(row.claims, member, &LeadershipRow::Claim::member);
+  if (own == row.claims.end()) {
+    if (!survey.select(metric::kLeaderLockHolder, "holder", member).empty())
+      return {.state = ", which is still the holder of the leader lock",
+              .first_step =
+                  fmt::format("Check whether {} is still doing the leader's work before you restart it.",
+                              survey.with_host(member))};
+    return {.state = responds ? ", which responds but reports no role" : "", .first_step = {}};
+  }
+  // A proxy or a peer also reports the role of a server that is down.
+  if (own->leads || !responds) return {};
+
+  const auto& roles = survey.profile().roles;
+  FormerLeader out{.state = fmt::format(", which is running but no longer acts as the {}", roles.leader),
+                   .first_step = {}};
+  // Thousands of scopes can lack a leader, so only the cluster itself searches the facts.
+  if (!row.scope.empty()) return out;
+  const auto& claims = survey.round().facts->claims;
+  const auto claim = std::ranges::find_if(
+      claims, [&member](const LeadershipClaim& any) { return any.member == member && any.scope.empty(); });
+  if (claim == claims.end() || claim->votes) return out;
+
+  if (const auto& source = claim->follows) {
+    out.state =
+        fmt::format(", which is running and is now a {} of {}{}", roles.follower, survey.with_host(*source),
+                    survey.is_member(*source) ? "" : " (not a member of this target)");
+  }
+  out.first_step = fmt::format(
+      "Read the log of {} to find out who or what changed its role. Before you restore that role, make sure "
+      "that no other server has taken it over.",
+      survey.with_host(member));
+  return out;
 }
 
 void find_missing_leaders(Survey& survey, Memory& memory) {
@@ -128,13 +171,18 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
     const auto scope = label(sample, "scope");
     const auto& row = survey.leadership(scope);
     const auto last = memory.last_leaders.find(scope);
-    auto context =
-        last == memory.last_leaders.end() ? "" : "; last leader: " + survey.with_host(last->second);
+    std::string context, reason;
+    FormerLeader former;
+    if (last != memory.last_leaders.end()) {
+      former = describe_former_leader(survey, last->second, row);
+      context = "; last leader: " + survey.with_host(last->second) + former.state;
+      reason = survey.reason("The last leader is not serving:", metric::kMemberServing, last->second);
+    }
     if (!row.unchecked.empty() && row.leaders != 0.0)
       context += "; a member that does not respond may still be the leader";
     const std::string clause = "no known leader";
     auto& problem = survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample,
-                               fmt::format("{}{}.{}", clause, context, survey.unreachable()));
+                               fmt::format("{}{}.{}{}", clause, context, reason, survey.unreachable()));
     const auto duration = sample->value < 1 ? "" : " for " + spoken_duration(sample->value);
     problem.entry = {.kind = journal::Kind::election,
                      .statement = fmt::format("{}{}{}", clause, duration, context),
@@ -142,7 +190,8 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
                      .size = sample->value,
                      .may_be_routine = true};
     journal::add_evidence(problem.entry.evidence, problem.metric, sample->value);
-    advise(problem, step_without_leader(scope));
+    if (!former.first_step.empty()) problem.first_step = std::move(former.first_step);
+    advise(problem, step_without_leader(survey, scope));
     problem.lasted = sample->value;
   }
 }
@@ -153,11 +202,13 @@ void find_hanging_commits(Survey& survey) {
       const auto member = label(sample, "member");
       const auto unlinked =
           survey.select(metric::kReplicationLinkUp, "scope", label(sample, "scope"), is_zero);
-      const auto text =
-          fmt::format("on {}, {}{}{}{}", member, fault_text(sample), survey.reason("Reason:", name, member),
-                      sentence("Not replicating:", unlinked), survey.unreachable());
+      const auto text = fmt::format("on {}, {}{}{}{}", survey.with_host(member), fault_text(sample),
+                                    survey.reason("Reason:", name, member),
+                                    survey.members("Not replicating:", unlinked), survey.unreachable());
       advise(survey.add(ProblemCode::commits_hang, sample, text),
-             "Bring back the members that are not replicating, or end a backup that locks them.");
+             unlinked.empty() && survey.unreachable().empty()
+                 ? "Check the disks of the primary and the other members, and whether a backup locks them."
+                 : "Bring back the members that are not replicating, or end a backup that locks them.");
     }
   }
 }
@@ -173,7 +224,7 @@ AlarmProfile describe_alarm(const SystemProfile& profile, std::string_view alarm
 void find_alarms(Survey& survey) {
   for (const auto* sample : survey.select(metric::kAlarmActive, is_positive)) {
     const auto alarm = label(sample, "alarm");
-    const auto where = sentence("on", survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
+    const auto where = survey.members("on", survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
     const auto words = describe_alarm(survey.profile(), alarm);
     const auto text =
         fmt::format("the {} alarm is active{} {}", alarm, where.empty() ? "." : where, words.effect);
@@ -190,9 +241,14 @@ void find_unavailable_shards(Survey& survey) {
     const auto samples = survey.select(shards.metric, is_positive);
     if (samples.empty()) continue;
     const auto brokers =
-        sentence("Brokers that are down:", survey.select(survey.profile().broker_up_metric, is_zero));
-    const auto text = fault_text(samples.front()) + sentence("Reported by", samples) +
-                      survey.reason("Affected:", shards.metric) +
+        survey.members("Unavailable brokers:", survey.select(survey.profile().broker_up_metric, is_zero));
+    std::vector<std::string> scopes;
+    for (const auto* absent : survey.select(metric::kLeaderAbsentSeconds, is_positive)) {
+      const auto scope = label(absent, "scope");
+      if (!scope.empty() && !survey.leadership(scope).held) scopes.emplace_back(scope);
+    }
+    const auto text = fault_text(samples.front()) + sentence("Without a leader:", std::move(scopes)) +
+                      survey.members("Reported by", samples) + survey.reason("Affected:", shards.metric) +
                       (brokers.empty() ? survey.unreachable() : brokers);
     auto& problem = survey.add(shards.code, samples.front(), text, {"member"});
     problem.value = std::ranges::max(samples, {}, &Sample::value)->value;
@@ -207,15 +263,12 @@ void find_failing_requests(Survey& survey, std::string_view operation) {
     if (failures.size() > 3) failures.resize(3);
     for (const auto* failure : failures) {
       const auto member = label(failure, "member");
-      text += fmt::format(" {}: {}.", member.empty() ? "Error" : member, label(failure, "reason"));
+      text += fmt::format(" {}: {}.", member.empty() ? "Error" : survey.with_host(member),
+                          label(failure, "reason"));
     }
     auto& problem = survey.add(is_write ? ProblemCode::writes_failing : ProblemCode::reads_failing, sample,
                                text + survey.unreachable());
-    problem.first_step =
-        is_write ? "Check the log, the free disk space and the limits of the failing member. Never delete a "
-                   "WAL or transaction log manually, and stop the old primary before any failover."
-                 : "Check the log and the connection limit of the failing member, and its connections to the "
-                   "others. Do not restart a server that is loading its data.";
+    problem.first_step = step_for_failing_requests(survey, is_write ? Operation::write : Operation::read);
     problem.lasted = sample->value;
   }
 }
@@ -244,11 +297,32 @@ void find_idle_managers(Survey& survey, ProblemCode code, Survey::Test is_idle) 
   const auto shown = survey.profile().problem(code);
   const auto idle = survey.select(shown.metric, is_idle);
   if (idle.empty() || idle.size() < survey.select(shown.metric).size()) return;
-  survey.add(code, idle.front(), std::string(trim(sentence(shown.text, idle))) + survey.unreachable(),
+  survey.add(code, idle.front(), std::string(trim(survey.members(shown.text, idle))) + survey.unreachable(),
              {"member"});
 }
 
 }  // namespace
+
+std::string step_for_failing_requests(Survey& survey, Operation operation, std::string_view member) {
+  const auto disks = member.empty() ? survey.select(metric::kMemberDiskFault)
+                                    : survey.select(metric::kMemberDiskFault, "member", member);
+  if (!disks.empty()) {
+    const auto where = survey.with_host(label(disks.front(), "member"));
+    return label(disks.front(), "kind") == "full"
+               ? fmt::format("Free or add disk space for {}. Never delete a WAL or transaction log manually.",
+                             where)
+               : fmt::format(
+                     "Check the disk and the kernel log of {}. Do not restart the server on a faulty disk.",
+                     where);
+  }
+  if (operation == Operation::read)
+    return "Check the failing member's log and connection limit, then its disk and its firewall. "
+           "Do not restart a server that is loading its data.";
+  const auto own = survey.profile().problem(ProblemCode::writes_failing).first_step;
+  if (!own.empty()) return std::string(own);
+  return "Read the log of the failing member, and check its disk and its connections to the other members. "
+         "Never delete a WAL or transaction log manually.";
+}
 
 Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* sample, std::string_view rest) {
   const auto& row = survey.leadership(label(sample, "scope"));

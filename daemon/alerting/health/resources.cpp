@@ -77,9 +77,12 @@ void find_missing_names(Survey& survey) {
       if (label(info, "what") == "dns_name_missing")
         text += fmt::format(" Details: {}.", label(info, "reason"));
     }
-    survey.add(ProblemCode::name_missing, sample, std::move(text)).first_step =
-        "Query the authoritative servers for the name. If they have no record, create it, and otherwise "
-        "check the resolvers.";
+    survey.add(ProblemCode::name_missing, sample, text + survey.unreachable()).first_step =
+        !survey.unreachable().empty()
+            ? "Check the DNS servers that do not respond. Then query the authoritative servers for the name."
+            : "Query the authoritative servers for the name. If they have no record, create it, and "
+              "otherwise "
+              "check the resolvers.";
   }
 }
 

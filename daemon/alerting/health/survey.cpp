@@ -83,12 +83,45 @@ std::string Survey::with_host(std::string_view member) const {
   return host == machine_of(nullptr, member) ? std::string(member) : fmt::format("{} on {}", member, host);
 }
 
+std::string Survey::members(std::string_view intro, const Selection& samples) const {
+  std::vector<std::string> names;
+  for (const auto* sample : samples) {
+    if (!label(sample, "member").empty()) names.push_back(with_host(label(sample, "member")));
+  }
+  return sentence(intro, std::move(names));
+}
+
+std::string Survey::hints(std::string_view member) {
+  constexpr std::size_t kMaxHints = 2;
+  if (!hints_) {
+    hints_.emplace();
+    for (const auto& warning : round_->facts->warnings) {
+      if (warning.reason != GapReason::none) continue;
+      auto& texts = (*hints_)[warning.member];
+      if (texts.size() < kMaxHints && std::ranges::count(texts, warning.text) == 0)
+        texts.emplace_back(warning.text);
+    }
+  }
+  const auto found = hints_->find(member);
+  return found == hints_->end() ? "" : fmt::format(" Note: {}.", fmt::join(found->second, "; "));
+}
+
+bool Survey::is_member(std::string_view address) {
+  return !select(metric::kMemberUp, "member", address).empty();
+}
+
 const std::string& Survey::unreachable() {
   if (!unreachable_) {
-    std::vector<std::string> members;
-    for (const auto& failure : round_->facts->unanswered)
-      members.push_back(fmt::format("{} ({})", with_host(failure.member), name(failure.error.kind())));
-    unreachable_ = sentence("No response from", std::move(members));
+    std::vector<std::string> silent, others;
+    for (const auto& failure : round_->facts->unanswered) {
+      const auto kind = failure.error.kind();
+      auto& names = kind == ErrorKind::refused || kind == ErrorKind::timeout || kind == ErrorKind::unreachable
+                        ? silent
+                        : others;
+      names.push_back(fmt::format("{} ({})", with_host(failure.member), name(kind)));
+    }
+    unreachable_ =
+        sentence("No response from", std::move(silent)) + sentence("Cannot probe", std::move(others));
   }
   return *unreachable_;
 }
@@ -151,12 +184,8 @@ std::string sentence(std::string_view intro, std::vector<std::string> names) {
                      names.size() > kMaxNames ? " and others" : "");
 }
 
-std::string sentence(std::string_view intro, const Survey::Selection& samples) {
-  std::vector<std::string> members;
-  for (const auto* sample : samples) {
-    if (!label(sample, "member").empty()) members.emplace_back(label(sample, "member"));
-  }
-  return sentence(intro, std::move(members));
+void advise(Problem& problem, std::string first_step) {
+  if (problem.first_step.empty()) problem.first_step = std::move(first_step);
 }
 
 }  // namespace qw::health

@@ -54,7 +54,13 @@ class Survey {
 
   /// "10.0.0.1:5432 on db-1", or only the member if its host has no other name.
   std::string with_host(std::string_view member) const;
-  /// " No response from a on db-1 (timeout), b (refused)." Empty if all members respond.
+  /// " INTRO a on db-1, b." for the members of the samples, as sentence() shortens them.
+  std::string members(std::string_view intro, const Selection& samples) const;
+  /// " Note: TEXT." for the member's first hints, which give a reason and its remedy. May be empty.
+  std::string hints(std::string_view member);
+  /// Whether the target probes this address.
+  bool is_member(std::string_view address);
+  /// " No response from a on db-1 (timeout), b (refused). Cannot probe c (rejected)." May be empty.
   const std::string& unreachable();
   /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
   std::string reason(std::string_view intro, std::string_view metric, std::string_view member = {});
@@ -76,12 +82,13 @@ class Survey {
   std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
   std::optional<std::vector<LeadershipRow>> rows_;
   std::optional<std::string> unreachable_;
+  std::optional<std::map<std::string_view, std::vector<std::string_view>>> hints_;  ///< by member
   std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;
 };
 
 /// " INTRO a, b, c, d, e and others." Empty without names.
 std::string sentence(std::string_view intro, std::vector<std::string> names);
-/// The same for the members of the samples.
-std::string sentence(std::string_view intro, const Survey::Selection& samples);
+/// Sets the general first step, unless the system has its own.
+void advise(Problem& problem, std::string first_step);
 
 }  // namespace qw::health

@@ -57,7 +57,7 @@ std::string describe_queue(const ConsumerRow& row) {
   const auto held = row.unacknowledged.value_or(0);
   if (row.status == ConsumerStatus::stopped && !row.members)
     return waiting(row) + ", and no progress is seen; the consumers are dead or stuck";
-  if (row.status == ConsumerStatus::stopped) return "no consumer is connected, and " + waiting(row);
+  if (row.status == ConsumerStatus::stopped) return "no consumer is active, and " + waiting(row);
   if (row.status == ConsumerStatus::uncommitted) return "no consumer has ever read the queue";
   if (row.status == ConsumerStatus::leaderless)
     return "no messages can be delivered: the queue has crashed, has no leader, or is cut off from its "
@@ -203,7 +203,7 @@ std::string describe(const ConsumerRow& row) {
                                              messages(*row.dropped) + (*row.dropped == 1 ? " was" : " were"))
                                : "most messages fail and are moved to an error, dead-letter or retry queue";
     case ConsumerStatus::unattended:
-      return "no consumer is connected, and " + waiting(row) +
+      return "no consumer is active, and " + waiting(row) +
              "; set 'purpose' to say whether the queue needs one";
     case ConsumerStatus::abandoned:
       return "consumers are making progress, but an old message is still unacknowledged";

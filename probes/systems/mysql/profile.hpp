@@ -5,6 +5,12 @@
 namespace qw::profiles::mysql {
 
 inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::writes_failing,
+     .first_step = "Check the failing server's error log and disk, and `SHOW PROCESSLIST` for locks. Never "
+                   "delete a binary or redo log manually, and stop the server before you replace it."},
+    {.code = ProblemCode::link_down,
+     .first_step = "Read the error in `SHOW REPLICA STATUS`, or in the server's log. Do not skip a "
+                   "transaction or reset the replica before you know the cause."},
     {.code = ProblemCode::no_leader,
      .first_step = "Check whether the last primary is running and writable, and read its log. Before you "
                    "promote a replica, make sure that the old primary is down and stays down."},

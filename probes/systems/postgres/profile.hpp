@@ -5,6 +5,12 @@
 namespace qw::profiles::postgres {
 
 inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::writes_failing,
+     .first_step = "Check the primary's log and disk, and the wait events in pg_stat_activity. Never delete "
+                   "WAL manually, and stop the old primary before any failover."},
+    {.code = ProblemCode::link_down,
+     .first_step = "Read the server's log for the error of its WAL receiver or subscription. If the WAL that "
+                   "it needs was removed, restore that from an archive."},
     {.code = ProblemCode::no_leader,
      .first_step = "Check whether the last primary is running and writable, and read its log. Before you "
                    "promote a replica, make sure that the old primary is down and stays down."},

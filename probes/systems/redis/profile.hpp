@@ -5,6 +5,12 @@
 namespace qw::profiles::redis {
 
 inline constexpr ProblemProfile kProblems[] = {
+    {.code = ProblemCode::writes_failing,
+     .first_step = "For OOM, raise maxmemory if the host has free memory. For MISCONF, check the disk. For "
+                   "too few replicas, reconnect them. Do not restart the primary, which loses unsaved data."},
+    {.code = ProblemCode::link_down,
+     .first_step = "Read the replica's log for the reason why it cannot synchronize. If the primary has "
+                   "restarted without its data, save the replica's data before it reconnects."},
     {.code = ProblemCode::no_leader,
      .first_step =
          "Check whether the last leader is running, and read its log. Before you promote a replica, make "
@@ -18,15 +24,15 @@ inline constexpr ProblemProfile kProblems[] = {
                    "Do not promote a replica while its primary is running."},
     {.code = ProblemCode::sentinels_unreachable,
      .metric = metric::kSentinelQuorumReachable,
-     .text = "the primary may be healthy, but no Sentinel would replace it. Sentinels that cannot reach a "
+     .text = "no Sentinel would replace a failed primary. Sentinels that cannot reach a "
              "quorum:",
      .first_step = "Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their "
                    "port to the others."},
     {.code = ProblemCode::sentinels_in_tilt,
      .metric = metric::kSentinelTilt,
-     .text = "the primary may be healthy, but no Sentinel would replace it. In TILT mode:",
-     .first_step = "Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their "
-                   "port to the others."}};
+     .text = "no Sentinel would replace a failed primary. In TILT mode:",
+     .first_step = "Check the Sentinels' hosts for clock steps, pauses and CPU starvation. TILT mode ends 30 "
+                   "seconds after the last one."}};
 
 inline constexpr SystemProfile kProfile{
     .roles = {.leader = "primary", .follower = "replica", .observer = "Sentinel"},

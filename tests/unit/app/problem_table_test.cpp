@@ -14,6 +14,8 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::problem_table {
@@ -139,6 +141,10 @@ void play_round(const Case& scenario, Round round, int second, health::Verdict& 
     if (!value) continue;
     if (cells[0] == "cause") {
       causes.push_back(make_cause(parse_labels(cells[1]), *value, round.target));
+    } else if (cells[0] == "hint") {
+      const auto labels = parse_labels(cells[1]);
+      round.facts->warnings.push_back(
+          hint(std::string(labels.get("text")), std::string(labels.get("member"))));
     } else {
       add_sample(family_named(cells[0]), parse_labels(cells[1]), *value, samples, round);
     }
@@ -177,6 +183,9 @@ void run_case(const Case& scenario) {
   verdict.policy().explain = settings.get("explain") == "yes";
   ASSERT_FALSE(scenario.checks.empty()) << scenario.head.place;
 
+  const auto tuning = std::make_shared<Tuning>();
+  tuning->hosts = std::make_shared<const HostNames>(HostNames{{"192.0.2.1", "db-1"}});
+
   int second = 0;
   std::uint64_t rounds = 0;
   for (const auto& check : scenario.checks) {
@@ -188,6 +197,7 @@ void run_case(const Case& scenario) {
       round.target = {.system = std::string(settings.get("system")), .name = "t"};
       round.number = ++rounds;
       round.success = true;
+      round.tuning = tuning;
       round.started = round.finished = SteadyTime(std::chrono::seconds(second));
       play_round(scenario, std::move(round), second, verdict);
       if (second >= first) check_problems(check, second, verdict);
