@@ -87,6 +87,8 @@ groups:
             {{- with printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,member=%q,instance=%q,source='all'}"
             $labels.system $labels.target $labels.member $labels.instance | query }} Its measured offset from the quorumwatch host is
             {{ . | first | value | printf "%+.3f" }} s.{{ end }}
+          first_step: >-
+            Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
       - alert: QuorumwatchOwnClockOutlier
         expr: >-
@@ -99,6 +101,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the clock of the quorumwatch host is confirmed to be out of sync with every majority of
             the members.
+          first_step: >-
+            Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not change the clocks of the members.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
       # A long `for` and only a warning, because nothing is known to be wrong.
       - alert: QuorumwatchClockUnproved
@@ -115,6 +119,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
             the error bound of the measurement is wider than the tolerance.
+          first_step: >-
+            If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
       # A step far below the warning threshold does no harm.
       - alert: QuorumwatchClockStepped
@@ -138,6 +144,8 @@ groups:
             $labels.member $labels.direction $labels.instance
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[10m:15s]))) / 60)" | query }}
             The latest step was within the last {{ . | first | value }}m.{{ end }}
+          first_step: >-
+            Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
       # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
       # unknown.
@@ -150,4 +158,6 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has reported for 15 minutes that its clock is not synchronised
             (source: {{ $labels.source }}).
+          first_step: >-
+            Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised

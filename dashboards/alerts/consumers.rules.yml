@@ -33,6 +33,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
             are gone, and the group had unconsumed messages.
+          first_step: >-
+            Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
       # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, or with `causes.explain` for the
       # minute until QuorumwatchConsumerStopped fires.
@@ -116,6 +118,8 @@ groups:
             $labels.system $labels.target | query | sortByLabel "alertname" }}
             {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
             {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+          first_step: >-
+            Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
       # Has no default: only a team knows which lag is worth a page.
       - record: quorumwatch:scraped:consumer_lag_long
@@ -211,6 +215,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
             times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
+          first_step: >-
+            Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
 
   - name: quorumwatch-kafka
@@ -268,8 +274,11 @@ groups:
           description: >-
             kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
             {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
+            $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
             {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+          first_step: >-
+            Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the
+            meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
       - alert: QuorumwatchCanaryLost
         expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
@@ -298,6 +307,8 @@ groups:
             kafka {{ $labels.target }}: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients
             may be affected too.
             {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
+            $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
             {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+          first_step: >-
+            Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails

@@ -179,6 +179,9 @@ groups:
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
             $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
       # Requests that need an unreachable member fail on the other members too.
       - alert: QuorumwatchMonitoringIncomplete

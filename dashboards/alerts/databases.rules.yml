@@ -44,6 +44,8 @@ groups:
             {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on () quorumwatch_members_unseen{%[1]s} > 0)"
             (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
             {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+          first_step: >-
+            Check the network and the firewall between the named nodes, in both directions.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
 
       # All members must report the node as down, for longer than a restart takes. QuorumwatchMemberUnanswered covers a member whose probes
@@ -60,6 +62,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the cluster reports {{ $value }} of its nodes as down.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='members_down'}"
             $labels.system $labels.target | query | sortByLabel "reason" }} Down: {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Check whether the node is running and reachable from its peers, and read its log. Do not stop another node in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
       - alert: QuorumwatchMemberNotServing
@@ -74,6 +78,9 @@ groups:
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q})"
             $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            Read the member's log, and check its connections to the other members. Do not restart a member that is loading or synchronizing
+            its data.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
       - alert: QuorumwatchNoMajority
@@ -120,6 +127,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: writes are paused for a slow node {{ $value | humanizePercentage }} of the time.
             {{- with printf "topk(1, quorumwatch_galera_receive_queue_length{system=%q,target=%q} > 0)" $labels.system $labels.target | query }}
             {{ . | first | label "member" }} has the longest receive queue.{{ end }}
+          first_step: >-
+            Check the disk, the CPU and any running backup on the node with the longest receive queue.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFlowControl
 
       # QuorumwatchSplitBrain covers divergence between two primaries.
@@ -134,6 +143,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value }} transaction(s) that its primary does not have.
             A failover to this replica would spread them or break replication.
+          first_step: >-
+            Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
 
       # A schema change propagates within seconds, and drivers wait 10 s for it.
@@ -147,6 +158,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
             {{- range printf "topk(1, quorumwatch_fault_info{system=%q,target=%q,what='cassandra_schema_odd',member=%q})"
             $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
+          first_step: >-
+            Pause schema changes, and compare the versions with `nodetool describecluster`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
       # A replacement node that is still streaming has a heartbeat and is not counted.
@@ -161,6 +174,8 @@ groups:
             its data is missing.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='cassandra_failed_replacements'}"
             $labels.system $labels.target | query | sortByLabel "reason" }} The failed node is {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Read the log of the replacement node. Do not stop another node in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed
 
       # Every probe round writes, so a healthy node is never two rounds behind.
@@ -175,6 +190,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: reads at ONE through {{ $labels.member }} do not return data written
             {{ $value | humanizeDuration }} ago.
+          first_step: >-
+            Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
       - alert: QuorumwatchRangesUnavailable
@@ -204,6 +221,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica(s) on {{ $labels.member }} have a tripped circuit breaker,
             although all nodes are live and no range is reported as unavailable.
+          first_step: >-
+            Search the node's log for the affected ranges, and check its disk and its connections to the other nodes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped
 
       # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
@@ -217,4 +236,6 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} is {{ $value | humanizePercentage }} of the
             maximum. The node shuts down at 80%.
+          first_step: >-
+            Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset

@@ -1,6 +1,6 @@
 # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
 # of clean failovers when measured with a 5 s poll interval.
-# "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL.
+# "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
 # Descriptions name a member's host only if it differs from the member's address. The time of an event allows for a scrape interval of 30 s.
 groups:
   - name: quorumwatch-leadership
@@ -95,7 +95,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
-            {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
+            {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
+            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -132,6 +133,8 @@ groups:
             {{- with printf "count by (member) (quorumwatch_member_of_another_cluster{system=%q,target=%q,scope=%q} == 1)"
             $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Affected members:
             {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+          first_step: >-
+            Check that the primary has your data before you rebuild the standby, which may have the only copy.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
 
       # A stale Raft leader cannot commit, so only the clients connected to it are affected. 30 s is 15 times etcd's longest grace period
@@ -151,6 +154,8 @@ groups:
             $labels.system $labels.target $labels.scope $labels.instance | query }}
             The {{ if eq .Value 1.0 }}former{{ else }}new{{ end }} leader is {{ .Labels.member }}.{{ end }}
             The stale leader cannot commit, but its clients get stale responses or none.
+          first_step: >-
+            Check that the new leader accepts writes, and move the clients there. Then check the disk and the network of the former leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
       - alert: QuorumwatchQuorumLost
@@ -163,7 +168,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-            {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
+            {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
+            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -192,7 +198,8 @@ groups:
             (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance | query }}
             {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
             {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
-            {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
+            {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
+            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -279,6 +286,8 @@ groups:
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
             or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
             | query | sortByLabel "reason" }}{{ or .Labels.reason (printf "The round-trip time to %s is too long for the election timeout." .Labels.member) }} {{ end }}
+          first_step: >-
+            Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
       # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -313,6 +322,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            Start or reconnect the missing voter. Do not restart or upgrade another voter until it is back.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
       - alert: QuorumwatchLeaderViewsDisagree
@@ -391,6 +402,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the shard with slots {{ $labels.scope }} has no live replica and cannot fail over.
             {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
             $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
+          first_step: >-
+            Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
       # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
@@ -409,6 +422,8 @@ groups:
             {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on () quorumwatch_gossip_disputed_members{%[1]s} > 0)"
             (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
             {{ .Labels.member }} {{ with .Labels.reason }}has lost {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+          first_step: >-
+            Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
       # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
@@ -430,7 +445,7 @@ groups:
             {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
             lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
             longer than the renewal interval.
-            {{- else }} but does not hold the lock {{ $labels.scope }}. Stop this instance, because its work may be done twice.{{ end }}
+            {{- else }} but does not hold the lock {{ $labels.scope }}. Its work may be done twice.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -469,6 +484,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock {{ $labels.scope }}. Either its
             application is down or the name is wrong.
+          first_step: >-
+            Check that the application is running, and that it uses the lock name in the quorumwatch configuration.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
 
       # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
@@ -507,4 +524,6 @@ groups:
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          first_step: >-
+            Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails

@@ -23,6 +23,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
             redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
+          first_step: >-
+            Find the error in the consumer's log, and fix or roll back the consumer. Do not discard the message without its owner's consent.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
 
       - alert: QuorumwatchConsumerFailing
@@ -34,6 +36,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: consumers of {{ $labels.topic }} reject messages, which are then dropped, or move
             most of them to an error, dead-letter or retry queue.
+          first_step: >-
+            Find the error in the consumers' logs, and check their latest deployment and their dependencies.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing
 
       - alert: QuorumwatchMessagesAbandoned
@@ -45,6 +49,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is making progress on
             {{ $labels.topic }}, but a message that was delivered long ago is still unacknowledged.
+          first_step: >-
+            Check whether the consumer that received the message is still working on it. If it is not, let another consumer claim the message.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned
 
       # A warning, because nothing proves that the queue needs a consumer.
@@ -57,6 +63,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no consumer. Start its consumer, or set the
             queue's purpose under `consumers`.
+          first_step: >-
+            Find out from the queue's owner whether it should have a consumer.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
       - alert: QuorumwatchQueueUnavailable
@@ -83,6 +91,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} grew by about {{ $value | printf "%.0f" }} messages in the last 15 minutes,
             and also in every 15-minute period of the 30 minutes before.
+          first_step: >-
+            Inspect a recent dead letter for its original queue and the reason, and read the log of that queue's consumer.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
 
       # Dead letters are briefly in transit, and delivery is retried every 3 minutes.
@@ -95,6 +105,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no
             queue accepts them.
+          first_step: >-
+            Check that the dead-letter exchange exists, and that a queue with free space is bound to it.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
 
       # Duplicates raise no alert, because at-least-once delivery produces them by design.
@@ -106,6 +118,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, expected events in {{ $labels.topic }} never arrived. The
             target's status page shows the first affected offset.
+          first_step: >-
+            Find the first affected offset on the status page, and check the producer's log for failed sends at that time.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
 
       # Applies only to targets that set `sequence`, which declares that order matters.
@@ -117,6 +131,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} arrived after a later event of
             the same stream. The target's status page shows the first affected offset.
+          first_step: >-
+            Find the first affected offset on the status page, and check the producer's retries and partition key.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
 
       # Nothing else detects this, because a consumer treats the second event as a duplicate.
@@ -128,4 +144,6 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} reused the ID of a different
             event. The target's status page shows the first affected offset.
+          first_step: >-
+            Find the first affected offset on the status page, and check how the producers generate event IDs.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions

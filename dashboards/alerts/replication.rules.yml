@@ -37,6 +37,9 @@ groups:
             {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
             and on (system, target, host) quorumwatch_member_up{member=%q})`
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
+            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
       # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
@@ -52,16 +55,24 @@ groups:
         annotations:
           summary: Replication lag exceeds the warning threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-            {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
+            {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
+            {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
+            or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
             (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
+            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
+            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
+            {{- else }}{{ $bound = true }}{{ end }}{{ end }}
+            is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
             {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
             and on (system, target, host) quorumwatch_member_up{member=%q})`
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          first_step: >-
+            Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume
+            it. Do not fail over to this replica.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       - record: quorumwatch:scraped:replication_lag_long
         expr: >-
@@ -76,12 +87,17 @@ groups:
         annotations:
           summary: Replication lag exceeds the critical threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-            {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
+            {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
+            {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
+            or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
             (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
-            {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ else }} and may have to be rebuilt{{ end }}.
+            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
+            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
+            {{- else }}{{ $bound = true }}{{ end }}{{ end }}
+            is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
+            {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
           first_step: >-
             Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
             and do not fail over to it.
@@ -136,6 +152,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
             fails now, its latest commits may be lost.
+          first_step: >-
+            Start or reconnect a semi-synchronous replica, and let it catch up before any failover.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
       - record: quorumwatch:scraped:slot_lost
         expr: >-
@@ -166,8 +184,11 @@ groups:
             {{- with printf "count by (member) (quorumwatch_postgres_hidden{system=%q,target=%q,part=~'receiver|senders'} == 1)"
             $labels.system $labels.target | query | sortByLabel "member" }} Affected members:
             {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+          first_step: >-
+            On the primary, grant pg_monitor to the monitoring role.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
       # A slot retains WAL until the disk is full, so the size is never folded. 10 GiB is more than accumulates during a restart.
+      # Change capture on quiet tables stays connected and confirms no unrelated WAL, so a connected consumer may retain 1 GiB.
       - alert: QuorumwatchSlotHoldsLog
         expr: >-
           max without (instance, node, pod) ((quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
@@ -175,6 +196,7 @@ groups:
           and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
           or quorumwatch_postgres_slot_retained_bytes and quorumwatch_postgres_slot_stalled_seconds > 60
           unless quorumwatch_threshold_slot_retained_bytes
+          unless (quorumwatch_postgres_slot_retained_bytes < 1073741824 and min_over_time(quorumwatch_postgres_slot_active[2m]) == 1)
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""})
         for: 5m
         labels: {severity: warning}
@@ -183,6 +205,8 @@ groups:
           description: >-
             postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
             {{ $value | humanize }}B of WAL.
+          first_step: >-
+            Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
       - alert: QuorumwatchSinglePointOfFailure
@@ -201,4 +225,6 @@ groups:
             $labels.system $labels.target $labels.instance | query | sortByLabel "host" }}
             {{- range $i, $host := $hosts }}{{ if $i }} or{{ end }} {{ $host.Labels.host }}{{ else }} one host{{ end }}.
             {{- with $hosts }} Without {{ . | first | label "host" }}: {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure

@@ -20,6 +20,8 @@ groups:
             and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
             $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
             {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
+          first_step: >-
+            Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
       # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
       - record: quorumwatch:scraped:heavy_packet_loss
@@ -61,6 +63,9 @@ groups:
             recommended minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
             {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
             $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
+          first_step: >-
+            Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
+            of them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
         expr: >-
@@ -76,6 +81,9 @@ groups:
             longer than the heartbeat interval.
             {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
             $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
+          first_step: >-
+            Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
+            all of them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
       - alert: QuorumwatchRoundTripSlow
@@ -91,6 +99,8 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: for 5 minutes, the round-trip time to {{ $labels.member }} has been higher than its
             best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
+          first_step: >-
+            If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
       - alert: QuorumwatchMethodDegraded
         expr: >-
@@ -120,4 +130,6 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) were retransmitted
             in the last 5 minutes.
+          first_step: >-
+            Check the path to the peer with `ping`, with both small and large packets.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits

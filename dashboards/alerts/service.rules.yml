@@ -51,6 +51,9 @@ groups:
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
             $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchReadsFailing
@@ -83,6 +86,9 @@ groups:
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
             $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
+            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -103,10 +109,11 @@ groups:
             or count by (member) (quorumwatch_leader_claim{%[1]s,scope=""} == 1)` (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
             {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.
             {{- else }}The leader is {{ .Labels.member }}.{{ end }}{{ end }}
-            Check the members' disk latency and CPU, and the network between them.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+          first_step: >-
+            Check the members' disk latency and CPU, and the network between them.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchServiceSlow
 
       # Restarts that the alert of a host, disk or link has already reported.
@@ -139,7 +146,8 @@ groups:
             {{- with printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[20m:15s]))) / 60)" | query }}
             The latest restart was within the last {{ . | first | value }}m.{{ end }}
-            Its log shows why it stopped.
+          first_step: >-
+            Read the member's log before its latest start, and check the kernel log for out-of-memory kills.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
       - alert: QuorumwatchClusterReset
@@ -185,4 +193,6 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
             {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+          first_step: >-
+            Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow

@@ -89,7 +89,7 @@ def check_report(report):
     assert re.search(r"round-trip time is 5\d\d(\.\d)?ms", report), report
     assert "lock delay" not in report.partition("## Events before")[2].partition("\n## ")[0], report
     first = report.partition("## What to do first")[2].partition("\n## ")[0]
-    assert all(name in first for name in ALERTS) and "Stop this instance" in first and "Runbook: " in first, report
+    assert all(name in first for name in ALERTS) and "may be done twice" in first and "Runbook: " in first, report
     assert "instance acts as leader, but 10." in report.partition("## Timeline")[2], report
 
 

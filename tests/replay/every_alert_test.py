@@ -136,7 +136,7 @@ def split_brain_problem():
 def without_first_step():
     """Reads every rule, because an alert can have one for each severity."""
     rules = [
-        rule
+        rule | {"file": file.name}
         for file in Path(ROOT).glob("dashboards/alerts/*.rules.yml")
         for group in yaml.safe_load(file.read_text(encoding="utf-8"))["groups"]
         for rule in group["rules"]
@@ -146,7 +146,11 @@ def without_first_step():
         rule["alert"].removeprefix("Quorumwatch")
         for rule in rules
         if not rule["annotations"].get("first_step")
-        and (rule["labels"]["severity"] == "critical" or "host=%q" in rule["annotations"]["description"])
+        and (
+            rule["labels"]["severity"] == "critical"
+            or "host=%q" in rule["annotations"]["description"]
+            or (rule["labels"]["severity"] == "warning" and not rule["file"].startswith(("daemon.", "infrastructure.")))
+        )
     }
 
 
@@ -204,9 +208,7 @@ def main():
     problems = {name: text for name in ALERTS if (text := problem(name))} | dict.fromkeys(
         listed - set(ALERTS), "is not a shipped alert"
     )
-    problems |= dict.fromkeys(
-        without_first_step(), "is critical or reports a cause, and has no `first_step` annotation"
-    )
+    problems |= dict.fromkeys(without_first_step(), "has no `first_step` annotation")
     for name, text in problems.items():
         print(f"Quorumwatch{name} {text}")
     print(f"{len(ALERTS)} alerts: {len(EXCEPTIONS)} exceptions, {len(problems)} problems")

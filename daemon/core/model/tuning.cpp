@@ -96,10 +96,9 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .fallback = 300},
     {.threshold = Threshold::slot_retained_bytes,
      .key = "slot_retained_bytes",
-     .doc =
-         "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
-         "warns. Accepts units, as in `50GiB`. Unless this is set, a slot of any size also warns if it stops "
-         "advancing.",
+     .doc = "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
+            "warns. Accepts units, as in `50GiB`. Unless this is set, a slot also warns if it stops "
+            "advancing, and is inactive or retains 1 GiB.",
      .metric = metric::kPostgresSlotRetainedBytes,
      .family = threshold_family(
          metric::kThresholdSlotRetainedBytes,

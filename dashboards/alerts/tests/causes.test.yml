@@ -124,6 +124,7 @@ tests:
               cause: "The network path to h is slow. "
               description: "etcd a: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
+              first_step: "Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks."
               summary: "Lock canary failed to acquire locks in the last 15 minutes."
   - name: a rejected certificate names the wrong clock
     interval: 15s
@@ -157,6 +158,7 @@ tests:
               cause: "The cluster has partitions without a leader. The consumer group keeps rebalancing. "
               description: "kafka a: g is 11m 40s behind on t."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
               summary: "Consumer lag exceeds the warning threshold."
   - name: packet loss lists the elections behind the path
     interval: 15s
@@ -175,6 +177,7 @@ tests:
               effects: "etcd a has a member behind this path and had about 4 elections in 15 minutes. "
               description: "nodes mesh: packet loss of about 1% or more is confirmed to or from h (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
+              first_step: "Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops."
               summary: "Packet loss on the network path to a member."
   - name: a stale DNS answer names the failover
     interval: 15s

@@ -48,6 +48,7 @@ tests:
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 is confirmed to be out of sync with every majority of the members."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier"
+              first_step: "Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database."
               summary: "A member's clock disagrees with the majority of members."
   - name: QuorumwatchOwnClockOutlier
     interval: 1m
@@ -63,6 +64,7 @@ tests:
             exp_annotations:
               description: "postgres broken: the clock of the quorumwatch host is confirmed to be out of sync with every majority of the members."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier"
+              first_step: "Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not change the clocks of the members."
               summary: "The quorumwatch host's clock disagrees with the majority of members."
   - name: QuorumwatchClockUnproved
     interval: 1m
@@ -78,6 +80,7 @@ tests:
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 cannot be shown to be in sync or skewed, because the error bound of the measurement is wider than the tolerance."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved"
+              first_step: "If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert."
               summary: "Clock offset has been too uncertain to verify for 15 minutes."
   - name: QuorumwatchClockStepped
     interval: 1m
@@ -93,6 +96,7 @@ tests:
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 4m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
+              first_step: "Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped."
               summary: "A member's clock was stepped (time jump)."
   - name: QuorumwatchClockUnsynchronised
     interval: 1m
@@ -111,6 +115,7 @@ tests:
             exp_annotations:
               description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised (source: ntp)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
+              first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."
               summary: "A member reports that its clock is not synchronised."
   - name: QuorumwatchClockStepped ignores steps far below the threshold
     interval: 1m
@@ -129,4 +134,5 @@ tests:
             exp_annotations:
               description: "postgres orders: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 3m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
+              first_step: "Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped."
               summary: "A member's clock was stepped (time jump)."

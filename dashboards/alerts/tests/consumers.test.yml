@@ -34,6 +34,7 @@ tests:
             exp_annotations:
               description: "kafka broken: the committed offsets of group shop on orders are gone, and the group had unconsumed messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten"
+              first_step: "Unless the group was deleted on purpose, keep its application stopped until you have restored its position."
               summary: "Consumer group lost its committed offsets while it had a backlog."
   - name: QuorumwatchConsumerStalled
     interval: 1m
@@ -125,6 +126,7 @@ tests:
               cause: ""
               description: "kafka broken: shop is 11m 40s behind on orders. Backlog: 96 message(s)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
               summary: "Consumer lag exceeds the warning threshold."
   - name: QuorumwatchRetentionOvertakes
     interval: 1m
@@ -176,6 +178,7 @@ tests:
             exp_annotations:
               description: "kafka broken: group shop rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
+              first_step: "Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`."
               summary: "Consumer group rebalanced too often in the last 15 minutes."
   - name: QuorumwatchPartitionsUnderReplicated
     interval: 1m
@@ -191,6 +194,7 @@ tests:
             exp_annotations:
               description: "kafka broken: 2 partition(s) have fewer in-sync replicas than assigned replicas."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated"
+              first_step: "Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the meantime."
               summary: "Kafka partitions are under-replicated."
   - name: QuorumwatchCanaryLost
     interval: 1m
@@ -223,6 +227,7 @@ tests:
               cause: ""
               description: "kafka moves: shop is 11m 40s behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
               summary: "Consumer lag exceeds the warning threshold."
       - {alertname: QuorumwatchConsumerLagging, eval_time: 8m, exp_alerts: *moves}
   - name: QuorumwatchCanaryFails
@@ -240,6 +245,7 @@ tests:
             exp_annotations:
               description: "kafka broken: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients may be affected too."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails"
+              first_step: "Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume."
               summary: "Kafka canary cannot produce or consume."
   - name: QuorumwatchConsumerLagging is quiet between the checkpoints of a job
     interval: 1m
@@ -265,6 +271,7 @@ tests:
               cause: ""
               description: "kafka strict: g is 45s behind on t."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
               summary: "Consumer lag exceeds the warning threshold."
   - name: QuorumwatchConsumerLagLong with configured thresholds
     interval: 30s
@@ -318,6 +325,7 @@ tests:
             exp_annotations:
               description: "kafka strict: group g rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
+              first_step: "Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`."
               summary: "Consumer group rebalanced too often in the last 15 minutes."
   - name: With causes.explain a stopped queue does not also raise QuorumwatchConsumerLagging, and its losses are a lower bound
     interval: 1m
@@ -389,6 +397,7 @@ tests:
               cause: ""
               description: "redis a: the consumer is at least 11m 40s behind on jobs."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
+              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
               summary: "Consumer lag exceeds the warning threshold."
       - alertname: QuorumwatchConsumerLagLong
         eval_time: 6m

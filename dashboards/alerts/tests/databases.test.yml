@@ -15,6 +15,7 @@ tests:
             exp_annotations:
               description: "cassandra broken: a member cannot reach 2 running node(s). n1 reports this."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer"
+              first_step: "Check the network and the firewall between the named nodes, in both directions."
               summary: "Running nodes report each other as down (possible network partition)."
   - name: QuorumwatchMemberDown
     interval: 1m
@@ -29,6 +30,7 @@ tests:
             exp_annotations:
               description: "cassandra broken: the cluster reports 1 of its nodes as down."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberDown"
+              first_step: "Check whether the node is running and reachable from its peers, and read its log. Do not stop another node in the meantime."
               summary: "A cluster node is down."
   - name: QuorumwatchFlowControl
     interval: 1m
@@ -43,6 +45,7 @@ tests:
             exp_annotations:
               description: "mysql broken: writes are paused for a slow node 50% of the time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchFlowControl"
+              first_step: "Check the disk, the CPU and any running backup on the node with the longest receive queue."
               summary: "Galera flow control is throttling writes."
   - name: QuorumwatchErrantTransactions
     interval: 1m
@@ -57,6 +60,7 @@ tests:
             exp_annotations:
               description: "mysql broken: n1 has 3 transaction(s) that its primary does not have. A failover to this replica would spread them or break replication."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions"
+              first_step: "Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it."
               summary: "MySQL replica has errant transactions."
   - name: QuorumwatchSchemaDisagreement
     interval: 1m
@@ -71,6 +75,7 @@ tests:
             exp_annotations:
               description: "cassandra broken: the schema version of n1 differs from that of most other nodes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement"
+              first_step: "Pause schema changes, and compare the versions with `nodetool describecluster`."
               summary: "Cassandra nodes disagree on the schema version."
   - name: QuorumwatchReplacementFailed
     interval: 1m
@@ -85,6 +90,7 @@ tests:
             exp_annotations:
               description: "cassandra broken: a node started to replace another node and then stopped responding. One replica of its data is missing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed"
+              first_step: "Read the log of the replacement node. Do not stop another node in the meantime."
               summary: "Cassandra node replacement has failed."
   - name: QuorumwatchStaleReads
     interval: 1m
@@ -99,6 +105,7 @@ tests:
             exp_annotations:
               description: "cassandra broken: reads at ONE through n1 do not return data written 30s ago."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
+              first_step: "Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes."
               summary: "Cassandra reads at consistency level ONE return stale data."
   - name: QuorumwatchCircuitBreakerTripped
     interval: 1m
@@ -118,6 +125,7 @@ tests:
             exp_annotations:
               description: "cockroachdb leftover: 1 replica(s) on n1 have a tripped circuit breaker, although all nodes are live and no range is reported as unavailable."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped"
+              first_step: "Search the node's log for the affected ranges, and check its disk and its connections to the other nodes."
               summary: "CockroachDB replica circuit breaker is tripped."
   - name: QuorumwatchClockNearMaxOffset
     interval: 1m
@@ -132,6 +140,7 @@ tests:
             exp_annotations:
               description: "cockroachdb broken: the clock offset of n1 is 50% of the maximum. The node shuts down at 80%."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset"
+              first_step: "Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node."
               summary: "CockroachDB node's clock offset is approaching max-offset."
   - name: A fault that a general alert covers raises no second alert
     interval: 1m
@@ -157,4 +166,5 @@ tests:
             exp_annotations:
               description: "cassandra strict: reads at ONE through c1 do not return data written 5s ago."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
+              first_step: "Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes."
               summary: "Cassandra reads at consistency level ONE return stale data."

@@ -285,6 +285,7 @@ tests:
               cause: "h:1 is not exchanging data. "
               description: "etcd a: h:1 is not replicating."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
+              first_step: ""
               summary: "Replication link from a replica to its leader is down."
   - name: everything that follows from a dead host has its host label, except an outage
     interval: 15s

@@ -16,6 +16,7 @@ tests:
             exp_annotations:
               description: "etcd broken: a former leader has claimed leadership alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader"
+              first_step: "Check that the new leader accepts writes, and move the clients there. Then check the disk and the network of the former leader."
               summary: "A former leader still claims leadership (stale leader)."
   - name: QuorumwatchElectionStorm
     interval: 1m
@@ -55,12 +56,14 @@ tests:
               cause: ""
               description: "etcd broken: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
+              first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
           - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
             exp_annotations:
               cause: ""
               description: "nats flapping: about 3 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 9m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
+              first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
   - name: QuorumwatchEpochRegression
     interval: 1m
@@ -118,6 +121,7 @@ tests:
             exp_annotations:
               description: "postgres upgraded: 1 member(s) belong to a different cluster, possibly the one from before an upgrade, and receive none of the leader's writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster"
+              first_step: "Check that the primary has your data before you rebuild the standby, which may have the only copy."
               summary: "A standby belongs to a different cluster than its leader."
   - name: QuorumwatchGossipViewsDiffer
     interval: 1m
@@ -133,6 +137,7 @@ tests:
             exp_annotations:
               description: "consul broken: 2 node(s) are alive according to one server but not another. Their services may not be discoverable, and their locks are lost. a reports this."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer"
+              first_step: "Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP."
               summary: "Consul servers disagree about which nodes are alive."
   - name: QuorumwatchLeaderWithoutLock
     interval: 1m
@@ -147,7 +152,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs"}
             exp_annotations:
               cause: ""
-              description: "application broken: a reports that it is the leader but does not hold the lock jobs. Stop this instance, because its work may be done twice."
+              description: "application broken: a reports that it is the leader but does not hold the lock jobs. Its work may be done twice."
               first_step: "Check whether another instance holds the lock and is working. Only then restart a. Do not delete the lock."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
@@ -174,11 +179,13 @@ tests:
             exp_annotations:
               description: "redis uneven: the shard with slots 0-9 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
+              first_step: "Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime."
               summary: "A Redis Cluster shard has no replica."
           - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "0-16383"}
             exp_annotations:
               description: "redis broken: the shard with slots 0-16383 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
+              first_step: "Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime."
               summary: "A Redis Cluster shard has no replica."
   - name: QuorumwatchLockNotInUse
     interval: 1m
@@ -197,6 +204,7 @@ tests:
             exp_annotations:
               description: "redis broken: no live holder has ever been seen for the lock jobs. Either its application is down or the name is wrong."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse"
+              first_step: "Check that the application is running, and that it uses the lock name in the quorumwatch configuration."
               summary: "A configured lock has never been seen held."
   - name: QuorumwatchLeaderStalled
     interval: 1m
@@ -232,6 +240,7 @@ tests:
               cause: ""
               description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
+              first_step: "Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks."
               summary: "Lock canary failed to acquire locks in the last 15 minutes."
   - name: Frequent elections warn even if their cause is unknown
     interval: 1m
@@ -318,6 +327,7 @@ tests:
               cause: ""
               description: "etcd store /leader: the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the holder keeps pausing or restarting."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
+              first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
       - {alertname: QuorumwatchUnplannedElections, eval_time: 3m, exp_alerts: []}
   - name: a lock that keeps expiring is reported only by its application, if that is a target
@@ -339,3 +349,20 @@ tests:
               first_step: "Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
+  - name: a loopback address does not identify the daemon
+    interval: 1m
+    external_url: http://127.0.0.1:10979
+    input_series:
+      - {series: 'quorumwatch_problem{code="quorum_lost",system="consul",target="t"}', values: "2x2"}
+      - {series: 'quorumwatch_problem_info{code="quorum_lost",system="consul",target="t",text="Text.",first_step="Step."}', values: "0x2"}
+    alert_rule_test:
+      - alertname: QuorumwatchQuorumLost
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: "critical", system: "consul", target: "t"}
+            exp_annotations:
+              description: "consul t: Text."
+              cause: ""
+              first_step: "Step."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
+              summary: "Cluster has lost quorum."

@@ -15,6 +15,7 @@ tests:
             exp_annotations:
               description: "rabbitmq broken: a message in jobs keeps being redelivered and is never acknowledged."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned"
+              first_step: "Find the error in the consumer's log, and fix or roll back the consumer. Do not discard the message without its owner's consent."
               summary: "A message is being redelivered repeatedly (poison message)."
   - name: QuorumwatchConsumerFailing
     interval: 1m
@@ -29,6 +30,7 @@ tests:
             exp_annotations:
               description: "rabbitmq broken: consumers of jobs reject messages, which are then dropped, or move most of them to an error, dead-letter or retry queue."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing"
+              first_step: "Find the error in the consumers' logs, and check their latest deployment and their dependencies."
               summary: "Consumers reject messages or move them to an error queue."
   - name: QuorumwatchMessagesAbandoned
     interval: 1m
@@ -43,6 +45,7 @@ tests:
             exp_annotations:
               description: "redis broken: workers is making progress on jobs, but a message that was delivered long ago is still unacknowledged."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned"
+              first_step: "Check whether the consumer that received the message is still working on it. If it is not, let another consumer claim the message."
               summary: "An old message was delivered and never acknowledged."
   - name: QuorumwatchQueueUnattended
     interval: 1m
@@ -57,6 +60,7 @@ tests:
             exp_annotations:
               description: "rabbitmq broken: jobs has a backlog and no consumer. Start its consumer, or set the queue's purpose under `consumers`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended"
+              first_step: "Find out from the queue's owner whether it should have a consumer."
               summary: "Queue of uncertain purpose has a backlog and no consumer."
   - name: QuorumwatchDeadLettersPileUp
     interval: 1m
@@ -71,6 +75,7 @@ tests:
             exp_annotations:
               description: "rabbitmq broken: failed grew by about 150 messages in the last 15 minutes, and also in every 15-minute period of the 30 minutes before."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp"
+              first_step: "Inspect a recent dead letter for its original queue and the reason, and read the log of that queue's consumer."
               summary: "Dead-letter queue grew in the last 15 minutes."
   - name: QuorumwatchDeadLettersStuck
     interval: 1m
@@ -85,6 +90,7 @@ tests:
             exp_annotations:
               description: "rabbitmq broken: 900 dead-lettered message(s) are stuck in jobs because no queue accepts them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
+              first_step: "Check that the dead-letter exchange exists, and that a queue with free space is bound to it."
               summary: "Dead-lettered messages cannot be delivered."
   - name: QuorumwatchEventsMissing
     interval: 1m
@@ -99,6 +105,7 @@ tests:
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, expected events in video.events never arrived. The target's status page shows the first affected offset."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing"
+              first_step: "Find the first affected offset on the status page, and check the producer's log for failed sends at that time."
               summary: "Events are missing from a stream (sequence gap)."
   - name: QuorumwatchEventsOutOfOrder
     interval: 1m
@@ -113,6 +120,7 @@ tests:
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, events in video.events arrived after a later event of the same stream. The target's status page shows the first affected offset."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder"
+              first_step: "Find the first affected offset on the status page, and check the producer's retries and partition key."
               summary: "Events in a stream are out of order."
   - name: QuorumwatchEventIdCollisions
     interval: 1m
@@ -127,4 +135,5 @@ tests:
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, events in video.events reused the ID of a different event. The target's status page shows the first affected offset."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions"
+              first_step: "Find the first affected offset on the status page, and check how the producers generate event IDs."
               summary: "Different events have the same event ID."

@@ -17,6 +17,7 @@ tests:
               description: "postgres broken: db2:5432 is 1m 30s behind its leader."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
+              first_step: "Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume it. Do not fail over to this replica."
               summary: "Replication lag exceeds the warning threshold."
   - name: QuorumwatchReplicationLagLong
     interval: 1m
@@ -30,7 +31,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "critical", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: db2:5432 is 1h 0m 0s behind its leader and may have to be rebuilt."
+              description: "postgres broken: db2:5432 is 1h 0m 0s behind its leader."
               first_step: "Check whether db2:5432 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
@@ -49,6 +50,7 @@ tests:
             exp_annotations:
               description: "postgres broken: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go undetected. Affected members: db1:5432, db2:5432."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden"
+              first_step: "On the primary, grant pg_monitor to the monitoring role."
               summary: "PostgreSQL monitoring role lacks permission to see replication status."
   - name: QuorumwatchSlotLost
     interval: 1m
@@ -85,6 +87,7 @@ tests:
             exp_annotations:
               description: "postgres broken: slot s on db1:5432 is not advancing and retains 21.47GB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
+              first_step: "Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt."
               summary: "PostgreSQL replication slot is not advancing and retains WAL."
   - name: QuorumwatchSemiSyncFallback
     interval: 1m
@@ -103,6 +106,7 @@ tests:
             exp_annotations:
               description: "mysql broken: db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback"
+              first_step: "Start or reconnect a semi-synchronous replica, and let it catch up before any failover."
               summary: "MySQL semi-synchronous replication has fallen back to asynchronous."
   - name: QuorumwatchReplicationLag with configured thresholds
     interval: 30s
@@ -120,6 +124,7 @@ tests:
               description: "postgres strict: db2 is 10s behind its leader."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
+              first_step: "Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume it. Do not fail over to this replica."
               summary: "Replication lag exceeds the warning threshold."
   - name: QuorumwatchReplicationLagLong with configured thresholds
     interval: 30s
@@ -134,7 +139,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2", severity: "critical", system: "postgres", target: "strict", team: "a"}
             exp_annotations:
-              description: "postgres strict: db2 is 1m 30s behind its leader and may have to be rebuilt."
+              description: "postgres strict: db2 is 1m 30s behind its leader."
               first_step: "Check whether db2 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
@@ -155,6 +160,7 @@ tests:
             exp_annotations:
               description: "postgres strict: slot s on db2 is not advancing and retains 2.048kB of WAL."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
+              first_step: "Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt."
               summary: "PostgreSQL replication slot is not advancing and retains WAL."
   - name: replication lag names an unreachable member and a lower bound
     interval: 15s
@@ -171,13 +177,14 @@ tests:
               description: "kafka a: k2:9093 is unreachable, and is at least 11m 40s behind its leader."
               cause: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
+              first_step: "Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume it. Do not fail over to this replica."
               summary: "Replication lag exceeds the warning threshold."
       - alertname: QuorumwatchReplicationLagLong
         eval_time: 2m
         exp_alerts:
           - exp_labels: {severity: critical, system: kafka, target: a, member: "k2:9093"}
             exp_annotations:
-              description: "kafka a: k2:9093 is unreachable, and is at least 11m 40s behind its leader and may have to be rebuilt."
+              description: "kafka a: k2:9093 is unreachable, and is at least 11m 40s behind its leader."
               first_step: "Check whether k2:9093 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
@@ -216,6 +223,7 @@ tests:
             exp_annotations:
               description: "etcd broken would not survive the loss of a or b. Without a: no quorum; add a voter."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure"
+              first_step: "Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another."
               summary: "Cluster would not survive the loss of one host."
   - name: the page for a standby with paused replay names the pause
     interval: 30s
@@ -232,3 +240,32 @@ tests:
               first_step: "Check whether db2 is running and its lag is falling. Make sure that the leader keeps the log that it needs, and do not fail over to it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
+  - name: a connected consumer that confirms nothing is reported only with a large backlog
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="quiet",member="a",slot="s"}', values: "70000000x10"}
+      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="quiet",member="a",slot="s"}', values: "0+60x10"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",target="quiet",member="a",slot="s"}', values: "1x10"}
+      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="large",member="a",slot="s"}', values: "2000000000x10"}
+      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="large",member="a",slot="s"}', values: "0+60x10"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",target="large",member="a",slot="s"}', values: "1x10"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{alertname="QuorumwatchSlotHoldsLog",target="large"}', value: 1}]
+  - name: a lagging replica is named with its host
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_replication_lag_seconds{system="mongodb",target="t",member="10.0.0.2:27017"}', values: "90x10"}
+      - {series: 'quorumwatch_member_up{system="mongodb",target="t",member="10.0.0.2:27017",host="db-2"}', values: "1x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchReplicationLag
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {member: "10.0.0.2:27017", severity: "warning", system: "mongodb", target: "t"}
+            exp_annotations:
+              description: "mongodb t: 10.0.0.2:27017 on db-2 is 1m 30s behind its leader."
+              cause: ""
+              first_step: "Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume it. Do not fail over to this replica."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
+              summary: "Replication lag exceeds the warning threshold."

@@ -17,6 +17,7 @@ tests:
               effects: ""
               description: "nodes broken: packet loss of about 1% or more is confirmed to or from n2 (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
+              first_step: "Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops."
               summary: "Packet loss on the network path to a member."
   - name: QuorumwatchHeavyPacketLoss
     interval: 1m
@@ -54,6 +55,7 @@ tests:
             exp_annotations:
               description: "etcd broken: in the last 5 minutes, the election timeout was only 1.2 times the recommended minimum of 10 round trips to n2. Below 1, expect elections even when nothing has failed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
+              first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all of them."
               summary: "Network latency was too high for the election timeout in the last 5 minutes."
   - name: QuorumwatchHeartbeatMarginLow
     interval: 1m
@@ -69,6 +71,7 @@ tests:
             exp_annotations:
               description: "etcd broken: in the last 5 minutes, the 99th percentile round-trip time to n2 was longer than the heartbeat interval."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow"
+              first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on all of them."
               summary: "Network latency exceeded the heartbeat interval in the last 5 minutes."
   - name: QuorumwatchRoundTripSlow
     interval: 1m
@@ -87,6 +90,7 @@ tests:
             exp_annotations:
               description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The slow part is the wire (stamp)."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
+              first_step: "If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host."
               summary: "Round-trip latency to a member has increased."
   - name: QuorumwatchRoundTripSlow reports a starved peer, but not a busy one
     interval: 1m
@@ -144,4 +148,5 @@ tests:
             exp_annotations:
               description: "6% of the TCP segments to 10.0.0.2 (etcd) were retransmitted in the last 5 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits"
+              first_step: "Check the path to the peer with `ping`, with both small and large packets."
               summary: "The TCP retransmission rate to a peer was high in the last 5 minutes."

@@ -65,8 +65,9 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: slow}
             exp_annotations:
               cause: ""
-              description: "etcd slow: for 4 minutes, at least a third of the checks have taken longer than 400 ms. A write through n1 takes 500ms. The leader is n1. A read through n2 takes 800ms. Check the members' disk latency and CPU, and the network between them."
+              description: "etcd slow: for 4 minutes, at least a third of the checks have taken longer than 400 ms. A write through n1 takes 500ms. The leader is n1. A read through n2 takes 800ms."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchServiceSlow"
+              first_step: "Check the members' disk latency and CPU, and the network between them."
               summary: "The cluster serves reads or writes slowly."
       - {alertname: QuorumwatchServiceSlow, eval_time: 7m30s, exp_alerts: []}
   - name: Three restarts within 20 minutes are one warning, and two are none
@@ -86,8 +87,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, system: etcd, target: loop, member: n1}
             exp_annotations:
-              description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2m. Its log shows why it stopped."
+              description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2m."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting"
+              first_step: "Read the member's log before its latest start, and check the kernel log for out-of-memory kills."
               summary: "A member restarted repeatedly."
     promql_expr_test:
       - expr: count by (alertname, severity, target) (ALERTS{alertstate="firing"})
@@ -147,10 +149,12 @@ tests:
             exp_annotations:
               description: "postgres low: a has 8% of its transaction IDs left. Requests fail when the limit is reached."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
+              first_step: "Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit."
               summary: "A member is close to a hard limit."
           - exp_labels: {severity: warning, system: host, target: local, member: db-1, resource: disk, name: /data}
             exp_annotations:
               description: "host local: db-1 has 5% of its disk /data left. Requests fail when the limit is reached."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
+              first_step: "Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit."
               summary: "A member is close to a hard limit."
       - {alertname: QuorumwatchHeadroomLow, eval_time: 7m, exp_alerts: []}

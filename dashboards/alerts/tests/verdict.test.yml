@@ -280,6 +280,7 @@ tests:
               cause: ""
               description: "etcd member_unanswered: the text of member_unanswered."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
+              first_step: ""
               summary: "A member of the target is unreachable."
       - alertname: QuorumwatchMonitoringIncomplete
         eval_time: 90s
@@ -305,6 +306,7 @@ tests:
             exp_annotations:
               description: "mysql member_not_serving: the text of member_not_serving."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing"
+              first_step: "Read the member's log, and check its connections to the other members. Do not restart a member that is loading or synchronizing its data."
               summary: "A member is reachable but not serving clients."
       - alertname: QuorumwatchNoMajority
         eval_time: 90s
@@ -424,6 +426,7 @@ tests:
             exp_annotations:
               description: "etcd quorum_at_risk: the text of quorum_at_risk."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
+              first_step: "Start or reconnect the missing voter. Do not restart or upgrade another voter until it is back."
               summary: "Cluster will lose quorum if one more voter fails."
       - alertname: QuorumwatchNoFailOver
         eval_time: 90s
@@ -479,6 +482,7 @@ tests:
               cause: ""
               description: "etcd link_down: the text of link_down."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
+              first_step: ""
               summary: "Replication link from a replica to its leader is down."
       - alertname: QuorumwatchDivergedWrites
         eval_time: 90s
@@ -514,6 +518,7 @@ tests:
             exp_annotations:
               description: "etcd member_writes_failing: the text of member_writes_failing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
+              first_step: ""
               summary: "A member cannot write, but other members serve the clients."
       - alertname: QuorumwatchReadsFailing
         eval_time: 90s
@@ -529,6 +534,7 @@ tests:
             exp_annotations:
               description: "etcd member_reads_failing: the text of member_reads_failing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
+              first_step: ""
               summary: "A member cannot serve reads, but other members can."
       - alertname: QuorumwatchClusterReset
         eval_time: 90s

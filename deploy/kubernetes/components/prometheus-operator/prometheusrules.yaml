@@ -96,6 +96,8 @@ spec:
               {{- with printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,member=%q,instance=%q,source='all'}"
               $labels.system $labels.target $labels.member $labels.instance | query }} Its measured offset from the quorumwatch host is
               {{ . | first | value | printf "%+.3f" }} s.{{ end }}
+            first_step: >-
+              Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
         - alert: QuorumwatchOwnClockOutlier
           expr: >-
@@ -108,6 +110,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the clock of the quorumwatch host is confirmed to be out of sync with every majority of
               the members.
+            first_step: >-
+              Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not change the clocks of the members.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
         # A long `for` and only a warning, because nothing is known to be wrong.
         - alert: QuorumwatchClockUnproved
@@ -124,6 +128,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
               the error bound of the measurement is wider than the tolerance.
+            first_step: >-
+              If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
         # A step far below the warning threshold does no harm.
         - alert: QuorumwatchClockStepped
@@ -147,6 +153,8 @@ spec:
               $labels.member $labels.direction $labels.instance
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[10m:15s]))) / 60)" | query }}
               The latest step was within the last {{ . | first | value }}m.{{ end }}
+            first_step: >-
+              Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
         # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
         # unknown.
@@ -159,6 +167,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has reported for 15 minutes that its clock is not synchronised
               (source: {{ $labels.source }}).
+            first_step: >-
+              Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -203,6 +213,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
               are gone, and the group had unconsumed messages.
+            first_step: >-
+              Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
         # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, or with `causes.explain` for the
         # minute until QuorumwatchConsumerStopped fires.
@@ -286,6 +298,8 @@ spec:
               $labels.system $labels.target | query | sortByLabel "alertname" }}
               {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
               {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+            first_step: >-
+              Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
         # Has no default: only a team knows which lag is worth a page.
         - record: quorumwatch:scraped:consumer_lag_long
@@ -381,6 +395,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
               times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
+            first_step: >-
+              Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
 
     - name: quorumwatch-kafka
@@ -438,8 +454,11 @@ spec:
             description: >-
               kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
               {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
+              $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
               {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            first_step: >-
+              Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the
+              meantime.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
         - alert: QuorumwatchCanaryLost
           expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
@@ -468,8 +487,10 @@ spec:
               kafka {{ $labels.target }}: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients
               may be affected too.
               {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Brokers that are down:
+              $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
               {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            first_step: >-
+              Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -660,6 +681,9 @@ spec:
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
         # Requests that need an unreachable member fail on the other members too.
         - alert: QuorumwatchMonitoringIncomplete
@@ -907,6 +931,8 @@ spec:
               {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on () quorumwatch_members_unseen{%[1]s} > 0)"
               (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
               {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+            first_step: >-
+              Check the network and the firewall between the named nodes, in both directions.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
 
         # All members must report the node as down, for longer than a restart takes. QuorumwatchMemberUnanswered covers a member whose probes
@@ -923,6 +949,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the cluster reports {{ $value }} of its nodes as down.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='members_down'}"
               $labels.system $labels.target | query | sortByLabel "reason" }} Down: {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Check whether the node is running and reachable from its peers, and read its log. Do not stop another node in the meantime.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
         - alert: QuorumwatchMemberNotServing
@@ -937,6 +965,9 @@ spec:
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q})"
               $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              Read the member's log, and check its connections to the other members. Do not restart a member that is loading or synchronizing
+              its data.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
         - alert: QuorumwatchNoMajority
@@ -983,6 +1014,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: writes are paused for a slow node {{ $value | humanizePercentage }} of the time.
               {{- with printf "topk(1, quorumwatch_galera_receive_queue_length{system=%q,target=%q} > 0)" $labels.system $labels.target | query }}
               {{ . | first | label "member" }} has the longest receive queue.{{ end }}
+            first_step: >-
+              Check the disk, the CPU and any running backup on the node with the longest receive queue.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFlowControl
 
         # QuorumwatchSplitBrain covers divergence between two primaries.
@@ -997,6 +1030,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value }} transaction(s) that its primary does not have.
               A failover to this replica would spread them or break replication.
+            first_step: >-
+              Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
 
         # A schema change propagates within seconds, and drivers wait 10 s for it.
@@ -1010,6 +1045,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
               {{- range printf "topk(1, quorumwatch_fault_info{system=%q,target=%q,what='cassandra_schema_odd',member=%q})"
               $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
+            first_step: >-
+              Pause schema changes, and compare the versions with `nodetool describecluster`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
         # A replacement node that is still streaming has a heartbeat and is not counted.
@@ -1024,6 +1061,8 @@ spec:
               its data is missing.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='cassandra_failed_replacements'}"
               $labels.system $labels.target | query | sortByLabel "reason" }} The failed node is {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Read the log of the replacement node. Do not stop another node in the meantime.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed
 
         # Every probe round writes, so a healthy node is never two rounds behind.
@@ -1038,6 +1077,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: reads at ONE through {{ $labels.member }} do not return data written
               {{ $value | humanizeDuration }} ago.
+            first_step: >-
+              Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
         - alert: QuorumwatchRangesUnavailable
@@ -1067,6 +1108,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica(s) on {{ $labels.member }} have a tripped circuit breaker,
               although all nodes are live and no range is reported as unavailable.
+            first_step: >-
+              Search the node's log for the affected ranges, and check its disk and its connections to the other nodes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped
 
         # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
@@ -1080,6 +1123,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} is {{ $value | humanizePercentage }} of the
               maximum. The node shuts down at 80%.
+            first_step: >-
+              Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1498,7 +1543,7 @@ metadata:
 spec:
   # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
   # of clean failovers when measured with a 5 s poll interval.
-  # "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL.
+  # "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
   # Descriptions name a member's host only if it differs from the member's address. The time of an event allows for a scrape interval of 30 s.
   groups:
     - name: quorumwatch-leadership
@@ -1593,7 +1638,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
-              {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
+              {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
+              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1630,6 +1676,8 @@ spec:
               {{- with printf "count by (member) (quorumwatch_member_of_another_cluster{system=%q,target=%q,scope=%q} == 1)"
               $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Affected members:
               {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            first_step: >-
+              Check that the primary has your data before you rebuild the standby, which may have the only copy.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
 
         # A stale Raft leader cannot commit, so only the clients connected to it are affected. 30 s is 15 times etcd's longest grace period
@@ -1649,6 +1697,8 @@ spec:
               $labels.system $labels.target $labels.scope $labels.instance | query }}
               The {{ if eq .Value 1.0 }}former{{ else }}new{{ end }} leader is {{ .Labels.member }}.{{ end }}
               The stale leader cannot commit, but its clients get stale responses or none.
+            first_step: >-
+              Check that the new leader accepts writes, and move the clients there. Then check the disk and the network of the former leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
 
         - alert: QuorumwatchQuorumLost
@@ -1661,7 +1711,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-              {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
+              {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
+              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1690,7 +1741,8 @@ spec:
               (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance | query }}
               {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
               {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
-              {{- with or $labels.node $labels.instance $externalURL }} Seen from {{ reReplaceAll "^https?://|:[0-9]+(/.*)?$" "" . }}.{{ end }}
+              {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
+              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1777,6 +1829,8 @@ spec:
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
               or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
               | query | sortByLabel "reason" }}{{ or .Labels.reason (printf "The round-trip time to %s is too long for the election timeout." .Labels.member) }} {{ end }}
+            first_step: >-
+              Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
         # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -1811,6 +1865,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              Start or reconnect the missing voter. Do not restart or upgrade another voter until it is back.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -1889,6 +1945,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the shard with slots {{ $labels.scope }} has no live replica and cannot fail over.
               {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
               $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
+            first_step: >-
+              Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
         # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
@@ -1907,6 +1965,8 @@ spec:
               {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on () quorumwatch_gossip_disputed_members{%[1]s} > 0)"
               (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
               {{ .Labels.member }} {{ with .Labels.reason }}has lost {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+            first_step: >-
+              Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
         # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
@@ -1928,7 +1988,7 @@ spec:
               {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
               lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
               longer than the renewal interval.
-              {{- else }} but does not hold the lock {{ $labels.scope }}. Stop this instance, because its work may be done twice.{{ end }}
+              {{- else }} but does not hold the lock {{ $labels.scope }}. Its work may be done twice.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1967,6 +2027,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock {{ $labels.scope }}. Either its
               application is down or the name is wrong.
+            first_step: >-
+              Check that the application is running, and that it uses the lock name in the quorumwatch configuration.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
 
         # Applies only to targets that set `progress`, which is documented to need a value that changes within 5 minutes.
@@ -2005,6 +2067,8 @@ spec:
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            first_step: >-
+              Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -2039,6 +2103,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
               redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
+            first_step: >-
+              Find the error in the consumer's log, and fix or roll back the consumer. Do not discard the message without its owner's consent.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
 
         - alert: QuorumwatchConsumerFailing
@@ -2050,6 +2116,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: consumers of {{ $labels.topic }} reject messages, which are then dropped, or move
               most of them to an error, dead-letter or retry queue.
+            first_step: >-
+              Find the error in the consumers' logs, and check their latest deployment and their dependencies.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing
 
         - alert: QuorumwatchMessagesAbandoned
@@ -2061,6 +2129,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is making progress on
               {{ $labels.topic }}, but a message that was delivered long ago is still unacknowledged.
+            first_step: >-
+              Check whether the consumer that received the message is still working on it. If it is not, let another consumer claim the message.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned
 
         # A warning, because nothing proves that the queue needs a consumer.
@@ -2073,6 +2143,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no consumer. Start its consumer, or set the
               queue's purpose under `consumers`.
+            first_step: >-
+              Find out from the queue's owner whether it should have a consumer.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
         - alert: QuorumwatchQueueUnavailable
@@ -2099,6 +2171,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} grew by about {{ $value | printf "%.0f" }} messages in the last 15 minutes,
               and also in every 15-minute period of the 30 minutes before.
+            first_step: >-
+              Inspect a recent dead letter for its original queue and the reason, and read the log of that queue's consumer.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
 
         # Dead letters are briefly in transit, and delivery is retried every 3 minutes.
@@ -2111,6 +2185,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no
               queue accepts them.
+            first_step: >-
+              Check that the dead-letter exchange exists, and that a queue with free space is bound to it.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
 
         # Duplicates raise no alert, because at-least-once delivery produces them by design.
@@ -2122,6 +2198,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, expected events in {{ $labels.topic }} never arrived. The
               target's status page shows the first affected offset.
+            first_step: >-
+              Find the first affected offset on the status page, and check the producer's log for failed sends at that time.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
 
         # Applies only to targets that set `sequence`, which declares that order matters.
@@ -2133,6 +2211,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} arrived after a later event of
               the same stream. The target's status page shows the first affected offset.
+            first_step: >-
+              Find the first affected offset on the status page, and check the producer's retries and partition key.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
 
         # Nothing else detects this, because a consumer treats the second event as a duplicate.
@@ -2144,6 +2224,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} reused the ID of a different
               event. The target's status page shows the first affected offset.
+            first_step: >-
+              Find the first affected offset on the status page, and check how the producers generate event IDs.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -2192,6 +2274,9 @@ spec:
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
+              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
         # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
@@ -2207,16 +2292,24 @@ spec:
           annotations:
             summary: Replication lag exceeds the warning threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-              {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
+              {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
+              {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
+              or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
               (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
+              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
+              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
+              {{- else }}{{ $bound = true }}{{ end }}{{ end }}
+              is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
               {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            first_step: >-
+              Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume
+              it. Do not fail over to this replica.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         - record: quorumwatch:scraped:replication_lag_long
           expr: >-
@@ -2231,12 +2324,17 @@ spec:
           annotations:
             summary: Replication lag exceeds the critical threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} is
-              {{ $paused := false }}{{ range printf `sort(max by (member) (quorumwatch_member_up{%s}) == 0 or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1)`
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
+              {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
+              {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
+              or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
+              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
               (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}unreachable, and is {{ else }}at least {{ end }}{{ end -}}
-              {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ else }} and may have to be rebuilt{{ end }}.
+              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
+              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
+              {{- else }}{{ $bound = true }}{{ end }}{{ end }}
+              is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
+              {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
             first_step: >-
               Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
               and do not fail over to it.
@@ -2291,6 +2389,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
               fails now, its latest commits may be lost.
+            first_step: >-
+              Start or reconnect a semi-synchronous replica, and let it catch up before any failover.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
         - record: quorumwatch:scraped:slot_lost
           expr: >-
@@ -2321,8 +2421,11 @@ spec:
               {{- with printf "count by (member) (quorumwatch_postgres_hidden{system=%q,target=%q,part=~'receiver|senders'} == 1)"
               $labels.system $labels.target | query | sortByLabel "member" }} Affected members:
               {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            first_step: >-
+              On the primary, grant pg_monitor to the monitoring role.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
         # A slot retains WAL until the disk is full, so the size is never folded. 10 GiB is more than accumulates during a restart.
+        # Change capture on quiet tables stays connected and confirms no unrelated WAL, so a connected consumer may retain 1 GiB.
         - alert: QuorumwatchSlotHoldsLog
           expr: >-
             max without (instance, node, pod) ((quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
@@ -2330,6 +2433,7 @@ spec:
             and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
             or quorumwatch_postgres_slot_retained_bytes and quorumwatch_postgres_slot_stalled_seconds > 60
             unless quorumwatch_threshold_slot_retained_bytes
+            unless (quorumwatch_postgres_slot_retained_bytes < 1073741824 and min_over_time(quorumwatch_postgres_slot_active[2m]) == 1)
             unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""})
           for: 5m
           labels: {severity: warning}
@@ -2338,6 +2442,8 @@ spec:
             description: >-
               postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
               {{ $value | humanize }}B of WAL.
+            first_step: >-
+              Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
         - alert: QuorumwatchSinglePointOfFailure
@@ -2356,6 +2462,8 @@ spec:
               $labels.system $labels.target $labels.instance | query | sortByLabel "host" }}
               {{- range $i, $host := $hosts }}{{ if $i }} or{{ end }} {{ $host.Labels.host }}{{ else }} one host{{ end }}.
               {{- with $hosts }} Without {{ . | first | label "host" }}: {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -2387,6 +2495,8 @@ spec:
               and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
               $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
               {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
+            first_step: >-
+              Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
         # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
         - record: quorumwatch:scraped:heavy_packet_loss
@@ -2428,6 +2538,9 @@ spec:
               recommended minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
               {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
               $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
+            first_step: >-
+              Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
+              of them.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: >-
@@ -2443,6 +2556,9 @@ spec:
               longer than the heartbeat interval.
               {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
               $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
+            first_step: >-
+              Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
+              all of them.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
         # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
         - alert: QuorumwatchRoundTripSlow
@@ -2458,6 +2574,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: for 5 minutes, the round-trip time to {{ $labels.member }} has been higher than its
               best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
+            first_step: >-
+              If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
         - alert: QuorumwatchMethodDegraded
           expr: >-
@@ -2487,6 +2605,8 @@ spec:
             description: >-
               {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) were retransmitted
               in the last 5 minutes.
+            first_step: >-
+              Check the path to the peer with `ping`, with both small and large packets.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -2611,6 +2731,9 @@ spec:
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
               $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchReadsFailing
@@ -2643,6 +2766,9 @@ spec:
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
               $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
+              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -2663,10 +2789,11 @@ spec:
               or count by (member) (quorumwatch_leader_claim{%[1]s,scope=""} == 1)` (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
               {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.
               {{- else }}The leader is {{ .Labels.member }}.{{ end }}{{ end }}
-              Check the members' disk latency and CPU, and the network between them.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            first_step: >-
+              Check the members' disk latency and CPU, and the network between them.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchServiceSlow
 
         # Restarts that the alert of a host, disk or link has already reported.
@@ -2699,7 +2826,8 @@ spec:
               {{- with printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[20m:15s]))) / 60)" | query }}
               The latest restart was within the last {{ . | first | value }}m.{{ end }}
-              Its log shows why it stopped.
+            first_step: >-
+              Read the member's log before its latest start, and check the kernel log for out-of-memory kills.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
         - alert: QuorumwatchClusterReset
@@ -2745,4 +2873,6 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
               {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+            first_step: >-
+              Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
