@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tests/simulator/expectations.hpp"
+#include "tests/simulator/text_checks.hpp"
 
 namespace qw::sim {
 namespace {
@@ -29,6 +30,12 @@ class Checker {
       if (notice.is_page) check_late_end(notice);
       check_period(notice);
       check_recovery(notice);
+      if (const auto fault = find_text_fault(*run_, notice); !fault.empty())
+        add(7, fault, notice, notice.notified);
+    }
+    for (const auto& fault : scenario().faults) {
+      if (misses_lag_after_reset(*run_, fault))
+        add(7, "a reset log reads as caught up", fmt::format("c{}", fault.subject), fault.at);
     }
     check_less_monitoring();
     check_views();

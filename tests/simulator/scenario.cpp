@@ -20,8 +20,8 @@ constexpr auto kFaultNames = std::to_array<std::string_view>(
     {"power_loss",       "unplugged",     "partitioned",    "crash",           "hang",
      "sentinel_crash",   "disk_full",     "promotion",      "shards_degraded", "shards_offline",
      "consumer_stopped", "partial_reply", "wrong_password", "rolling_restart", "switchover",
-     "daemon_down",      "daemon_paused", "daemon_reload",  "daemon_cut_off",  "delivery_error",
-     "delivery_timeout"});
+     "port_closed",      "replay_paused", "log_reset",      "demotion",        "daemon_down",
+     "daemon_paused",    "daemon_reload", "daemon_cut_off", "delivery_error",  "delivery_timeout"});
 
 /// `KEYWORD key=value ...`
 class Statement {

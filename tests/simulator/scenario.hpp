@@ -55,6 +55,11 @@ enum class FaultKind : std::uint8_t {
   wrong_password,
   rolling_restart,
   switchover,
+  // No seed draws these. Only `port_closed` applies to Raft.
+  port_closed,    ///< the member works, but refuses the daemons' connections
+  replay_paused,  ///< the replica receives the log, but does not apply it
+  log_reset,      ///< the primary's position starts again, which disconnects its replicas
+  demotion,       ///< the primary is made a replica of an unknown server
   // Of a daemon.
   daemon_down,
   daemon_paused,

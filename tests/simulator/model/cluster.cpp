@@ -37,7 +37,7 @@ Cluster::Process Cluster::process(Index member) const {
 std::optional<Error> Cluster::probe_error(Index daemon, Index member, Process state) const {
   if (!env().daemon_reaches(daemon, host(member)))
     return Error(ErrorKind::timeout, "connection timed out").at(ErrorStep::connect);
-  if (state == Process::stopped)
+  if (state == Process::stopped || has(FaultKind::port_closed, member))
     return Error(ErrorKind::refused, "connection refused", "ECONNREFUSED").at(ErrorStep::connect);
   if (state == Process::hanging) return Error(ErrorKind::timeout, "deadline exceeded").at(ErrorStep::request);
   if (has(FaultKind::wrong_password))

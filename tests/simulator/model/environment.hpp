@@ -7,6 +7,9 @@
 
 namespace qw::sim {
 
+/// The source of a demoted primary.
+inline constexpr std::string_view kUnknownServer = "192.0.2.1:1";
+
 /// The hosts, their links and the active faults at one time.
 class Environment {
  public:

@@ -17,6 +17,8 @@ class PrimaryCluster : public Cluster {
     Harms out;
     manage(out);
     if (should_hand_over(primary_)) switch_over();
+    servers_[primary_].is_primary = !has(FaultKind::demotion);
+    if (!std::exchange(was_reset_, has(FaultKind::log_reset)) && was_reset_) servers_[primary_].position = 0;
 
     unsigned primaries = 0, writable = 0;
     for (Index member = 0; member < size(); ++member) {
@@ -111,7 +113,8 @@ class PrimaryCluster : public Cluster {
   }
   bool streams(Index member) const {
     const auto source = servers_[member].source;
-    return is_replica(member) && !is_replica(source) && are_connected(member, source);
+    return is_replica(member) && !is_replica(source) && are_connected(member, source) &&
+           !has(FaultKind::log_reset);
   }
   /// The primary and its streaming replicas.
   Index reach_of(Index leader) const {
@@ -123,7 +126,7 @@ class PrimaryCluster : public Cluster {
 
   /// Returns whether the member has all writes of the current primary.
   bool replicate(Index member) {
-    if (!streams(member)) return member == primary_;
+    if (!streams(member) || has(FaultKind::replay_paused, member)) return member == primary_;
     auto& server = servers_[member];
     const auto& source = servers_[server.source];
     server.timeline = source.timeline;
@@ -152,6 +155,7 @@ class PrimaryCluster : public Cluster {
       claim.tenure.token = fmt::format("{}/{}/{}", member, server.started, server.timeline);
     // A PostgreSQL standby names its source only while its WAL receiver runs.
     if (!server.is_primary && (is_redis() || streams(member))) claim.follows = endpoint(server.source);
+    if (!server.is_primary && member == primary_) claim.follows = kUnknownServer;
     if (!is_redis()) claim.tenure.lineage = id().name;
     if (!is_redis() && (server.is_primary || streams(member))) claim.tenure.epoch = server.timeline;
 
@@ -164,12 +168,15 @@ class PrimaryCluster : public Cluster {
                              // With the manual's account, PostgreSQL does not reveal where a timeline began.
                              .forked_from = is_redis() ? server.fork : std::nullopt};
     if (!server.is_primary) position.link = streams(member) ? Link::up : Link::down;
+    position.source = claim.follows.value_or("");
+    if (!is_redis() && streams(member)) position.source_position = servers_[server.source].position;
     poll.facts.positions.push_back(position);
     for (Index other = 0; other < size(); ++other) {
       if (!streams(other) || servers_[other].source != member) continue;
       position.member = endpoint(other);
       position.role = Role::replica;
       position.link = Link::up;
+      if (has(FaultKind::replay_paused, other)) position.position = servers_[other].position;
       poll.facts.positions.push_back(position);
     }
   }
@@ -177,7 +184,7 @@ class PrimaryCluster : public Cluster {
   std::vector<Server> servers_ = std::vector<Server>(size());
   Index primary_ = 0;
   std::uint64_t timeline_ = 1;
-  bool was_promoting_ = false;
+  bool was_promoting_ = false, was_reset_ = false;
 };
 
 class SentinelCluster : public PrimaryCluster {
