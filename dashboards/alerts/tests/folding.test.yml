@@ -304,6 +304,7 @@ tests:
       - {series: 'quorumwatch_mysql_semi_sync_active{system="etcd",target="a",member="g:1"}', values: "0x80"}
       - {series: 'quorumwatch_postgres_slot_retained_bytes{system="etcd",target="a",member="g:1",slot="s"}', values: "1000x80"}
       - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="etcd",target="a",member="g:1",slot="s"}', values: "0+15x80"}
+      - {series: 'quorumwatch_postgres_slot_active{system="etcd",target="a",member="g:1",slot="s"}', values: "0x80"}
       - {series: 'quorumwatch_tcp_retransmits_total{peer="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_tcp_segments_sent_total{peer="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x3 2x80"}

@@ -193,10 +193,13 @@ tests:
     input_series:
       - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="stuck",member="a",slot="s"}', values: "1000x10"}
       - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="stuck",member="a",slot="s"}', values: "0+60x10"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",target="stuck",member="a",slot="s"}', values: "0x10"}
       - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="advancing",member="a",slot="s"}', values: "1000x10"}
       - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="advancing",member="a",slot="s"}', values: "0x10"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",target="advancing",member="a",slot="s"}', values: "0x10"}
       - {series: 'quorumwatch_postgres_slot_retained_bytes{system="postgres",target="sized",member="a",slot="s"}', values: "1000x10"}
       - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="postgres",target="sized",member="a",slot="s"}', values: "0+60x10"}
+      - {series: 'quorumwatch_postgres_slot_active{system="postgres",target="sized",member="a",slot="s"}', values: "0x10"}
       - {series: 'quorumwatch_threshold_slot_retained_bytes{system="postgres",target="sized",member="a",slot="s"}', values: "5000x10"}
     promql_expr_test:
       - expr: count by (alertname, target) (ALERTS{alertstate="firing"})

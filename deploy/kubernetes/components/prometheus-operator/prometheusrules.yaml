@@ -2431,9 +2431,9 @@ spec:
             max without (instance, node, pod) ((quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
             or (quorumwatch_postgres_slot_retained_bytes > 10737418240 unless quorumwatch_threshold_slot_retained_bytes))
             and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
-            or quorumwatch_postgres_slot_retained_bytes and quorumwatch_postgres_slot_stalled_seconds > 60
+            or quorumwatch_postgres_slot_retained_bytes >= 1073741824 * min_over_time(quorumwatch_postgres_slot_active[2m])
+            and quorumwatch_postgres_slot_stalled_seconds > 60
             unless quorumwatch_threshold_slot_retained_bytes
-            unless (quorumwatch_postgres_slot_retained_bytes < 1073741824 and min_over_time(quorumwatch_postgres_slot_active[2m]) == 1)
             unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""})
           for: 5m
           labels: {severity: warning}
