@@ -229,6 +229,7 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
 }
 
 void Scopes::add_gaps(std::vector<Warning>& into) const {
+  whole_.leadership.add_gaps(into);
   const auto before = into.size();
   whole_.replication.add_gaps(into);
   // The text does not name the scope, so further scopes would repeat it.

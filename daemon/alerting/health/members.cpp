@@ -91,7 +91,9 @@ void find_monitoring_gaps(Survey& survey) {
     std::ranges::replace(part, '_', ' ');
     const auto text =
         fmt::format("monitoring of {} is incomplete, so related alerts may not fire. {} Details: {}.", part,
-                    advice_for_gap(label(sample, "reason")),
+                    part == "membership" && label(sample, "reason") == "missing"
+                        ? "Compare the target's members with those of the cluster."
+                        : advice_for_gap(label(sample, "reason")),
                     details.empty() ? "see the target's status page" : label(details.front(), "reason"));
     auto& problem = survey.add(ProblemCode::monitoring_incomplete, sample, text);
     problem.subject = label(sample, "part");

@@ -10,6 +10,7 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 
 namespace qw::health {
 
@@ -96,7 +97,8 @@ std::string Survey::hints(std::string_view member) {
   if (!hints_) {
     hints_.emplace();
     for (const auto& warning : round_->facts->warnings) {
-      if (warning.reason != GapReason::none) continue;
+      // unreachable() names the unlisted voters.
+      if (warning.reason != GapReason::none || !warning.part.empty()) continue;
       auto& texts = (*hints_)[warning.member];
       if (texts.size() < kMaxHints && std::ranges::count(texts, warning.text) == 0)
         texts.emplace_back(warning.text);
@@ -122,6 +124,8 @@ const std::string& Survey::unreachable() {
     }
     unreachable_ =
         sentence("No response from", std::move(silent)) + sentence("Cannot probe", std::move(others));
+    if (const auto unlisted = describe_unlisted_voters(round_->facts->warnings); !unlisted.empty())
+      *unreachable_ += fmt::format(" Not probed: {}.", unlisted);
   }
   return *unreachable_;
 }

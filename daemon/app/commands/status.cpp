@@ -81,6 +81,19 @@ std::string target_table(std::span<wire::JsonReader> targets, bool color) {
   return targets.empty() ? "" : "\n" + table.print(color);
 }
 
+std::string unlisted_voter_lines(std::span<wire::JsonReader> targets, std::size_t most) {
+  std::string out;
+  std::size_t count = 0;
+  for (auto& target : targets) {
+    const auto text = printable_field(target, "unlisted_voters");
+    if (text.empty() || ++count > most) continue;
+    out +=
+        fmt::format("\n{} {}: {}.", printable_field(target, "system"), printable_field(target, "name"), text);
+  }
+  if (count > most) out += fmt::format(" {} targets omit voters.", count);
+  return out.empty() ? out : out + "\n";
+}
+
 std::string omitted_targets(std::span<wire::JsonReader> targets) {
   std::map<std::string, std::size_t> by_state;
   for (auto& target : targets) ++by_state[printable_field(target, "state")];
@@ -110,6 +123,7 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
         fmt::format("\n{} incidents are open. The worst are listed at {}/incident/\n", incidents.size(), url);
 
   text += target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color);
+  text += unlisted_voter_lines(targets, is_brief ? 1 : targets.size());
   if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));
   return health.finish(StatusScreen{.state = state, .text = std::move(text)});
 }

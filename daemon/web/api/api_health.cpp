@@ -10,6 +10,7 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
@@ -81,6 +82,8 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
   out.key("members").value(up +
                            std::ranges::count(members, std::optional(false), &status::ClusterMember::is_up));
   out.key("members_up").value(up);
+  write_text_or_null(target.round != nullptr ? describe_unlisted_voters(target.round->facts->warnings) : "",
+                     out.key("unlisted_voters"));
 }
 
 /// Of the incident's worst alert; empty if that is not firing.

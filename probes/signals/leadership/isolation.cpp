@@ -115,8 +115,12 @@ bool Isolation::is_isolated(const Roster& roster, const Standing& standing, cons
   if (std::ranges::none_of(roster.members(), is_cut_off)) return false;
   if (const auto view = in_minority_.find(leader.name); view != in_minority_.end()) return view->second;
   const auto lost = count_lost_replicas(roster, leader, traits);
-  if (standing.voters > 0)
-    return is_outvoted(roster, standing.voters) || (lost > 0 && has_lost_voters(roster, standing));
+  if (standing.voters > 0) {
+    if (is_outvoted(roster, standing.voters)) return true;
+    // If unlisted voters leave the quorum unknown, the replicas are the only evidence.
+    if (standing.failures_tolerated || !depends_on_unlisted_voters(roster, standing.voters))
+      return lost > 0 && has_lost_voters(roster, standing);
+  }
   // Half is not enough: to the primary of a pair, a reboot of its replica resembles a partition.
   return 2 * lost >
          count_members(roster, [](const Member& member) { return member.looks > 0 && member.may_lead(); });

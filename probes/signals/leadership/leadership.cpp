@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/signals/leadership/elections.hpp"
 #include "probes/signals/leadership/isolation.hpp"
 #include "probes/signals/leadership/leader_silence.hpp"
@@ -154,6 +156,7 @@ struct Leadership::State {
   /// do not hear from it then says nothing about whether it leads.
   bool led_elsewhere = false;
   bool led_by_stranger = false;
+  bool is_quorum_hidden = false;  ///< by voters that the target does not list
   /// A role has been known, so unknown claims are not just a mistake in the configuration.
   bool roles_were_known = false;
 
@@ -223,6 +226,8 @@ void Leadership::report(SteadyTime now, const Replication& replication, const Sc
   // Nobody of this target has ever said anything about leading: hosts and clocks have no leader to lose.
   if (s.concerned) {
     s.led_by_stranger = standing.led_by_stranger;
+    s.is_quorum_hidden =
+        !standing.failures_tolerated && depends_on_unlisted_voters(s.roster, standing.voters);
     s.elections.count(s.roster, s.traits, now);
     s.split_brain.judge(s.roster, s.traits, replication, now);
     s.report_leader(standing, now, out);
@@ -233,6 +238,14 @@ void Leadership::report(SteadyTime now, const Replication& replication, const Sc
   }
   out.merge(of_views);
   s.report_unchecked(standing, out);
+}
+
+void Leadership::add_gaps(std::vector<Warning>& into) const {
+  if (!state_->is_quorum_hidden) return;
+  const auto unlisted = describe_unlisted_voters(into);
+  into.push_back(gap(GapPart::membership, GapReason::missing,
+                     "the quorum is unknown because " +
+                         std::string(unlisted.empty() ? "the target does not list every voter" : unlisted)));
 }
 
 bool Leadership::is_led_by_stranger() const {

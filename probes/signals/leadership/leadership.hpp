@@ -35,6 +35,8 @@ class Leadership {
               ScopeSamples& out);
   /// As of the last report(): the members hear from a leader that nobody asks.
   bool is_led_by_stranger() const;
+  /// `into` has the probe's warnings. After report().
+  void add_gaps(std::vector<Warning>& into) const;
 
   static std::span<const MetricFamily* const> families();
 

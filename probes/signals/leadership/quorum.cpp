@@ -105,11 +105,18 @@ unsigned count_voters(const Roster& roster, const Member* leader) {
   const auto presumed = known == 0 || led ? 0 : std::ranges::count_if(members, [](const Member& m) {
     return m.looks > 0 && !m.known;
   });
-  // The last reported configuration limits the guess: a Kafka broker, for example, never reports a role.
-  unsigned configured = 0;
-  for (const auto& member : members) configured = std::max(configured, member.voters);
-  const auto guess = static_cast<unsigned>(known + presumed);
-  return configured == 0 ? guess : std::min(guess, std::max(configured, static_cast<unsigned>(known)));
+  // The last reported configuration includes unlisted voters, and excludes members such as Kafka brokers.
+  std::pair<SteadyTime, unsigned> last{SteadyTime::min(), 0};
+  for (const auto& member : members) {
+    if (member.looks > 0 && member.voters > 0) last = std::max(last, {member.said.asked.sent, member.voters});
+  }
+  return last.second == 0 ? static_cast<unsigned>(known + presumed)
+                          : std::max(last.second, static_cast<unsigned>(known));
+}
+
+bool depends_on_unlisted_voters(const Roster& roster, unsigned voters) {
+  const auto turnout = count_turnout(roster, nullptr, {});
+  return turnout.probed > 0 && turnout.probed < voters && turnout.willing < count_needed(roster, voters);
 }
 
 std::optional<int> failures_tolerated(const Roster& roster, unsigned voters, const std::string* leader,

@@ -10,6 +10,7 @@
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/connections/http_timing.hpp"
 #include "probes/common/members/quorums.hpp"
@@ -117,10 +118,7 @@ Facts EtcdCluster::read(std::vector<EtcdAnswer> answers, bool second_look) {
           hint("the leader reports more members than are configured, and each is counted as a voter: add "
                "them to 'members', or set 'peer_port' to identify them and detect learners"));
     }
-    if (good.empty() && !not_asked_.empty()) {
-      facts.warnings.push_back(
-          hint("the cluster last listed members that are not configured: " + not_asked_));
-    }
+    if (good.empty()) facts.warnings.insert(facts.warnings.end(), unlisted_.begin(), unlisted_.end());
   }
   same_.join(facts);
   return facts;
@@ -452,12 +450,13 @@ void EtcdCluster::add_readings(std::span<const EtcdAnswer> answers, Facts& facts
 /// Members that the cluster lists and nobody asks, and those that are asked and that it lists no more.
 void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const EtcdAnswer> answers,
                                   Facts& facts) {
-  not_asked_.clear();
-  std::vector<std::string> not_asked;
+  unlisted_.clear();
+  std::vector<std::string> voters, learners;
   for (const auto& listed : list.members) {
     if (known_->names.contains(listed.id)) continue;
     const auto address = listed.client_urls.empty() ? std::nullopt : address_of(listed.client_urls.front());
-    not_asked.push_back(address ? sanitize(address->print()) : fmt::format("id:{:x}", listed.id));
+    (listed.learner ? learners : voters)
+        .push_back(address ? sanitize(address->print()) : fmt::format("id:{:x}", listed.id));
   }
   std::size_t strangers = 0;  // configured and never met: they may be the same under other addresses
   for (std::size_t i = 0; i < members_.size(); ++i) {
@@ -473,11 +472,11 @@ void EtcdCluster::warn_of_members(const wire::EtcdMembers& list, std::span<const
     facts.warnings.push_back(
         hint("the cluster no longer lists this member: remove it from 'members'", member.name));
   }
-  if (not_asked.size() <= strangers) return;
-  constexpr std::size_t kMostNamed = 10;
-  not_asked_ = name_some(not_asked, kMostNamed);
-  facts.warnings.push_back(
-      hint("the cluster lists members that are not configured: " + not_asked_ + "; add them to 'members'"));
+  report_unlisted_voters(std::move(voters), strangers, unlisted_);
+  if (learners.size() > strangers)
+    unlisted_.push_back(
+        hint("the cluster has learners that are not probed: add " + name_some(learners) + " to 'members'"));
+  facts.warnings.insert(facts.warnings.end(), unlisted_.begin(), unlisted_.end());
 }
 
 /// As configured, or of the slowest member.

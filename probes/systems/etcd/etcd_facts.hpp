@@ -122,7 +122,7 @@ class EtcdCluster {
   std::string clock_profile_;
   SameServer same_;
   std::shared_ptr<Known> known_;
-  std::string not_asked_;  ///< members that the cluster last listed and nobody configured
+  std::vector<Warning> unlisted_;  ///< from the last member list
 };
 
 }  // namespace qw::probes

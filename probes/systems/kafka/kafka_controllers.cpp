@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/core/model/warnings.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "probes/common/members/quorums.hpp"
 #include "probes/systems/kafka/kafka_voters.hpp"
 #include "probes/systems/kafka/wire/kafka_cluster.hpp"
@@ -258,12 +257,7 @@ void KafkaControllers::warn_of_strangers(const Said& said, Facts& into) const {
   // Some of them may be configured ones that have not told their ids yet.
   const auto nameless = static_cast<std::size_t>(
       std::ranges::count_if(controllers_, [](const auto& one) { return !one->id->value; }));
-  if (strangers.size() <= nameless) return;
-  const std::size_t missing = strangers.size() - nameless;
-  into.warnings.push_back(hint(fmt::format(
-      "{} of {} voters in the KRaft quorum {} not monitored ({}{}): list every controller in `controllers`",
-      missing, said.quorum->voters.size(), missing == 1 ? "is" : "are", nameless > 0 ? "among " : "",
-      name_some(strangers))));
+  report_unlisted_voters(std::move(strangers), nameless, into.warnings, "controllers");
 }
 
 }  // namespace qw::probes

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
 
@@ -91,6 +92,13 @@ void add_unlisted_mongo_members(std::span<const MongoReport> reports, std::vecto
     for (const auto& member : source->config->members) hosts.insert(member.host);
   }
   for (const auto& report : reports) hosts.erase(report.hello.me);
+  if (source->config) {
+    std::vector<std::string> voters;
+    for (const auto& member : source->config->members) {
+      if (member.votes && hosts.erase(member.host) > 0) voters.push_back(member.host);
+    }
+    report_unlisted_voters(std::move(voters), 0, into);
+  }
   if (hosts.empty()) return;
   into.push_back(hint(
       fmt::format("the replica set has members that are not probed: add {} to 'members'", name_some(hosts))));

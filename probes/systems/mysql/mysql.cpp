@@ -297,6 +297,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
 
   Task<void> check_service(std::span<const MysqlAnswer> answers, Facts& into, SteadyTime deadline) override {
     service_.add_facts(answers, into);
+    add_unlisted_mysql_voters(answers, size(), into);
     // The gate must not take two addresses of one server for two primaries.
     same_.join(into);
     // A failover manager leaves no trace on the servers, so only the write check assumes that there is none.

@@ -5,6 +5,7 @@
 #include <set>
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/readings.hpp"
 
@@ -92,6 +93,29 @@ void describe_outsider(const MysqlState& server, ClusterView& view) {
 }
 
 }  // namespace
+
+void add_unlisted_mysql_voters(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into) {
+  for (const auto& [member, times, server] : answers) {
+    std::vector<std::string> unmatched;
+    auto unidentified = members - answers.size();
+    if (server.group) {
+      for (const auto& row : *server.group) {
+        const auto is_row = [&row](const auto& other) { return other.state.origin() == row["member_id"]; };
+        if (!row["member_id"].empty() && std::ranges::none_of(answers, is_row))
+          unmatched.push_back(sanitize(fmt::format("{}:{}", row["member_host"], row["member_port"])));
+      }
+    } else if (server.is_galera()) {
+      // A node may be listed under another address. An arbitrator has none, and cannot be probed.
+      unidentified = members;
+      for (const auto address : split(server.values["wsrep_incoming_addresses"], ',')) {
+        if (!address.empty()) unmatched.push_back(sanitize(address));
+      }
+      if (std::ranges::count(unmatched, "AUTO") > 0)
+        return report_unlisted_count(unmatched.size(), members, into.warnings);
+    }
+    if (report_unlisted_voters(std::move(unmatched), unidentified, into.warnings)) return;
+  }
+}
 
 bool has_two_mysql_groups(const Facts& facts) {
   std::set<std::string_view> sides;

@@ -19,4 +19,6 @@ struct MysqlGroupView {
 };
 MysqlGroupView view_of_group(const wire::SqlRows& members, std::string_view self);
 
+void add_unlisted_mysql_voters(std::span<const MysqlAnswer> answers, std::size_t members, Facts& into);
+
 }  // namespace qw::probes

@@ -4,6 +4,7 @@
 #include <set>
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/url.hpp"
 #include "probes/common/bookmarks.hpp"
@@ -247,6 +248,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     }
 
     if (round_ == nullptr) return facts;
+    if (domains.size() <= 1) add_unlisted_servers(answers, facts);
     round_->members = find_unlisted(answers);
     if (round_->members.unlisted.empty()) add_missing(answers, facts);
     round_->answers = std::move(all);
@@ -287,6 +289,23 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     if (!too_large_.empty())
       out.push_back(unverified(risk::kListing, "the list of streams is too large",
                                "spread the streams over more servers"));
+  }
+
+  /// Only the meta leader names its peers.
+  void add_unlisted_servers(std::span<const ServerAnswer> answers, Facts& facts) const {
+    unsigned voters = 0;
+    for (const auto& [member, times, state] : answers) {
+      voters = std::max(voters, state.jetstream.meta_size);
+      if (!state.jetstream.meta || !state.leads(state.jetstream.meta)) continue;
+      std::vector<std::string> unmatched;
+      for (const auto& peer : state.jetstream.meta->peers) {
+        if (!servers_.contains(member_named(peer.name))) unmatched.push_back(peer.name);
+      }
+      const auto unnamed = std::ranges::count_if(servers_, [](const auto& entry) { return !*entry.second; });
+      report_unlisted_voters(std::move(unmatched), static_cast<std::size_t>(unnamed), facts.warnings);
+      return;
+    }
+    report_unlisted_count(voters, size(), facts.warnings);
   }
 
   /// Only when every server has listed its streams.

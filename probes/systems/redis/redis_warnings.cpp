@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
@@ -62,11 +63,13 @@ void warn_of_unlisted_sentinels(std::span<const RedisResponse> responses, std::s
     const auto* sentinel = std::get_if<RedisSentinelState>(&response);
     if (sentinel && sentinel->quorum) running = std::max(running, sentinel->quorum->heard.value_or(0));
   }
-  if (running <= listed) return;
+  report_unlisted_count(running, listed, into.warnings, "sentinels");
+  // CKQUORUM also counts Sentinels that no longer monitor the master, so it cannot prove a quorum.
+  if (running <= listed || 2 * listed > running) return;
   into.warnings.push_back(
       gap(GapPart::membership, GapReason::missing,
-          fmt::format("the target lists only {} of {} Sentinels, so a failover can be mistaken for an "
-                      "outage: add those that SENTINEL SENTINELS shows to 'sentinels'",
+          fmt::format("the target lists only {} of {} Sentinels, too few to confirm that a majority would "
+                      "vote: add those that SENTINEL SENTINELS shows to 'sentinels'",
                       listed, running)));
 }
 

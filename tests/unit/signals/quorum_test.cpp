@@ -253,5 +253,46 @@ TEST(Quorum, ThatIsSetAboveTheMajorityToleratesLess) {
   EXPECT_EQ(story.value("quorum_needed_members"), 3);
 }
 
+bool has_quorum_gap(Story& story) {
+  std::vector<Warning> warnings;
+  story.judgement().add_gaps(warnings);
+  return std::ranges::count(warnings, "membership", &Warning::part) > 0;
+}
+
+TEST(Quorum, UnlistedVotersAreAGapOnlyIfTheyHideTheQuorum) {
+  Story story(etcd());
+  story.round({three_of_five(0, {})});
+  EXPECT_FALSE(has_quorum_gap(story)) << "the listed voters are a majority";
+  story.round({Look(5000, 5002).leads("a", 7).follows("b", "a", 7).silent("c").counts_voters("a", 5, 4)});
+  EXPECT_FALSE(has_quorum_gap(story)) << "the leader reports the others";
+  story.round({Look(9000, 9002).has_no_leader("a", 7).has_no_leader("b", 7).silent("c")});
+  EXPECT_TRUE(has_quorum_gap(story));
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), kNothing);
+  EXPECT_GT(story.value("leader_absent_seconds"), 0) << "the outage is still reported";
+}
+
+Look primary_listing_replicas(double t, std::string_view name) {
+  auto poll = Look(t, t + 2).leads(name, {}, name).without_vote();
+  poll.facts().claims.back().lists_replicas = true;
+  return poll;
+}
+
+TEST(Quorum, IsUnknownAfterTheOnlyListedSentinelFailsWithThePrimary) {
+  Story story(redis());
+  story.round({sentinels(0, {3}).follows("r2", "r1").without_vote()});
+  story.round({primary_listing_replicas(30'000, "r2").silent("r1").silent("s1")});
+  EXPECT_EQ(story.value("quorum_members"), 3);
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), kNothing);
+  EXPECT_EQ(story.value("leader_isolated{member=r2}"), kNothing);
+  EXPECT_TRUE(has_quorum_gap(story));
+}
+
+TEST(Quorum, UnlistedSentinelsDoNotHideAnIsolatedPrimary) {
+  Story story(redis());
+  story.round({sentinels(0, {3}).follows("r2", "r1").without_vote().follows("r3", "r1").without_vote()});
+  story.round({primary_listing_replicas(30'000, "r1").silent("r2").silent("r3").silent("s1")});
+  EXPECT_EQ(story.value("leader_isolated{member=r1}"), 1);
+}
+
 }  // namespace
 }  // namespace qw::signals

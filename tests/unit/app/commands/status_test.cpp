@@ -64,5 +64,13 @@ TEST(StatusScreen, ShowsTheHeadlinesOwnDurationAndTheLeadersHost) {
   EXPECT_TRUE(screen->text.contains("db-1 (a:1)")) << screen->text;
 }
 
+TEST(StatusScreen, NamesUnlistedVoters) {
+  const auto screen = status_screen(R"({"verdict": {"state": "healthy"}, "targets": [
+  {"name": "a", "system": "etcd", "unlisted_voters": "b is omitted"}, {"name": "c", "unlisted_voters": null}]})",
+                                    "http://daemon", false);
+  ASSERT_TRUE(screen);
+  EXPECT_TRUE(screen->text.ends_with("\n\netcd a: b is omitted.\n")) << screen->text;
+}
+
 }  // namespace
 }  // namespace qw

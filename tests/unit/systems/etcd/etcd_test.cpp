@@ -670,7 +670,7 @@ TEST_F(EtcdProbe, TheLeaderTellsHowTheVotersAreThatNobodyAsks) {
   EXPECT_EQ(facts.memberships[0].heard_from, 3U);
   EXPECT_EQ(facts.memberships[1].heard_from, std::nullopt) << "a follower hears from its leader alone";
   EXPECT_TRUE(facts.claims[1].hears_leader);
-  EXPECT_THAT(texts(facts), ElementsAre(StartsWith("the cluster lists members that are not configured: ")));
+  EXPECT_THAT(texts(facts), ElementsAre(StartsWith("the target's 'members' setting omits the voter ")));
 
   at(replies, "GET /metrics").body = connected({"bb7d371eb677b2bf"});
   servers_[0]->set_script(always(replies));
@@ -757,7 +757,7 @@ TEST_F(EtcdProbe, SaysWhereTheClusterWasWhenNobodyThatItAsksIsLeft) {
   answers = false;
   const auto facts = ask();
   EXPECT_THAT(facts.claims, IsEmpty());
-  EXPECT_THAT(texts(facts), ElementsAre(AllOf(StartsWith("the cluster last listed members"),
+  EXPECT_THAT(texts(facts), ElementsAre(AllOf(StartsWith("the target's 'members' setting omits"),
                                               HasSubstr("127.0.0.1:23793"))));
 }
 

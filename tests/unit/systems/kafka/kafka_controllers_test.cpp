@@ -45,10 +45,9 @@ TEST_F(KafkaControllersTest, TheLeaderTellsFromHowManyVotersItHears) {
   EXPECT_EQ(facts.memberships.at(0).voters, 5U);
   EXPECT_EQ(facts.memberships.at(0).heard_from, 5U);
   ASSERT_EQ(facts.warnings.size(), 1U);
-  EXPECT_EQ(
-      facts.warnings[0].text,
-      "2 of 5 voters in the KRaft quorum are not monitored (controller 104 at c104:9093, controller 105 at "
-      "c105:9093): list every controller in `controllers`");
+  EXPECT_EQ(facts.warnings[0].text,
+            "the target's 'controllers' setting omits the voters controller 104 at c104:9093, controller 105 "
+            "at c105:9093");
 
   controller(0).quorum.silent_ms = {{102, 400}, {105, 1000}};
   EXPECT_EQ(ask().memberships.at(0).heard_from, 4U) << "one has not fetched for a whole fetch timeout";

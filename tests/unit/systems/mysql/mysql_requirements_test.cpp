@@ -61,5 +61,16 @@ TEST_F(MysqlRequirements, AnArbitratorMayRunOnAnyHost) {
   EXPECT_THAT(stop({"a"}), ::testing::StartsWith("unknown"));
 }
 
+TEST_F(MysqlRequirements, UnlistedGaleraNodesAreReportedWithoutTheArbitrator) {
+  add_galera_node("a", 1, 3);
+  servers_.at("a").values.values["wsrep_incoming_addresses"] = "a:3306,,b:3306";
+  const std::vector<MysqlAnswer> answers{{"a", {}, servers_.at("a")}};
+  Facts facts;
+  add_unlisted_mysql_voters(answers, 2, facts);
+  EXPECT_TRUE(facts.warnings.empty());
+  add_unlisted_mysql_voters(answers, 1, facts);
+  EXPECT_THAT(facts.warnings.at(0).text, ::testing::EndsWith("omits 1 of the voters a:3306, b:3306"));
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -254,5 +254,14 @@ TEST(Nats, EveryGroupMustSurviveAStopEvenIfItsStreamIsExcluded) {
   EXPECT_THAT(after_stop_in(three, {2}), is_answer("unknown", "the streams on c are not visible"));
 }
 
+TEST(Nats, UnlistedServersAreNamedByTheLeaderAndCountedByAFollower) {
+  const auto meta =
+      std::string(kLedByA) + R"(,"replicas":[{"name":"b","current":true},{"name":"c","current":true}])";
+  EXPECT_THAT(TextCluster(kNats, {nats_server("a", meta), nats_server("b", kLedByA)}).warnings(),
+              HasSubstr("omits the voter c\n"));
+  EXPECT_THAT(TextCluster(kNats, {nats_server("b", kLedByA)}).warnings(),
+              HasSubstr("omits 2 of the 3 voters"));
+}
+
 }  // namespace
 }  // namespace qw::probes
