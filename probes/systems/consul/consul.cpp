@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
@@ -65,8 +67,10 @@ struct ConsulHistory {
 };
 
 struct ConsulPeer {
-  std::string address;  ///< by which the other servers know the member; empty if unknown
-  bool votes = true;    ///< false for a read replica, and for a server that has just joined
+  std::string id;                       ///< empty until the member has responded
+  std::string address;                  ///< by which the other servers know the member; empty if unknown
+  bool votes = true;                    ///< false for a read replica, and for a server that has just joined
+  std::optional<unsigned> live_voters;  ///< in the member's last list of gossip members
   std::vector<wire::GossipNode> remote_servers;  ///< of other datacenters, in the member's WAN pool
   std::string wan_state;                         ///< when they were listed
   SteadyTime next_wan_list;
@@ -270,6 +274,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     facts.traits.clock_profile = clock_profile_;
     for (const auto& answer : answers) {
       add_claim(answer, facts);
+      if (is_outside_raft(answer.state.self, answers)) facts.claims.back().votes = false;
       add_position(answer, facts);
       add_consul_evidence(facts.claims.back(), answer.state.self, facts);
       if (!answer.state.servers.empty()) add_membership(answer, facts);
@@ -284,7 +289,61 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     }
 
     add_gaps(answers, facts);
+    add_unlisted_voters(answers, facts);
     return facts;
+  }
+
+  /// The server with the newest Raft configuration of the datacenter, or null.
+  static const ConsulReplies* find_newest(std::span<const Answer<ConsulReplies>> answers,
+                                          std::string_view datacenter) {
+    const auto rank = [](const ConsulReplies& state) {
+      return std::pair(!state.self.leader.empty(), state.self.last_log);
+    };
+    const ConsulReplies* newest = nullptr;
+    for (const auto& [member, times, state] : answers) {
+      if (state.servers.empty() || state.self.datacenter != datacenter) continue;
+      if (newest == nullptr || rank(state) > rank(*newest)) newest = &state;
+    }
+    return newest;
+  }
+
+  /// A new server joins the gossip pool by itself, but only a leader can add it to Raft.
+  static bool is_outside_raft(const wire::ConsulSelf& self, std::span<const Answer<ConsulReplies>> answers) {
+    const auto* const newest = self.leader.empty() ? find_newest(answers, self.datacenter) : nullptr;
+    return newest != nullptr && std::ranges::none_of(newest->servers, [&self](const auto& server) {
+             return server.id == self.id || server.address == self.address;
+           });
+  }
+
+  std::vector<std::string> unmatched_voters(const ConsulReplies& state) const {
+    std::vector<std::string> out;
+    for (const auto& server : state.servers) {
+      const auto is_server = [&server](const auto& peer) {
+        return peer.second->id == server.id || peer.second->address == server.address;
+      };
+      if (server.votes && std::ranges::none_of(peers_, is_server)) out.push_back(server.address);
+    }
+    return out;
+  }
+
+  std::size_t count_unidentified() const {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(peers_, [](const auto& peer) { return peer.second->id.empty(); }));
+  }
+
+  void add_unlisted_voters(std::span<const Answer<ConsulReplies>> answers, Facts& facts) const {
+    const auto* const newest =
+        answers.empty() ? nullptr : find_newest(answers, answers.front().state.self.datacenter);
+    if (newest == nullptr ||
+        !report_unlisted_voters(unmatched_voters(*newest), count_unidentified(), facts.warnings))
+      return;
+    std::vector<std::string> outside;
+    for (const auto& answer : answers) {
+      if (is_outside_raft(answer.state.self, answers)) outside.push_back(answer.member);
+    }
+    if (!outside.empty())
+      facts.warnings.back().text +=
+          "; " + name_some(outside) + " cannot vote until added to Raft by a leader";
   }
 
   /// The reply of any one server lists all servers and all nodes.
@@ -318,12 +377,15 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     }
     auto& own = *peers_.at(answer.member);
     own.address = self.address;
+    own.id = self.id;
     datacenters_[answer.member] = self.datacenter;
     same_.observe(answer.member, self.id);
     if (self.heartbeat_timeout) history_->heartbeat_timeout = self.heartbeat_timeout;
     for (const auto& server : answer.state.servers) {
       if (server.id == self.id) own.votes = server.votes;
     }
+    if (gossip_errors_.contains(answer.member)) own.live_voters.reset();
+    if (answer.state.gossip) own.live_voters = count_live_voters(answer.state.servers, *answer.state.gossip);
   }
 
   /// The last known leader, if this server reports that it is leaving or has left.
@@ -372,7 +434,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     facts.positions.push_back(std::move(position));
   }
 
-  static void add_membership(const Answer<ConsulReplies>& answer, Facts& facts) {
+  void add_membership(const Answer<ConsulReplies>& answer, Facts& facts) const {
     const auto& servers = answer.state.servers;
     const auto voters = static_cast<unsigned>(std::ranges::count_if(servers, &wire::ConsulServer::votes));
     facts.memberships.push_back({.member = answer.member,
@@ -381,6 +443,13 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
                                  .voters = voters,
                                  .learners = static_cast<unsigned>(servers.size()) - voters,
                                  .scope = facts.claims.back().scope});
+
+    // Gossip is slower than a probe, so it is used only for voters that cannot be probed.
+    const bool has_leader = !answer.state.self.leader.empty();
+    const auto live = peers_.at(answer.member)->live_voters;
+    if (!live || unmatched_voters(answer.state).size() <= (has_leader ? 0 : count_unidentified())) return;
+    // A leader proves a majority, even if gossip is blocked.
+    facts.memberships.back().heard_from = std::clamp(*live, has_leader ? (voters / 2) + 1 : 0, voters);
   }
 
   async::WorkerPool* pool_;

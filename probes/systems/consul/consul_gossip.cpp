@@ -112,6 +112,15 @@ Reading lost_datacenters(const ConsulGossip::View& view) {
 
 }  // namespace
 
+std::optional<unsigned> count_live_voters(std::span<const wire::ConsulServer> servers,
+                                          std::span<const wire::GossipNode> nodes) {
+  if (servers.empty() || nodes.empty()) return std::nullopt;
+  return static_cast<unsigned>(std::ranges::count_if(servers, [nodes](const auto& server) {
+    const auto node = std::ranges::find(nodes, server.name_hash, &wire::GossipNode::name_hash);
+    return server.votes && node != nodes.end() && node->state == GossipState::alive;
+  }));
+}
+
 void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
   known_.clear();
   std::map<std::string, NodeNames> disputed;  // by datacenter

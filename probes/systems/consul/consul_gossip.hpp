@@ -17,6 +17,10 @@ inline std::string_view datacenter_of(const wire::GossipNode& server) {
   return std::string_view(server.name).substr(server.name.rfind('.') + 1);
 }
 
+/// Unset if either list is empty, as it is without the permission to read it.
+std::optional<unsigned> count_live_voters(std::span<const wire::ConsulServer> servers,
+                                          std::span<const wire::GossipNode> nodes);
+
 /// Each server's view of the gossip pools. Large pools are polled less often than the target is probed.
 class ConsulGossip {
  public:

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/raft.hpp"
@@ -39,6 +40,37 @@ bool is_elected_unknowingly(const Status& status, Statuses answers) {
   return std::ranges::any_of(answers, [&status](const Answer<Status>& other) {
     return other.state.cluster.master == status.node.id && other.state.cluster.term > status.cluster.term;
   });
+}
+
+/// The newest state with a voting configuration, or null.
+const State* find_voting_state(Statuses answers) {
+  const State* newest = nullptr;
+  for (const auto& answer : answers) {
+    const auto& state = answer.state.cluster;
+    if (!state.voters.empty() && (newest == nullptr || state.version > newest->version)) newest = &state;
+  }
+  return newest;
+}
+
+/// A node that has just started shows no voting configuration. If its disk is new, it has a new ID and no
+/// vote.
+bool has_vote(const Status& status, Statuses answers) {
+  const auto* const state = status.cluster.voters.empty() ? find_voting_state(answers) : &status.cluster;
+  return state == nullptr ? status.node.master_eligible : state->voters.contains(status.node.id);
+}
+
+void add_unlisted_voters(Statuses answers, Facts& facts) {
+  const auto* const state = find_voting_state(answers);
+  if (state == nullptr) return;
+  std::vector<std::string> unmatched;
+  for (const auto& id : state->voters) {
+    const auto node = state->nodes.find(id);
+    // A master lists all running nodes, so any other voter is known to be down.
+    if (node == state->nodes.end() && !state->master.empty()) continue;
+    if (std::ranges::none_of(answers, [&id](const auto& answer) { return answer.state.node.id == id; }))
+      unmatched.push_back(node == state->nodes.end() ? id : node->second);
+  }
+  report_unlisted_voters(std::move(unmatched), facts.unanswered.size(), facts.warnings);
 }
 
 void add_membership(const Answer<Status>& answer, Facts& facts) {
@@ -113,6 +145,8 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
              answer.member));
   }
 
+  if (std::ranges::none_of(answers, [this](const auto& answer) { return is_balancer(answer.member); }))
+    add_unlisted_voters(answers, facts);
   const auto* const best = find_best_informed(answers);
   if (best == nullptr) return;
   const auto& state = best->state.cluster;
@@ -125,19 +159,6 @@ void Nodes::add_cluster_facts(Statuses answers, Facts& facts) const {
   if (state.blocks_new_indices) {
     facts.warnings.push_back(hint("the cluster blocks the creation of indices: check the free disk space"));
   }
-
-  // An unreachable member may be any of the voters.
-  if (!facts.unanswered.empty() || is_balancer(best->member)) return;
-  std::vector<std::string> unlisted;
-  for (const auto& [id, node_name] : state.nodes) {
-    const auto is_it = [&id](const Answer<Status>& answer) { return answer.state.node.id == id; };
-    if (state.voters.contains(id) && std::ranges::none_of(answers, is_it)) unlisted.push_back(node_name);
-  }
-  if (unlisted.empty()) return;
-  std::ranges::sort(unlisted);
-  facts.warnings.push_back(hint(fmt::format(
-      "a split brain cannot be ruled out because master-eligible nodes are missing from `members`: add {}",
-      name_some(unlisted))));
 }
 
 bool Nodes::is_balancer(const std::string& member) const {
@@ -189,8 +210,7 @@ LeadershipClaim Nodes::make_claim(const Answer<Status>& answer, Statuses answers
     // A node that is behind is not a term that has decreased.
     if (state.term < addresses_.at(answer.member)->highest_term) return claim;
   } else {
-    // A node that has just started has no voting configuration yet.
-    claim.votes = state.voters.empty() ? node.master_eligible : state.voters.contains(node.id);
+    claim.votes = has_vote(answer.state, answers);
     claim.may_lead = node.master_eligible && !node.voting_only;
     claim.stores_shards = node.holds_data;
     claim.incarnation = node.id;

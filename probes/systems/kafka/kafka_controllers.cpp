@@ -44,9 +44,7 @@ Task<Facts> KafkaControllers::ask(Question question, SteadyTime deadline) {
   }
   auto all_said = co_await async::all(std::move(tasks));
   for (const auto& said : all_said) {
-    // Whoever leads goes by the leader's id.
-    if (said.quorum && said.quorum->error == kafka::ErrorCode::none)
-      learn(said.quorum->leader, said.controller->name);
+    if (said.quorum && said.quorum->error == kafka::ErrorCode::none) learn_voters(said);
   }
   Facts facts;
   for (const auto& said : all_said) add_facts(said, facts);
@@ -132,6 +130,17 @@ void KafkaControllers::learn(std::int32_t id, std::string_view name) {
   }
 }
 
+/// In a dynamic quorum, a controller is only an observer until it is added.
+void KafkaControllers::learn_voters(const Said& leader) {
+  learn(leader.quorum->leader, leader.controller->name);
+  for (const auto& controller : controllers_) {
+    if (controller->cluster_id != leader.controller->cluster_id) continue;
+    auto& id = *controller->id;
+    id.votes = !id.value || std::ranges::count(leader.quorum->voters, *id.value,
+                                               &kafka::DescribeQuorumReply::Replica::id) > 0;
+  }
+}
+
 const KafkaControllers::Controller* KafkaControllers::find(std::int32_t id) const {
   const auto found =
       std::ranges::find_if(controllers_, [id](const auto& one) { return one->id->value == id; });
@@ -152,6 +161,7 @@ void KafkaControllers::add_facts(const Said& said, Facts& into) const {
   LeadershipClaim claim;
   claim.member = name;
   claim.asked = said.quorum_asked;
+  claim.votes = said.controller->id->votes;
   claim.tenure.lineage = said.controller->cluster_id;
   if (said.quorum->error == kafka::ErrorCode::none) {
     claim.claim = Claim::leader;

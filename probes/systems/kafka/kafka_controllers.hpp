@@ -27,6 +27,7 @@ class KafkaControllers {
   /// Kept across a change of members, because the controller may be unreachable by then.
   struct NodeId {
     std::optional<std::int32_t> value;
+    bool votes = true;  ///< false if the last leader did not list it as a voter
   };
   struct Controller {
     Controller(std::string its_name, KafkaConnection its_connection, const ProbeMemory& memory)
@@ -42,6 +43,7 @@ class KafkaControllers {
   Task<Said> ask_one(Controller& controller, bool second_look, SteadyTime deadline);
   Task<Result<void>> query_cluster(Controller& controller, SteadyTime deadline);
   void learn(std::int32_t id, std::string_view name);
+  void learn_voters(const Said& leader);
   const Controller* find(std::int32_t id) const;
   std::string name_of(std::int32_t id) const;
   void add_facts(const Said& said, Facts& into) const;

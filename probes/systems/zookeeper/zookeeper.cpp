@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/text_client.hpp"
 #include "probes/common/members/member_metrics.hpp"
@@ -105,7 +106,11 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     const bool wants_times = !election_timeout_ && epoch && (epoch != history_->epoch || now >= next_conf_);
     const bool wants_voters =
         question().risks && !quorum_.is_read(member.name(), question().fresh_since.value_or(now - kConfKept));
-    if (!wants_times && !wants_voters) co_return;
+    // A removed server may be added again at any time.
+    const bool has_removed = epoch && std::ranges::any_of(peers_, [&](const auto& peer) {
+                               return quorum_.is_removed(peer.first, member.name());
+                             });
+    if (!wants_times && !wants_voters && !has_removed) co_return;
     const auto response = co_await member.query("conf", half_way(deadline));
     if (response) quorum_.observe(member.name(), response->text, now);
     if (!wants_times) co_return;
@@ -205,11 +210,17 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     return write_check_.run(route, connect, into, deadline);
   }
 
+  bool has_vote(const std::string& member) const {
+    return !peers_.at(member)->is_observer && !quorum_.is_removed(member, history_->leader);
+  }
+
   /// Without `mntr`, every member that was never seen as an observer counts as a voter, including one that
   /// has been down since the daemon started.
   void finish(Facts& facts, bool /*is_confirmation*/) override {
+    const auto unlisted = quorum_.report_unlisted(history_->leader, size(), facts);
+    if (unlisted == 0) report_unlisted_count(history_->voters, size(), facts.warnings);
     const auto possible_voters = static_cast<std::size_t>(
-        std::ranges::count_if(peers_, [](const auto& peer) { return !peer.second->is_observer; }));
+        std::ranges::count_if(peers_, [this](const auto& peer) { return has_vote(peer.first); }));
     if (history_->voters > 0 || possible_voters == 0) return;
     for (const auto& claim : facts.claims) {
       if (claim.claim != Claim::leader || claim.tenure.lineage != "ensemble") continue;
@@ -218,7 +229,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
       const auto responding =
           static_cast<std::size_t>(std::ranges::count_if(facts.claims, &LeadershipClaim::votes));
       most_voters_ = std::max(most_voters_, 2 * responding - 1);
-      const auto voters = static_cast<unsigned>(std::min(possible_voters, most_voters_));
+      const auto voters = static_cast<unsigned>(std::min(possible_voters, most_voters_) + unlisted);
       facts.memberships.push_back(
           {.member = claim.member, .asked = claim.asked, .lineage = "ensemble", .voters = voters});
     }
@@ -256,7 +267,8 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     auto& peer = *peers_.at(answer.member);
     if (state.srvr.mode == ZookeeperMode::observer) peer.is_observer = true;
     if (state.srvr.mode == ZookeeperMode::follower) peer.is_observer = false;
-    claim.votes = claim.may_lead = !peer.is_observer;
+    claim.may_lead = !peer.is_observer;
+    claim.votes = has_vote(answer.member);
     if (state.srvr.mode) {
       claim.claim = state.leads() ? Claim::leader : Claim::not_leader;
       claim.tenure.epoch = state.epoch();

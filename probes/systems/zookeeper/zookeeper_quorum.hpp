@@ -18,6 +18,10 @@ class ZookeeperQuorum {
     members_[member] = {wire::parse_zookeeper_ensemble(conf), read};
   }
   void add_requirements(const std::string& leader, Facts& into) const;
+  /// Whether the leader's configuration omits the member. A removed server keeps running as a follower.
+  bool is_removed(const std::string& member, const std::string& leader) const;
+  /// Reports the voters that are not among the target's `listed` members, and returns their number.
+  std::size_t report_unlisted(const std::string& leader, std::size_t listed, Facts& into) const;
 
  private:
   struct Member {

@@ -66,8 +66,10 @@ Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body) {
   auto root = JsonReader::of(body);
   std::vector<ConsulServer> out;
   for (auto& server : root.list("Servers"))
-    out.push_back(
-        {.id = server.name("ID"), .votes = server.flag("Voter"), .address = server.name("Address")});
+    out.push_back({.id = server.name("ID"),
+                   .votes = server.flag("Voter"),
+                   .address = server.name("Address"),
+                   .name_hash = stable_hash(server.text("Node"))});
   return root.finish(std::move(out));
 }
 

@@ -42,6 +42,7 @@ struct ConsulServer {
   std::string id;
   bool votes = false;
   std::string address = {};
+  std::uint64_t name_hash = 0;  ///< as in GossipNode
 };
 Result<std::vector<ConsulServer>> parse_consul_servers(std::string_view body);
 

@@ -40,8 +40,8 @@ std::string self(const Server& server) {
 std::string servers(int voters, int watchers = 0) {
   std::string out;
   for (int i = 1; i <= voters + watchers; ++i)
-    out += fmt::format(R"({}{{"ID":"id-{}","Address":"10.1.0.{}:8300","Voter":{}}})", i > 1 ? "," : "", i, i,
-                       i <= voters);
+    out += fmt::format(R"({0}{{"ID":"id-{1}","Node":"n{1}","Address":"10.1.0.{1}:8300","Voter":{2}}})",
+                       i > 1 ? "," : "", i, i <= voters);
   return R"({"Servers":[)" + out + "]}";
 }
 
@@ -386,6 +386,19 @@ TEST(Consul, OnlyCurrentVotersSurviveAStop) {
   EXPECT_THAT(after_stop_in(three, {1}), is_answer("unknown", "10.1.0.4:8300"));
   three.member(0) = replies(leader, http("Permission denied", "403 Forbidden"));
   EXPECT_THAT(after_stop_in(three, {1}), is_answer("unknown", "operator:read"));
+}
+
+TEST(Consul, ServersOutsideRaftDoNotReplaceDeadVoters) {
+  const auto newcomer = [](int number) {
+    return replies(http(with_configuration({.number = number, .leader = 0}, "[]")), http(servers(0)));
+  };
+  Datacenter three({replies(http(self({.state = "Candidate", .leader = 0}))), newcomer(4), newcomer(5)});
+  EXPECT_FALSE(three.value("quorumwatch_quorum_failures_tolerated")) << "unknown without gossip";
+  three.member(0)["GET /v1/agent/members HTTP/1.1"] =
+      http(R"([{"Name":"n1","Status":1},{"Name":"n2","Status":4},{"Name":"n4","Status":1}])");
+  three.run_round();
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
+  EXPECT_THAT(three.warnings(), HasSubstr("voters 10.1.0.2:8300, 10.1.0.3:8300; " + three.name(1)));
 }
 
 }  // namespace

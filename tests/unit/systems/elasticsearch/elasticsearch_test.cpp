@@ -273,7 +273,7 @@ TEST(Elasticsearch, ADataNodeAloneReportsTheMaster) {
   TextCluster single(kElasticsearch, {node({.id = 'd', .nodes = "abcd", .roles = R"("data")"})});
   EXPECT_EQ(single.value(kAbsent), 0);
   EXPECT_EQ(single.value("quorumwatch_shards_leaderless"), 0);
-  EXPECT_THAT(single.warnings(), HasSubstr("add node-a, node-b, node-c"));
+  EXPECT_THAT(single.warnings(), HasSubstr("omits the voters node-a, node-b, node-c"));
   change(single, {node({.id = 'd', .master = 0, .nodes = "abcd", .roles = R"("data")"})});
   EXPECT_GT(single.value(kAbsent), 0);
 }
@@ -477,6 +477,22 @@ TEST(Elasticsearch, TheStateOfTheChecksOwnIndexIsNoOutage) {
             std::pair(-1.0, true));
   EXPECT_EQ(check(R"({"error":{"reason":"a following engine does not accept operations"}})", "403 Forbidden"),
             std::pair(-1.0, false));
+}
+
+TEST(Elasticsearch, NodesWithNewDisksDoNotReplaceLostVoters) {
+  const auto started = [](char id) {
+    return node(
+        {.id = id, .master = 0, .term = 0, .version = 0, .uuid = "_na_", .nodes = {id}, .voters = ""});
+  };
+  TextCluster cluster(kElasticsearch, healthy());
+  change(cluster, {node({.master = 0}), started('x'), started('y')});
+  EXPECT_FALSE(cluster.value(kTolerated));
+  EXPECT_GT(cluster.value(kAbsent), 0);
+  EXPECT_EQ(cluster.value("quorumwatch_target_incomplete", "part", "membership"), 1);
+  EXPECT_THAT(cluster.warnings(), HasSubstr("omits the voters node-b, node-c"));
+
+  change(cluster, {node({.master = 0}), started('b'), started('c')});
+  EXPECT_EQ(cluster.value(kTolerated), 1) << "a restarted node keeps its vote";
 }
 
 }  // namespace

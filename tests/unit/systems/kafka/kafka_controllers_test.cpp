@@ -162,5 +162,14 @@ TEST_F(KafkaControllersTest, ABrokerListedAsAControllerIsToldApart) {
               ::testing::HasSubstr("not a KRaft controller"));
 }
 
+TEST_F(KafkaControllersTest, AControllerThatTheLeaderDoesNotListHasNoVote) {
+  watch_controllers();
+  EXPECT_TRUE(ask().claims.at(2).votes);
+  controller(0).quorum.voters = {{101, 900}, {102, 890}, {104, 100}};
+  const Facts facts = ask();
+  EXPECT_TRUE(claim_of(facts, 1)->votes);
+  EXPECT_FALSE(claim_of(facts, 2)->votes);
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -258,5 +258,18 @@ TEST(Zookeeper, TheConfigurationDecidesWhichServersMayStop) {
   EXPECT_THAT(after_stop_in(refused, {1}), is_answer("unknown", "4lw.commands.whitelist"));
 }
 
+TEST(Zookeeper, ARemovedServerDoesNotCountAsAnUnlistedVoter) {
+  Ensemble three(configured("server.4=d:2888:3888:participant"));
+  three.list_risks();
+  EXPECT_FALSE(three.round().facts->claims.at(2).votes);
+  EXPECT_EQ(three.value("quorumwatch_quorum_members"), 3);
+  EXPECT_FALSE(three.value("quorumwatch_quorum_failures_tolerated"));
+  EXPECT_THAT(three.warnings(), ::testing::HasSubstr("omits the voter d:2888"));
+
+  three.member(0) = configured("server.3=c:2888:3888:participant").front();
+  three.run_round();
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
 }  // namespace
 }  // namespace qw::probes
