@@ -2,6 +2,7 @@
 // every node for its view of the cluster, and one node of the largest partition for the queues. Never
 // consumes a message.
 #include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/members/clock_profile.hpp"
@@ -23,6 +24,9 @@ constexpr const MetricFamily* kRabbitmqFamilies[] = {
     &signals::kMetadataSplit, &kRabbitmqDropped, &kRabbitmqHidden,  &kMembersDown,
     &kMembersUnseen,          &kAlarmActive,     &kListingInterval, &kListingDuration};
 
+/// By default, nodes give up on a silent peer within 75 s. A node that waits for longer is itself hanging.
+constexpr Nanoseconds kLongestWaitForPeers = std::chrono::seconds(90);
+
 struct RabbitmqOptions {
   Access access;
   Login login;
@@ -34,11 +38,17 @@ struct RabbitmqOptions {
 };
 
 struct RabbitmqState {
-  std::string self;
+  std::string self;  ///< empty if /api/overview timed out
   std::vector<wire::RabbitmqNode> nodes;
   std::uint64_t queues = 0;
-  /// /api/nodes timed out. That request waits for all peers, so the node itself may be healthy.
+  /// /api/overview or /api/nodes timed out. They wait for all peers, so the node itself may be healthy.
   bool lacks_view = false;
+};
+
+/// A node's last requests for /api/overview.
+struct RabbitmqWait {
+  bool timed_out = false;
+  std::optional<SteadyTime> since;  ///< of timeouts while the node was otherwise responding
 };
 
 class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
@@ -46,6 +56,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   Rabbitmq(const ProbeContext& context, std::deque<HttpMember> members, const RabbitmqOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         same_(options.access, context.memory),
+        waiting_(context.memory.keep_each<RabbitmqWait>(options.access.member_names())),
         queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)),
         vhosts_(context.clock),
         write_check_(context, options.write_check),
@@ -61,11 +72,35 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
  private:
   using NodeAnswer = Answer<RabbitmqState>;
 
+  static Task<Result<NodeAnswer>> query_liveness(HttpMember& member, SteadyTime deadline) {
+    const auto reply = co_await member.exchange(net::HttpRequest("GET", "/api/whoami"), deadline);
+    if (!reply) co_return std::unexpected(reply.error().within("/api/whoami"));
+    if (reply->status == 401 || reply->status >= 500) co_return std::unexpected(member.refusal_in(*reply));
+    co_return NodeAnswer{
+        member.name(), {reply->sent, reply->received}, {.self = {}, .nodes = {}, .lacks_view = true}};
+  }
+
   Task<Result<NodeAnswer>> query_member(HttpMember& member, bool /*is_confirmation*/,
                                         SteadyTime deadline) override {
+    // Since 4.0, the overview waits for a peer that has lost power. After a timeout, the local request comes
+    // first, so that a slow connection gets the whole time.
+    auto& waiting = *waiting_.at(member.name());
+    std::optional<Result<NodeAnswer>> alive;
+    if (waiting.timed_out) {
+      alive = co_await query_liveness(member, deadline);
+      if (!*alive) co_return std::move(*alive);
+    }
     auto self = co_await member.get("/api/overview?disable_stats=true&columns=node,object_totals.queues",
-                                    &wire::parse_rabbitmq_overview, deadline);
+                                    &wire::parse_rabbitmq_overview, alive ? deadline : half_way(deadline));
+    waiting.timed_out = !self && self.error().kind() == ErrorKind::timeout;
+    if (!waiting.timed_out) waiting.since.reset();
+    if (waiting.timed_out && !alive) alive = co_await query_liveness(member, deadline);
+    if (waiting.timed_out && *alive) {
+      waiting.since = waiting.since.value_or(clock().steady());
+      if (clock().steady() - *waiting.since < kLongestWaitForPeers) co_return std::move(*alive);
+    }
     if (!self) co_return std::unexpected(self.error());
+
     auto nodes = co_await member.get(
         "/api/nodes?columns=name,running,partitions,applications,mem_alarm,disk_free_alarm,uptime,"
         "sockets_used,sockets_total,fd_used,fd_total,disk_free,disk_free_limit",
@@ -83,6 +118,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     Facts facts;
     facts.traits = traits_;
     for (const auto& answer : answers) {
+      if (answer.state.self.empty()) continue;
       same_.observe(answer.member, answer.state.self);
       // The only address of a multi-node cluster may be a load balancer, so it is not mapped to a node.
       if (size() == 1 && (answer.state.lacks_view || answer.state.nodes.size() > 1)) continue;
@@ -105,9 +141,33 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     }
     if (waiting.empty()) return;
     facts.warnings.push_back(gap(GapPart::membership, GapReason::timeout,
-                                 "/api/nodes times out on " + name_some(waiting) +
+                                 "the node list times out on " + name_some(waiting) +
                                      "; that request waits for all nodes, so check for a hung node and for a "
                                      "slow network between the nodes"));
+  }
+
+  static bool lacks_overview(const NodeAnswer& answer) { return answer.state.self.empty(); }
+
+  /// While the nodes wait for their peers, the responses to the probe are the only evidence of a majority.
+  void add_waiting_minority(std::span<const NodeAnswer> answers, Facts& facts) const {
+    const auto nodes = std::max(size(), running_.size());
+    const auto possibly_alive = nodes - facts.unanswered.size();
+    if (2 * possibly_alive >= nodes || !std::ranges::all_of(answers, lacks_overview)) return;
+    for (const auto& answer : answers)
+      facts.views.push_back({.member = answer.member,
+                             .asked = answer.times,
+                             .source = "rabbitmq",
+                             .alive = static_cast<unsigned>(possibly_alive),
+                             .nodes = static_cast<unsigned>(nodes),
+                             .needs_majority = true});
+  }
+
+  void add_unlisted_nodes(const RabbitmqState& state, Facts& facts) const {
+    std::vector<std::string> unmatched;
+    for (const auto& node : state.nodes) {
+      if (!names_.contains(node.name)) unmatched.push_back(node.name);
+    }
+    report_unlisted_voters(std::move(unmatched), size() - std::min(size(), names_.size()), facts.warnings);
   }
 
   /// `partitions` stays empty during a partition, and permanently after a short one.
@@ -170,6 +230,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
       return std::tuple(answer.state.lacks_view ? waiting : running, !answer.state.lacks_view,
                         answer.member != queues_->failed_member());
     });
+    add_waiting_minority(answers, into);
+    add_unlisted_nodes(best.state, into);
     if (!update_running(best, answers)) {
       queues_->skip_round();
       into.warnings.push_back(
@@ -194,8 +256,12 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   /// Returns false if the running nodes are unknown. A node that is left out counts as a lost voter.
   bool update_running(const NodeAnswer& best, std::span<const NodeAnswer> answers) {
     if (best.state.lacks_view) {
-      if (running_.empty() && (size() == 1 || answers.size() < size())) return false;
-      for (const auto& answer : answers) running_.insert(answer.state.self);
+      if (running_.empty() &&
+          (size() == 1 || answers.size() < size() || std::ranges::any_of(answers, lacks_overview)))
+        return false;
+      for (const auto& answer : answers) {
+        if (!lacks_overview(answer)) running_.insert(answer.state.self);
+      }
       return true;
     }
     running_.clear();
@@ -256,6 +322,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
 
   Traits traits_;
   SameServer same_;
+  ProbeMemory::ByMember<RabbitmqWait> waiting_;
   std::shared_ptr<RabbitmqQueues> queues_;
   PeriodicEvidence vhosts_;
   WriteCheck write_check_;
@@ -318,7 +385,8 @@ const ProbeKind kRabbitmq{
     .system = "rabbitmq",
     .summary = "RabbitMQ 3.10 to 4.x, through the management API",
     .asks =
-        "GET /api/overview, /api/nodes and /api/health/checks/virtual-hosts on every node; /api/queues, "
+        "GET /api/overview, /api/nodes and /api/health/checks/virtual-hosts on every node, and /api/whoami "
+        "after a timeout; /api/queues, "
         "/api/vhosts, /api/exchanges and "
         "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "
         "that match nothing. The write check publishes through /api/exchanges over a second connection "

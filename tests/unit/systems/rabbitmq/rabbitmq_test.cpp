@@ -53,7 +53,7 @@ TEST(Rabbitmq, ANodeWhoseNodeListTimesOutIsStillUp) {
   EXPECT_TRUE(single.round().facts->views.empty());
   EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "membership"), 1);
   EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "queues"), 1);
-  EXPECT_THAT(single.warnings(), HasSubstr("/api/nodes times out on " + single.name(0)));
+  EXPECT_THAT(single.warnings(), HasSubstr("the node list times out on " + single.name(0)));
 }
 
 TEST(Rabbitmq, QueuesKeepTheirQuorumWhileTheNodeListTimesOut) {
@@ -478,6 +478,19 @@ TEST(Rabbitmq, ManyQueuesBecomeFewRequirements) {
   const auto requirements = rabbitmq_queue_requirements(listing);
   ASSERT_EQ(requirements.size(), 1U);
   EXPECT_EQ(requirements[0].more_scopes, 19'999U);
+}
+
+TEST(Rabbitmq, NodesThatWaitForALostPeerAreUpAndOnlyAMinorityLacksItsQuorum) {
+  const Words waiting{{"GET /api/overview", kNoReply}, {"GET /api/whoami HTTP/1.1", http("{}")}};
+  TextCluster three(kRabbitmq, {waiting, waiting, {}}, kUser);
+  EXPECT_EQ(three.round().facts->unanswered.size(), 1U);
+  EXPECT_FALSE(three.value("quorumwatch_quorum_failures_tolerated"));
+  EXPECT_EQ(three.value("quorumwatch_target_incomplete", "part", "membership"), 1);
+
+  three.member(1).clear();
+  three.run_round();
+  EXPECT_TRUE(three.round().success);
+  EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
 }
 
 }  // namespace
