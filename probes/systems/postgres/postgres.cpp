@@ -3,7 +3,7 @@
 // retain; round trip and clock of each server from the same answers.
 // Also reports stalled and refused writes, restarts and the cluster's identity (postgres_service.cpp). The
 // optional write check has its own connection to the primary (postgres_write_check.cpp).
-// Asks eight statements in one pipeline over a kept connection to each member (postgres_statements.cpp;
+// Asks nine statements in one pipeline over a kept connection to each member (postgres_statements.cpp;
 // permissions: kPostgres.asks), and once a timeline the primary for that timeline's history.
 // Cannot see where a history left another one without the right to read that (no diverged bytes then), and
 // whether a standby that is cut off has missed anything before two of its status intervals have passed.

@@ -183,8 +183,8 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
   if (table.size() != 1) return;
   const Row row(table.front());
   into.activity = {.checkpointer_started = row.number(Column::checkpointer_started),
-                   .flushed = row.lsn(Column::flushed),
-                   .received = row.lsn(Column::received),
+                   .flushed = {},
+                   .received = {},
                    .wal_waiters = row.number(Column::wal_waiters).value_or(0),
                    .data_waiters = row.number(Column::data_waiters).value_or(0),
                    .oldest_data_waits = sanitize(row.text(Column::oldest_data_waits).value_or("")),
@@ -205,6 +205,13 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .connection_limit = row.number(Column::connection_limit),
                    .databases = row.number(Column::databases).value_or(0),
                    .autovacuum = row.number(Column::autovacuum)};
+}
+
+void read_flush(const PostgresTable& table, PostgresSaid& into) {
+  if (table.size() != 1) return;
+  const Row row(table.front());
+  into.activity.flushed = row.lsn(FlushColumn::flushed);
+  into.activity.received = row.lsn(FlushColumn::received);
 }
 
 struct PartReader {
@@ -262,7 +269,13 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
       reader(*table, said);
     }
   }
-  if (said.told_all && answers[activity].table) read_activity(*answers[activity].table, said);
+  if (!said.told_all) return said;
+  if (const auto& table = answers[activity].table) {
+    read_activity(*table, said);
+  } else {
+    said.activity.error = table.error().message();
+  }
+  if (const auto& table = answers[postgres::flush].table) read_flush(*table, said);
   return said;
 }
 

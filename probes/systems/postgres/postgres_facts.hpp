@@ -77,6 +77,7 @@ struct PostgresActivity {
   std::optional<std::uint64_t> connections = {}, connection_limit = {};  ///< the limit excludes reserved ones
   std::uint64_t databases = 0;
   std::optional<std::uint64_t> autovacuum = {};  ///< changes when a worker begins or finishes a table
+  std::string error = {};                        ///< set if the server refused the statement
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.

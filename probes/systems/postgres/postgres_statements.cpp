@@ -80,12 +80,15 @@ constexpr std::string_view kCommits =
     " WHERE wait_event = 'SyncRep' AND current_setting('synchronous_standby_names') <> ''"
     " ORDER BY 2 LIMIT {}";
 
+// Amazon Aurora refuses these functions, so they must not share a statement with the limits.
+constexpr std::string_view kFlush =
+    "SELECT CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END, pg_last_wal_receive_lsn()";
+
 // Wait events changed their case in versions 13 and 17. The server stops assigning IDs at a fixed distance
 // from the wraparound, and ignores databases whose DROP was interrupted (datconnlimit -2).
 constexpr std::string_view kActivity =
     "SELECT (extract(epoch FROM max(backend_start) FILTER (WHERE backend_type = 'checkpointer'))"
     "  * 1000000)::bigint,"
-    " CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END, pg_last_wal_receive_lsn(),"
     " count(*) FILTER (WHERE lower(wait_event) IN"
     "  ('walwrite', 'walwritelock', 'walsync', 'walinitwrite', 'walinitsync')),"
     " count(*) FILTER (WHERE {data_wait}),"
@@ -142,6 +145,7 @@ std::vector<std::string> statements(int server_version, bool is_confirmation, bo
                   fmt::arg("lost", server_version < kVersion13 ? "NULL::boolean" : "(wal_status = 'lost')"),
                   fmt::arg("most", kMaxRows + 1)));
   out.push_back(fmt::format(kCommits, kMaxRows));
+  out.emplace_back(kFlush);
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
                             fmt::arg("subscriptions", has_subscriptions ? kStoppedSubscriptions : "NULL"),

@@ -7,7 +7,7 @@
 namespace qw::probes::postgres {
 
 /// The statements in order. A confirmation ends before `senders`.
-enum Part : std::size_t { role, log, identity, receiver, senders, slots, commits, activity, parts };
+enum Part : std::size_t { role, log, identity, receiver, senders, slots, commits, flush, activity, parts };
 
 struct RoleColumn {
   enum : std::size_t {
@@ -69,11 +69,12 @@ struct SlotColumn {
 struct CommitColumn {
   enum : std::size_t { process, began };
 };
+struct FlushColumn {
+  enum : std::size_t { flushed, received };
+};
 struct ActivityColumn {
   enum : std::size_t {
     checkpointer_started,
-    flushed,
-    received,
     wal_waiters,
     data_waiters,
     oldest_data_waits,

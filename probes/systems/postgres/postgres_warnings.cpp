@@ -36,6 +36,9 @@ void add_warnings(const PostgresSaid& server, Facts& into) {
   }
   for (const auto part : server.unsupported)
     warn(fmt::format("the server does not support the {} query, so that part is not monitored", part));
+  if (!server.activity.error.empty())
+    warn("headroom and stalled writes are not monitored because the activity query failed: " +
+         server.activity.error);
   if (server.pooled) {
     warn("this address is a connection pooler such as PgBouncer: use the server's own address and port");
   }
