@@ -25,8 +25,9 @@ void Limits::observe(const Facts& facts) {
   for (const auto& use : facts.headroom) {
     if (!(use.limit > 0 && use.used >= 0)) continue;
     const double ratio = std::max(0.0, 1 - (use.used / use.limit));
-    // Only file systems get a series each. The database with the oldest transaction changes too often.
-    auto& known = remaining_[{use.member, use.resource, use.resource == "disk" ? use.detail : ""}];
+    // The database with the oldest transaction changes too often to have a series of its own.
+    const bool is_named = use.resource == "disk" || use.resource == "connections";
+    auto& known = remaining_[{use.member, use.resource, is_named ? use.detail : ""}];
     if (known.read || ratio <= known.ratio) known = {ratio, describe_headroom(use, ratio), std::nullopt};
   }
   if (remaining_.empty()) return;
@@ -39,7 +40,11 @@ void Limits::observe(const Facts& facts) {
 void Limits::report(SteadyTime now) {
   constexpr Nanoseconds kKept = std::chrono::minutes(5);
   for (auto& [key, value] : remaining_) value.read = value.read.value_or(now);
-  std::erase_if(remaining_, [&](const auto& entry) { return now - *entry.second.read > kKept; });
+  std::erase_if(remaining_, [&](const auto& entry) {
+    // Probes report only the fullest database or virtual host, and do so in every round.
+    const auto& [member, resource, name] = entry.first;
+    return now - *entry.second.read > (resource == "connections" && !name.empty() ? Nanoseconds{} : kKept);
+  });
 }
 
 void Limits::add_readings(std::vector<Reading>& into) const {

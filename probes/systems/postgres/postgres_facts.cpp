@@ -178,6 +178,14 @@ void read_commits(const PostgresTable& table, PostgresSaid& into) {
   }
 }
 
+ConnectionLimit read_database_limit(std::string_view text) {
+  const auto words = split(text, ' ');
+  if (words.size() < 3) return {};
+  return {.name = sanitize(text.substr(words[0].size() + words[1].size() + 2), kLongestName),
+          .used = parse_uint64(words[0]).value_or(0),
+          .limit = parse_uint64(words[1]).value_or(0)};
+}
+
 void read_activity(const PostgresTable& table, PostgresSaid& into) {
   using Column = ActivityColumn;
   if (table.size() != 1) return;
@@ -204,7 +212,8 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .connections = row.number(Column::connections),
                    .connection_limit = row.number(Column::connection_limit),
                    .databases = row.number(Column::databases).value_or(0),
-                   .autovacuum = row.number(Column::autovacuum)};
+                   .autovacuum = row.number(Column::autovacuum),
+                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or(""))};
 }
 
 void read_flush(const PostgresTable& table, PostgresSaid& into) {

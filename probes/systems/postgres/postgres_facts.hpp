@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/core/model/facts.hpp"
+#include "probes/common/service/connection_limit.hpp"
 #include "probes/systems/postgres/postgres_connection.hpp"
 
 /// From rows to what a server said, without I/O: which statements are asked, and what their answers mean.
@@ -77,7 +78,8 @@ struct PostgresActivity {
   std::optional<std::uint64_t> connections = {}, connection_limit = {};  ///< the limit excludes reserved ones
   std::uint64_t databases = 0;
   std::optional<std::uint64_t> autovacuum = {};  ///< changes when a worker begins or finishes a table
-  std::string error = {};                        ///< set if the server refused the statement
+  ConnectionLimit fullest_database = {};
+  std::string error = {};  ///< set if the server refused the statement
 };
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.

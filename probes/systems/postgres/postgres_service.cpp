@@ -106,6 +106,8 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
                                               !server.in_recovery,
                                               "new connections fail: max_connections is reached"));
     }
+    server.activity.fullest_database.report(server.member, server.asked, "database", !server.in_recovery,
+                                            into);
     if (server.in_recovery) continue;
     if (!server.system.empty())
       into.histories.push_back({.member = server.member,

@@ -106,13 +106,18 @@ constexpr std::string_view kActivity =
     " EXISTS (SELECT FROM pg_subscription)::int, max(xid_age), max(multixact_age),"
     " count(*) FILTER (WHERE backend_type = 'client backend'), max(connection_limit),"
     " max(databases), sum((extract(epoch FROM query_start) * 1000)::bigint)"
-    "  FILTER (WHERE backend_type = 'autovacuum worker')"
+    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}"
     " FROM pg_stat_get_activity(NULL),"
     " (SELECT max(age(datfrozenxid)) AS xid_age, max(mxid_age(datminmxid)) AS multixact_age,"
     "  count(*) FILTER (WHERE NOT datistemplate) AS databases,"
     "  current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int"
     "  - coalesce(current_setting('reserved_connections', true)::int, 0) AS connection_limit"
     "  FROM pg_database WHERE datconnlimit <> -2) AS limits";
+// "USED LIMIT NAME". A limit of 0 closes a database on purpose.
+constexpr std::string_view kFullestDatabase =
+    "(SELECT concat_ws(' ', count(*), datconnlimit, datname) FROM pg_database, pg_stat_get_activity(NULL)"
+    " WHERE datconnlimit > 0 AND datid = oid AND backend_type = 'client backend'"
+    " GROUP BY datname, datconnlimit ORDER BY count(*)::float / datconnlimit DESC, datname LIMIT 1)";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =
     "(SELECT sum(pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)"
@@ -148,6 +153,7 @@ std::vector<std::string> statements(int server_version, bool is_confirmation, bo
   out.emplace_back(kFlush);
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
+                            fmt::arg("fullest_database", kFullestDatabase),
                             fmt::arg("subscriptions", has_subscriptions ? kStoppedSubscriptions : "NULL"),
                             fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),

@@ -94,7 +94,8 @@ struct ActivityColumn {
     connections,
     connection_limit,
     databases,
-    autovacuum
+    autovacuum,
+    fullest_database
   };
 };
 

@@ -14,6 +14,7 @@
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/common/service/write_check.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_limits.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queues.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_service.hpp"
 
@@ -310,6 +311,13 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
       return std::bind_front(&RabbitmqCheckQueue::publish, check_queue_, client_of(node).sibling());
     };
     co_await write_check_.run(std::move(route), connect, into, deadline);
+    if (!answers.empty()) co_await check_limits(answers.front(), into, deadline);
+  }
+
+  Task<void> check_limits(const NodeAnswer& node, Facts& into, SteadyTime deadline) {
+    if (!node.state.lacks_view) co_await limits_.poll(client_of(node), clock().steady(), half_way(deadline));
+    limits_.fullest(clock().steady())
+        .report(node.member, node.times, "virtual host", /*essential=*/true, into);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
@@ -325,6 +333,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   ProbeMemory::ByMember<RabbitmqWait> waiting_;
   std::shared_ptr<RabbitmqQueues> queues_;
   PeriodicEvidence vhosts_;
+  RabbitmqLimits limits_;
   WriteCheck write_check_;
   std::shared_ptr<RabbitmqCheckQueue> check_queue_;
   bool in_round_ = false;                     ///< stays set if the round is canceled
@@ -387,7 +396,7 @@ const ProbeKind kRabbitmq{
     .asks =
         "GET /api/overview, /api/nodes and /api/health/checks/virtual-hosts on every node, and /api/whoami "
         "after a timeout; /api/queues, "
-        "/api/vhosts, /api/exchanges and "
+        "/api/vhosts, /api/vhost-limits, the connections of virtual hosts with a limit, /api/exchanges and "
         "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "
         "that match nothing. The write check publishes through /api/exchanges over a second connection "
         "(write permission on its exchange).",

@@ -1,7 +1,9 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The headroom of a PostgreSQL server."""
 
-from integration.postgres.sides_test import sql
+import subprocess
+
+from integration.postgres.sides_test import PSQL, sql
 from support import watching
 
 
@@ -14,6 +16,16 @@ class Limits(watching.Watching):
     def test_refused_wal_function(self):
         sql(self.server, "revoke execute on function pg_last_wal_receive_lsn from public")
         self.watch(self.target).expect_values("count(q_headroom_ratio)", 3)
+
+    def test_database_connection_limit(self):
+        sql(self.server, 'create database "my shop" connection limit 2', "create database closed connection limit 0")
+        daemon = self.watch(self.target)
+        client = [PSQL, "-X", "-h", self.server, "-U", "nobody", "my shop"]
+        with subprocess.Popen(client, stdin=subprocess.PIPE):
+            daemon.expect_values('q_headroom_ratio{name="my shop"}', 0.5)
+            with subprocess.Popen(client, stdin=subprocess.PIPE):
+                daemon.expect_alert("ReadsFailing", "the database my shop fail: its limit of 2 is reached")
+        daemon.expect_values('q_headroom_ratio{name!=""}')
 
 
 if __name__ == "__main__":

@@ -89,6 +89,21 @@ Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body) {
       .node = root.name("node"), .queues = root.if_inner("object_totals").if_count("queues").value_or(0)});
 }
 
+Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(std::string_view body) {
+  auto root = JsonReader::of(body);
+  std::map<std::string, std::uint64_t> out;
+  for (auto& entry : root.list("")) {
+    const auto limit = entry.if_inner("value").if_count("max-connections").value_or(0);
+    if (limit > 0) out[entry.name("vhost")] = limit;
+  }
+  return root.finish(std::move(out));
+}
+
+Result<std::uint64_t> parse_rabbitmq_total(std::string_view body) {
+  auto root = JsonReader::of(body);
+  return root.finish(root.plain("total_count"));
+}
+
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
   auto root = JsonReader::of(body);
   std::vector<RabbitmqNode> out;

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -35,6 +36,10 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 
 /// The stopped virtual hosts in a failed /api/health/checks/virtual-hosts.
 Result<std::vector<std::string>> parse_rabbitmq_stopped_vhosts(std::string_view body);
+/// The positive values of max-connections in /api/vhost-limits, by virtual host.
+Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(std::string_view body);
+/// The length of a list, from one of its pages.
+Result<std::uint64_t> parse_rabbitmq_total(std::string_view body);
 /// Whether a published message has reached a queue.
 Result<bool> parse_rabbitmq_routed(std::string_view body);
 

@@ -1,0 +1,63 @@
+#include "probes/systems/rabbitmq/rabbitmq_limits.hpp"
+
+#include <algorithm>
+
+#include "daemon/core/net/url.hpp"
+#include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
+
+namespace qw::probes {
+namespace {
+
+constexpr Nanoseconds kVhostLimitInterval = std::chrono::seconds(30);
+constexpr Nanoseconds kVhostCountKept = std::chrono::minutes(2);
+constexpr std::size_t kVhostsPerPoll = 8;
+
+}  // namespace
+
+Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime deadline) {
+  const auto worst = fullest(now);
+  // A reached limit pages, so each round confirms it.
+  const bool is_due = now >= next_poll_;
+  if (now >= deadline || (!is_due && (worst.limit == 0 || worst.used < worst.limit))) co_return;
+  if (is_due) next_poll_ = now + kVhostLimitInterval;
+  auto reply = co_await node.get("/api/vhost-limits", &wire::parse_rabbitmq_connection_limits, deadline);
+  if (!reply) co_return;
+  auto& limits = reply->value;
+  limits.erase(std::string(wire::kRabbitmqCheckVhost));
+  std::erase_if(counts_, [&limits](const auto& entry) { return !limits.contains(entry.first); });
+
+  std::vector<ConnectionLimit> due;
+  if (const auto limit = limits.extract(worst.name))
+    due.push_back({.name = worst.name, .limit = limit.mapped()});
+  for (auto left = is_due ? std::min(limits.size(), kVhostsPerPoll) : 0; left > 0; --left) {
+    auto next = limits.upper_bound(last_counted_);
+    if (next == limits.end()) next = limits.begin();
+    last_counted_ = next->first;
+    due.push_back({.name = next->first, .limit = next->second});
+  }
+  for (const auto& vhost : due) co_await count(node, vhost, now, deadline);
+}
+
+Task<void> RabbitmqLimits::count(HttpMember& node, ConnectionLimit vhost, SteadyTime now,
+                                 SteadyTime deadline) {
+  const auto path =
+      "/api/vhosts/" + net::encode_part(vhost.name) + "/connections?page=1&page_size=1&columns=name";
+  const auto total = co_await node.get(path, &wire::parse_rabbitmq_total, deadline);
+  if (!total) co_return;
+  vhost.used = total->value;
+  counts_[vhost.name] = {.connections = vhost, .read = now};
+}
+
+ConnectionLimit RabbitmqLimits::fullest(SteadyTime now) const {
+  const auto share = [](const ConnectionLimit& vhost) {
+    return static_cast<double>(vhost.used) / static_cast<double>(vhost.limit);
+  };
+  ConnectionLimit out;
+  for (const auto& [name, known] : counts_) {
+    if (now - known.read <= kVhostCountKept && (out.limit == 0 || share(known.connections) > share(out)))
+      out = known.connections;
+  }
+  return out;
+}
+
+}  // namespace qw::probes
