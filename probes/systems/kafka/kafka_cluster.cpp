@@ -43,7 +43,8 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
     const std::uint16_t port = port_of(broker.port);
     if (port == 0 || broker.host.empty()) continue;
     const std::string host = sanitize(broker.host);
-    brokers_.push_back({broker.id, net::HostPort{host, port}.print(), host, port});
+    brokers_.push_back(
+        {broker.id, net::HostPort{host, port}.print(), host, port, sanitize(broker.rack.value_or(""))});
   }
   std::ranges::sort(brokers_, {}, &KafkaAddress::id);
   for (const auto& said : reply.topics) {

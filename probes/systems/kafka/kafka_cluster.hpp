@@ -77,6 +77,7 @@ struct KafkaAddress {
   std::string name;  ///< "host:port" as advertised
   std::string host;
   std::uint16_t port = 0;
+  std::string rack = {};
 };
 
 /// What is known of a cluster from its metadata: who leads what. No I/O.
@@ -152,6 +153,8 @@ class KafkaCluster {
   void add_requirements(const Placement& placement, std::span<const KafkaTopic* const> topics,
                         Facts& into) const;
   bool has_replicated_topic() const;
+  bool is_in_one_rack(const Placement& placement) const;
+  void add_replication_risks(Facts& into) const;
   void update(KafkaTopic& topic, std::span<const wire::kafka::MetadataReply::Partition> said);
   void forget_deleted();
 

@@ -112,6 +112,38 @@ bool KafkaCluster::has_replicated_topic() const {
   return std::ranges::any_of(placements_, [](const auto& entry) { return entry.first.size() > 1; });
 }
 
+/// The rack of a broker that is down, or has no broker.rack, is unknown.
+bool KafkaCluster::is_in_one_rack(const Placement& placement) const {
+  const auto rack_of = [this](const auto& replica) {
+    const auto broker = std::ranges::lower_bound(brokers_, replica.first, {}, &KafkaAddress::id);
+    return broker != brokers_.end() && broker->id == replica.first ? broker->rack : std::string_view();
+  };
+  const auto rack = rack_of(placement.front());
+  return !rack.empty() && std::ranges::count(placement, rack, rack_of) == std::ssize(placement);
+}
+
+void KafkaCluster::add_replication_risks(Facts& into) const {
+  std::set<std::string_view> one_copy, one_rack;
+  for (const auto& [placement, topics] : placements_) {
+    if (placement.size() < 2) continue;
+    const bool shares_rack = is_in_one_rack(placement);
+    for (const auto* topic : topics) {
+      if (topic->min_in_sync == 1) one_copy.insert(topic->name);
+      if (shares_rack) one_rack.insert(topic->name);
+    }
+  }
+  if (!one_copy.empty())
+    into.risky_settings.push_back(
+        {"min.insync.replicas", "min.insync.replicas is 1 for " + sanitize(name_some(one_copy)) +
+                                    ", so a write with acks=all may be stored on only one broker: use three "
+                                    "replicas and a minimum of 2"});
+  if (!one_rack.empty())
+    into.risky_settings.push_back(
+        {"broker.rack",
+         "all replicas of a partition are in one rack for " + sanitize(name_some(one_rack)) +
+             ", so the loss of that rack takes it offline: reassign replicas to brokers in other racks"});
+}
+
 void KafkaCluster::add_risks(Facts& into) const {
   // So far, the list has only the KRaft quorum, which replicated topics need even if it has one voter.
   for (auto& quorum : into.requirements) {
@@ -144,6 +176,7 @@ void KafkaCluster::add_risks(Facts& into) const {
     if (topic.configs_round < configs_from_ || topic.awaits_configs) any.as_of = SteadyTime();
   }
   into.requirements.push_back(std::move(any));
+  add_replication_risks(into);
   if (unclean.empty()) return;
   into.risky_settings.push_back(
       {"unclean.leader.election.enable",

@@ -20,6 +20,7 @@
 #include "probes/common/service/write_check.hpp"
 #include "probes/signals/leadership/side_metrics.hpp"
 #include "probes/signals/writers/writer_metrics.hpp"
+#include "probes/systems/mysql/galera_options.hpp"
 #include "probes/systems/mysql/mysql_connection.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
@@ -322,9 +323,12 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
         answers, [this](const auto& answer) { return service_.is_primary(answer.member); });
     const bool has_manager = options_.failover_time > Nanoseconds{} || !mysql_failover_time(answers);
     add_mysql_requirements(answers, primary == answers.end() ? nullptr : &*primary, has_manager, into);
+    add_risky_galera_options(answers, into);
+    if (const auto time = galera_failover_time(answers)) galera_failover_time_ = time;
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
+    if (failover_time_) failover_time_ = std::max(failover_time_, galera_failover_time_);
     facts.traits.failover_time =
         options_.failover_time > Nanoseconds{} ? options_.failover_time : failover_time_;
     if (options_.failover_time > Nanoseconds{}) facts.traits.external_failover_time = options_.failover_time;
@@ -347,7 +351,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
   ProbeMemory::ByMember<MysqlPolledServer> polled_;
-  std::optional<Nanoseconds> failover_time_;
+  std::optional<Nanoseconds> failover_time_, galera_failover_time_;
   std::set<std::string> by_position_;  ///< members that follow their source by file and position
 };
 

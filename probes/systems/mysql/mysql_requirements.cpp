@@ -3,6 +3,7 @@
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/text.hpp"
 #include "probes/common/members/failover_requirements.hpp"
+#include "probes/systems/mysql/galera_options.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/wire/foreign_time.hpp"
 
@@ -61,16 +62,11 @@ std::optional<RequiredMember> find_group_vote(const MysqlAnswer& server, const M
   }
   if (values["wsrep_cluster_status"] != "Primary") return RequiredMember{server.member, Readiness::down};
 
-  constexpr std::string_view kWeight = " pc.weight = ";
   const bool has_data = values["wsrep_local_state"] == "4" || values["wsrep_local_state"] == "2";
-  for (const auto option : split(values["wsrep_provider_options"], ';')) {
-    const auto weight =
-        option.starts_with(kWeight) ? parse_uint64(option.substr(kWeight.size())) : std::nullopt;
-    if (weight)
-      return RequiredMember{server.member, has_data ? Readiness::ready : Readiness::behind,
-                            static_cast<unsigned>(*weight)};
-  }
-  return std::nullopt;
+  const auto weight = parse_uint64(galera_option(server.state, "pc.weight"));
+  if (!weight) return std::nullopt;
+  return RequiredMember{server.member, has_data ? Readiness::ready : Readiness::behind,
+                        static_cast<unsigned>(*weight)};
 }
 
 /// The majority is that of the current view, which `reference` reports.

@@ -285,10 +285,23 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
                                    into.unanswered.empty() ? "add that server to 'members'" : ""));
       }
     }
+    add_sync_risk(answers, into);
     if (!leaderless.empty()) out.push_back(unpredictable("the meta group has no reachable leader"));
     if (!too_large_.empty())
       out.push_back(unverified(risk::kListing, "the list of streams is too large",
                                "spread the streams over more servers"));
+  }
+
+  static void add_sync_risk(std::span<const ServerAnswer> answers, Facts& into) {
+    std::vector<std::string> servers;
+    for (const auto& answer : answers) {
+      if (answer.state.jetstream.defers_sync) servers.push_back(answer.member);
+    }
+    if (servers.empty()) return;
+    into.risky_settings.push_back(
+        {"sync_interval",
+         "messages are acknowledged before they are synced to disk on " + name_some(servers) +
+             ", so a power cut can lose them: set sync_interval to always, unless throughput matters more"});
   }
 
   /// Only the meta leader names its peers.

@@ -178,6 +178,8 @@ Result<NatsJetStream> NatsJszStream::finish() {
                     {}};
   out.memory = {or_zero(root, "memory"), or_zero(root.if_inner("config"), "max_memory")};
   out.files = {or_zero(root, "storage"), or_zero(root.if_inner("config"), "max_storage")};
+  out.defers_sync =
+      root.if_inner("config").has("sync_interval") && !root.if_inner("config").flag("sync_always");
   out.consumers = std::max(or_zero(root, "consumers"), taken_);
   out.now = parse_timestamp(root.text("now"));
 

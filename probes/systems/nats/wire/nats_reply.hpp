@@ -90,6 +90,7 @@ struct NatsJetStream {
   NatsUsage memory = {}, files = {};
   std::uint64_t consumers = 0;  ///< on this server, in all accounts
   std::optional<WallTime> now = std::nullopt;
+  bool defers_sync = false;  ///< reported since 2.10
 };
 /// Fails with `rejected` if JetStream is disabled.
 Result<NatsJetStream> parse_nats_jsz(std::string_view body);

@@ -1,3 +1,4 @@
+#include "probes/systems/kafka/kafka_cluster.hpp"
 #include "probes/systems/kafka/kafka_voters.hpp"
 #include "tests/unit/systems/after_stop.hpp"
 #include "tests/unit/systems/kafka/kafka_controllers_fixture.hpp"
@@ -106,6 +107,36 @@ TEST(KafkaVoters, CountsControllersThatAreNotProbed) {
   EXPECT_EQ(majority.members, (std::vector<RequiredMember>{{"a:9090", Readiness::ready},
                                                            {"controller 3", Readiness::behind},
                                                            {"pool-2:9093", Readiness::ready}}));
+}
+
+TEST_F(KafkaRisks, AMinimumIsrOfOneIsRiskyOnlyForAReplicatedTopic) {
+  replicated("orders");
+  replicated("clicks").min_in_sync = "1";
+  topic("scratch", {1});
+  watch();
+  const auto settings = fresh_risks().risky_settings;
+  ASSERT_EQ(settings.size(), 1U);
+  EXPECT_THAT(settings[0].text, ::testing::HasSubstr("is 1 for clicks, so"));
+}
+
+TEST(KafkaRacks, ReplicasInOneKnownRackAreRisky) {
+  const auto risks = [](std::string_view first, std::string_view second) {
+    wire::kafka::MetadataReply reply;
+    reply.brokers = {{1, "a", 9092, first}, {2, "b", 9092, second}};
+    reply.all_ids = {1, 2, 1, 2};
+    reply.all_partitions = {{.leader = 1, .replicas = 2, .in_sync = 2}};
+    reply.topics = {{.name = "orders", .partitions = {0, 1}}};
+    KafkaCluster cluster{NameFilter()};
+    cluster.plan_risks(true, {});
+    cluster.begin_round();
+    cluster.update(reply);
+    Facts facts;
+    cluster.add_risks(facts);
+    return facts.risky_settings;
+  };
+  EXPECT_THAT(risks("east", "east").at(0).text, ::testing::HasSubstr("one rack for orders"));
+  EXPECT_TRUE(risks("east", "west").empty());
+  EXPECT_TRUE(risks("", "").empty());
 }
 
 }  // namespace

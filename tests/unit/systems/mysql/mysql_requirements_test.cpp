@@ -1,5 +1,6 @@
 #include "probes/systems/mysql/mysql_requirements.hpp"
 
+#include "probes/systems/mysql/galera_options.hpp"
 #include "tests/support/cpp/stop_answers.hpp"
 #include "tests/unit/systems/mysql/mysql_servers.hpp"
 
@@ -70,6 +71,18 @@ TEST_F(MysqlRequirements, UnlistedGaleraNodesAreReportedWithoutTheArbitrator) {
   EXPECT_TRUE(facts.warnings.empty());
   add_unlisted_mysql_voters(answers, 1, facts);
   EXPECT_THAT(facts.warnings.at(0).text, ::testing::EndsWith("omits 1 of the voters a:3306, b:3306"));
+}
+
+TEST(GaleraOptions, GiveTheFailoverTimeAndRiskySettings) {
+  std::vector<MysqlAnswer> answers(1);
+  EXPECT_FALSE(galera_failover_time(answers));
+  answers[0].state.values.values["wsrep_provider_options"] =
+      "evs.suspect_timeout = PT1M7.5S; pc.ignore_quorum = false; pc.ignore_sb = TRUE; ";
+  EXPECT_EQ(galera_failover_time(answers), std::chrono::seconds(77));
+  Facts facts;
+  add_risky_galera_options(answers, facts);
+  ASSERT_EQ(facts.risky_settings.size(), 1U);
+  EXPECT_EQ(facts.risky_settings[0].setting, "pc.ignore_sb");
 }
 
 }  // namespace

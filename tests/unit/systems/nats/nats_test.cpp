@@ -263,5 +263,16 @@ TEST(Nats, UnlistedServersAreNamedByTheLeaderAndCountedByAFollower) {
               HasSubstr("omits 2 of the 3 voters"));
 }
 
+TEST(Nats, DeferredSyncsAreARiskySetting) {
+  for (const bool always : {false, true}) {
+    auto server = nats_server("a", kLedByA);
+    server["GET /jsz"] = http(fmt::format(
+        R"({{"server_id":"a","config":{{"sync_interval":120000000000,"sync_always":{}}}}})", always));
+    TextCluster single(kNats, {server});
+    single.list_risks();
+    EXPECT_EQ(single.round().facts->risky_settings.empty(), always);
+  }
+}
+
 }  // namespace
 }  // namespace qw::probes
