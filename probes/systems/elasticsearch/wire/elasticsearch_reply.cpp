@@ -98,10 +98,12 @@ Result<Node> parse_node(std::string_view body) {
   auto fields = nodes.inner(ids.front());
   Node node;
   node.id = shown_name(ids.front(), kMaxNameBytes);
+  bool has_local_shards = false;
   for (const auto& role : fields.names("roles")) {
     node.master_eligible |= role == "master" || role == "cluster_manager";
     node.voting_only |= role == "voting_only";
     node.holds_data |= role == "data" || role.starts_with("data_");
+    has_local_shards |= role.starts_with("data") && role != "data_frozen";
   }
   if (const auto time = fields.if_count("timestamp"); time && *time < kMaxTimestamp)
     node.time = WallTime(std::chrono::milliseconds(*time));
@@ -115,7 +117,9 @@ Result<Node> parse_node(std::string_view body) {
   node.writes = thread_pool("write");
   node.searches = thread_pool("search");
   const auto disk = fields.if_inner("fs").if_inner("total");
-  if (const auto available = disk.if_count("available_in_bytes")) {
+  // A dedicated frozen node fills 90% of its disk with a cache by design.
+  if (const auto available = disk.if_count("available_in_bytes");
+      available && (has_local_shards || !node.holds_data)) {
     node.disk_size = disk.if_count("total_in_bytes").value_or(0);
     node.disk_used = node.disk_size - std::min(*available, node.disk_size);
   }

@@ -495,6 +495,17 @@ TEST(Elasticsearch, NodesWithNewDisksDoNotReplaceLostVoters) {
   EXPECT_EQ(cluster.value(kTolerated), 1) << "a restarted node keeps its vote";
 }
 
+TEST(Elasticsearch, TheCacheOfAFrozenNodeIsNotAFullDisk) {
+  const auto disk_size = [](const std::string& roles) {
+    return es::parse_node(R"({"nodes":{"a":{"roles":[)" + roles +
+                          R"(],"fs":{"total":{"total_in_bytes":100,"available_in_bytes":8}}}}})")
+        .value()
+        .disk_size;
+  };
+  EXPECT_EQ(disk_size(R"("data_frozen")"), 0U);
+  EXPECT_EQ(disk_size(R"("data_frozen","data_hot")"), 100U);
+}
+
 }  // namespace
 }  // namespace elasticsearch_test
 }  // namespace qw::probes
