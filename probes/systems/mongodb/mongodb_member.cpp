@@ -23,11 +23,11 @@ Error error_of_command(const wire::mongodb::CommandError& error) {
 }
 
 /// The whole of serverStatus is 150 KB. Versions that ignore `none` omit the large sections that are named.
-Builder oplog_request() {
+Builder status_request(bool with_replication) {
   Builder out;
-  for (const char* const key :
-       {"serverStatus", "none", "repl", "oplog", "sharding", "defaultRWConcern", "connections"})
-    out.number(key, 1);
+  for (const char* const key : {"serverStatus", "none", "connections"}) out.number(key, 1);
+  for (const char* const key : {"repl", "oplog", "sharding", "defaultRWConcern"})
+    out.number(key, with_replication ? 1 : 0);
   for (const char* const key : {"wiredTiger", "metrics", "locks", "tcmalloc"}) out.number(key, 0);
   return out;
 }
@@ -71,6 +71,9 @@ Task<Result<MongoReport>> MongoMember::poll(SteadyTime deadline) {
     next_oplog_ = {};
   }
   if (report.is_router()) co_await poll_router(report, deadline);
+  if ((report.is_router() && !shards_command_.error) ||
+      report.hello.kind == wire::mongodb::Hello::Kind::standalone)
+    co_await poll_connections(report, deadline);
   // Arbiters store no users.
   if (report.is_member() && !report.hello.arbiter) co_await poll_set_member(report, deadline);
   co_return report;
@@ -126,6 +129,18 @@ Task<void> MongoMember::poll_router(MongoReport& report, SteadyTime deadline) {
   explain(shards_command_, report);
 }
 
+/// Members of a replica set report their connections with the oplog.
+Task<void> MongoMember::poll_connections(MongoReport& report, SteadyTime deadline) {
+  if (clock_.steady() < next_connections_) co_return;
+  next_connections_ = clock_.steady() + kOplogInterval;
+  co_await log_in(deadline);
+  const auto reply = co_await send(oplog_command_, status_request(/*with_replication=*/false), deadline);
+  if (const auto status = parse(oplog_command_, reply, wire::mongodb::read_oplog)) {
+    report.connections = status->connections;
+    report.max_connections = status->max_connections;
+  }
+}
+
 Task<void> MongoMember::poll_set_member(MongoReport& report, SteadyTime deadline) {
   co_await log_in(deadline);
   const auto reply = co_await send(status_command_, Builder().number("replSetGetStatus", 1), deadline);
@@ -164,7 +179,7 @@ Task<void> MongoMember::poll_oplog(MongoReport& report, SteadyTime deadline) {
   }
   const auto term = status.applied ? status.applied->term : std::nullopt;
   if (clock_.steady() < next_oplog_ && term == oplog_term_) co_return;
-  const auto reply = co_await send(oplog_command_, oplog_request(), deadline);
+  const auto reply = co_await send(oplog_command_, status_request(/*with_replication=*/true), deadline);
   const auto oplog = parse(oplog_command_, reply, wire::mongodb::read_oplog);
   oplog_window_ = oplog ? oplog->window : std::nullopt;
   if (!oplog) co_return;

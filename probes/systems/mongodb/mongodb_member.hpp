@@ -40,6 +40,7 @@ class MongoMember {
   Task<std::optional<MongoReply>> send(Command& command, wire::bson::Builder request, SteadyTime deadline);
   template <class Parse>
   auto parse(Command& command, const std::optional<MongoReply>& reply, Parse read);
+  Task<void> poll_connections(MongoReport& report, SteadyTime deadline);
   Task<void> poll_router(MongoReport& report, SteadyTime deadline);
   Task<void> poll_set_member(MongoReport& report, SteadyTime deadline);
   Task<void> poll_config(const MongoReport& report, SteadyTime deadline);
@@ -54,6 +55,7 @@ class MongoMember {
   std::optional<Error> login_error_;
 
   Command status_command_{"replSetGetStatus", GapPart::leadership, "election reasons and heartbeats"};
+  SteadyTime next_connections_;
   Command config_command_{"replSetGetConfig", GapPart::membership, "the voters and the replica set's ID"};
   Command oplog_command_{"serverStatus", std::nullopt, "rollbacks and the oplog window"};
   Command shards_command_{"getShardMap", GapPart::scopes, "the shards"};

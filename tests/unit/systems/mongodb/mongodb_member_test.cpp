@@ -84,5 +84,21 @@ TEST_F(MongodbServer, ShardsAreKeptAcrossAChangeOfRouters) {
   EXPECT_EQ(ask(*probe).claims.at(0).member, shard);
 }
 
+TEST_F(MongodbServer, RoutersAndStandaloneServersReportTheirConnections) {
+  const auto shard = start_member("b");
+  for (const auto* kind : {"isdbgrid", ""}) {
+    const auto server = start_server([kind, shard](std::string_view request) {
+      if (request.contains("hello")) return reply_to(request, hello().text("msg", kind));
+      return reply_to(request,
+                      Builder()
+                          .number("ok", 1)
+                          .child("map", Builder().text("rs0", "rs0/" + shard))
+                          .child("connections", Builder().number("current", 9).number("available", 1)));
+    });
+    const auto probe = create(kMongodb, {{"members", {server}}});
+    EXPECT_EQ(ask(*probe).headroom.at(0).limit, 10) << kind;
+  }
+}
+
 }  // namespace
 }  // namespace qw::probes
