@@ -93,15 +93,17 @@ ClusterView view_of_pool(const ConsulGossip::View& view, const NodeNames& disput
 }
 
 /// The failed servers of datacenters without a live one. While one is alive, requests are still forwarded.
-Reading lost_datacenters(const ConsulGossip::View& view) {
+Reading lost_datacenters(const ConsulGossip::View& view, std::span<const wire::GossipNode> reaped) {
   std::set<std::string_view> reachable, lost, servers;
   for (const auto& server : view.remote) {
     if (server.state == GossipState::alive) reachable.insert(datacenter_of(server));
   }
-  for (const auto& server : view.remote) {
-    if (server.state != GossipState::failed || reachable.contains(datacenter_of(server))) continue;
-    lost.insert(datacenter_of(server));
-    servers.insert(server.name);
+  for (const auto pool : {view.remote, reaped}) {
+    for (const auto& server : pool) {
+      if (server.state != GossipState::failed || reachable.contains(datacenter_of(server))) continue;
+      lost.insert(datacenter_of(server));
+      servers.insert(server.name);
+    }
   }
   Reading out{&kMembersDown, {{"member", view.member}}, static_cast<double>(servers.size())};
   if (!lost.empty())
@@ -121,8 +123,30 @@ std::optional<unsigned> count_live_voters(std::span<const wire::ConsulServer> se
   }));
 }
 
+/// Consul forgets a failed server after reconnect_timeout_wan, which is at least 8 hours. A server that
+/// disappears sooner was removed on purpose.
+void ConsulGossip::remember_failures(const std::vector<View>& views, SteadyTime now) {
+  constexpr Nanoseconds kEarliestReaping = std::chrono::hours(7);
+  constexpr std::size_t kMaxReaped = 1000;
+  const auto before = std::exchange(failed_since_, {});
+  std::set<std::string_view> listed;
+  for (const auto& view : views) {
+    for (const auto& server : view.remote) {
+      listed.insert(datacenter_of(server));
+      if (server.state == GossipState::failed)
+        failed_since_[server.name] = before.contains(server.name) ? before.at(server.name) : now;
+    }
+  }
+  for (const auto& [server, since] : before) {
+    if (now - since >= kEarliestReaping && reaped_.size() < kMaxReaped)
+      reaped_.push_back({0, GossipState::failed, server});
+  }
+  std::erase_if(reaped_, [&listed](const auto& server) { return listed.contains(datacenter_of(server)); });
+}
+
 void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
   known_.clear();
+  remember_failures(views, now);
   std::map<std::string, NodeNames> disputed;  // by datacenter
   Nanoseconds cost{};
   for (const auto& view : views) {
@@ -135,7 +159,7 @@ void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
       known.readings.push_back(
           {&kGossipMembers, {{"member", view.member}, {"state", word}}, static_cast<double>(count)});
     }
-    if (!view.remote.empty()) known.readings.push_back(lost_datacenters(view));
+    if (!view.remote.empty() || !reaped_.empty()) known.readings.push_back(lost_datacenters(view, reaped_));
     if (!disputed.contains(view.datacenter)) disputed[view.datacenter] = disputed_in(views, view.datacenter);
     known.view = view_of_pool(view, disputed[view.datacenter]);
   }

@@ -46,6 +46,10 @@ class ConsulGossip {
     std::vector<Reading> readings;  ///< empty if the server listed no nodes
     ClusterView view;
   };
+  void remember_failures(const std::vector<View>& views, SteadyTime now);
+
+  std::map<std::string, SteadyTime> failed_since_;  ///< by server of the WAN pool
+  std::vector<wire::GossipNode> reaped_;            ///< failed servers that Consul no longer lists
   std::map<std::string, Known> known_;
   ListingPace pace_;
 };

@@ -401,5 +401,23 @@ TEST(Consul, ServersOutsideRaftDoNotReplaceDeadVoters) {
   EXPECT_THAT(three.warnings(), HasSubstr("voters 10.1.0.2:8300, 10.1.0.3:8300; " + three.name(1)));
 }
 
+TEST(ConsulGossip, ALostDatacenterIsRememberedAfterConsulHasReapedIt) {
+  using enum wire::GossipState;
+  ConsulGossip gossip;
+  const std::vector<wire::GossipNode> local{{1, alive}};
+  const auto is_lost = [&](int hour, const std::vector<wire::GossipNode>& remote) {
+    gossip.observe({{"a", "dc1", &local, {}, remote}}, SteadyTime(std::chrono::hours(hour)));
+    Facts facts;
+    gossip.add_facts("a", facts);
+    return facts.readings.back().detail.contains("dc2");
+  };
+  EXPECT_TRUE(is_lost(0, {{2, failed, "x.dc2"}}));
+  EXPECT_TRUE(is_lost(72, {}));
+  EXPECT_TRUE(is_lost(73, {}));
+  EXPECT_FALSE(is_lost(74, {{3, alive, "y.dc2"}}));
+  EXPECT_TRUE(is_lost(75, {{3, failed, "y.dc2"}}));
+  EXPECT_FALSE(is_lost(76, {})) << "an operator has pruned it";
+}
+
 }  // namespace
 }  // namespace qw::probes
