@@ -1,6 +1,5 @@
 #include "probes/systems/mysql/galera_options.hpp"
 
-#include "daemon/core/base/ascii.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/name_some.hpp"

@@ -19,6 +19,7 @@ struct SettingKeys {
   std::string_view peers = {};
   std::string_view server_signs = {};  ///< for a program that also runs as an agent
   std::string_view usual_paths = {};
+  std::string_view token_signs = {};  ///< that clients need a token
 };
 constexpr SettingKeys kSettingKeys[] = {
     {.system = "cassandra",
@@ -29,7 +30,8 @@ constexpr SettingKeys kSettingKeys[] = {
     {.system = "consul",
      .port = "http|http-port",
      .peers = "retry_join|retry-join",
-     .server_signs = "bootstrap_expect|-bootstrap|server = true|server: true"},
+     .server_signs = "bootstrap_expect|-bootstrap|server = true|server: true",
+     .token_signs = "acl {|acl:|acl =|acl_"},
     {.system = "elasticsearch",
      .port = "http.port|Ehttp.port",
      .peers = "discovery.seed_hosts",
@@ -133,6 +135,7 @@ void find_program(std::string_view system, std::span<const KnownProgram> program
     if (!port) continue;
     required.tls = required.tls || *port == known.tls_port || settings.has_any(known.tls_signs);
     required.login = required.login || settings.has_any(known.login_signs);
+    out.needs_credentials = out.needs_credentials || !known.complete || settings.has_any(keys.token_signs);
 
     const auto choice = choose(process, *port);
     const auto who = describe(process);
@@ -145,7 +148,7 @@ void find_program(std::string_view system, std::span<const KnownProgram> program
     });
     // The settings have only the ports that the members use among themselves.
     for (const auto& host : hosts)
-      add_item(peers, {print({host, *port}), "named in the server's settings; check the port"});
+      add_item(peers, announced(print({host, *port}), "named in the server's settings; check the port"));
 
     if (choice.place.port == 0 || (is_local_only && !hosts.empty())) {
       out.notes.push_back(fmt::format("{}: {}.", who, choice.note));

@@ -170,8 +170,9 @@ void add_tls(const Server& server, HostFiles& files, Finding& to) {
   to.entries.push_back(std::move(tls));
 }
 
-/// Those of the initial cluster that do not run here: how clients reach them is only known there.
-void add_others(const std::vector<const Server*>& servers, Finding& to) {
+/// The members of the initial cluster on other hosts. They are assumed to use the same client port.
+void add_others(const std::vector<const Server*>& servers, Entry& members, Finding& to) {
+  const auto local = members.list.empty() ? std::nullopt : read_place(members.list.front().text);
   std::vector<std::string> here;
   for (const auto* server : servers) {
     for (const auto* flag : {"initial-advertise-peer-urls", "listen-peer-urls"}) {
@@ -186,7 +187,14 @@ void add_others(const std::vector<const Server*>& servers, Finding& to) {
       if (std::ranges::find(here, key) != here.end() ||
           std::ranges::find(here, "name " + peer.name) != here.end())
         continue;
-      add_item(others, {print(peer.place), peer.name});
+      // If this server accepts clients only on loopback, the other hosts probably do so too.
+      if (local && local->host != peer.place.host &&
+          is_loopback(local->host) == is_loopback(peer.place.host)) {
+        add_item(members.list, announced(print({peer.place.host, local->port}),
+                                         peer.name + ", in --initial-cluster; check the port"));
+      } else {
+        add_item(others, {print(peer.place), peer.name});
+      }
     }
   }
   for (const auto& one : others) {
@@ -209,6 +217,8 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
         !value_of(server->settings, "discovery-srv").empty())
       out.notes.push_back(
           fmt::format("{}: members come from a discovery service, which was not queried.", who));
+    out.needs_credentials |=
+        server->settings.contains("auth-token") || value_of(server->settings, "client-cert-auth") == "true";
     const auto client = client_of(*server);
     if (client.choice.place.port == 0) {
       out.notes.push_back(fmt::format("{}: {}.", who, client.choice.note));
@@ -218,7 +228,7 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
     add_item(members.list, {print(client.choice.place),
                             client.choice.note.empty() ? who : who + "; " + client.choice.note});
   }
-  add_others(servers, out);
+  add_others(servers, members, out);
   out.usable = !members.list.empty();
   out.entries.push_back(std::move(members));
   if (with_tls) add_tls(*with_tls, files, out);

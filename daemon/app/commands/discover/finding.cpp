@@ -7,6 +7,30 @@
 #include "daemon/core/base/text.hpp"
 
 namespace qw::discover {
+namespace {
+
+/// A secret must go only to addresses that the user has approved.
+void comment_out_announced(Finding& finding) {
+  for (auto& entry : finding.entries) {
+    if (std::ranges::none_of(entry.list, &Item::is_announced)) continue;
+    entry.notes.emplace_back(
+        "The addresses on other hosts are commented out because they would receive this target's "
+        "credentials. Check and uncomment them to monitor the whole cluster.");
+    if (!std::ranges::all_of(entry.list, &Item::is_announced)) {
+      for (auto& item : entry.list) item.is_example = item.is_announced;
+    } else if (entry.key == "controllers") {
+      entry.is_example = true;
+    } else {
+      finding.usable = false;
+    }
+  }
+}
+
+}  // namespace
+
+Item announced(std::string address, std::string note) {
+  return {.text = std::move(address), .note = std::move(note), .is_announced = true};
+}
 
 Entry tls_entry(HostFiles& files, const Process& process, const std::string& ca_file,
                 const std::string& whose) {
@@ -32,6 +56,7 @@ Entry tls_entry(HostFiles& files, const Process& process, const std::string& ca_
 }
 
 void add_password(const std::string& prefix, const std::string& file, const std::string& who, Finding& to) {
+  to.needs_credentials = true;
   const auto note = fmt::format(
       "{} a password. Store it in a file (`quorumwatch probes {}` shows a least-privilege account).", who,
       to.system);
@@ -61,6 +86,9 @@ std::vector<Finding> find_all(const HostView& view, HostFiles& files, const Know
     add(find(view, files));
   add(find_by_port(view, files, known));
   add(find_clocks(view, files));
+  for (auto& finding : out) {
+    if (finding.needs_credentials) comment_out_announced(finding);
+  }
   return out;
 }
 

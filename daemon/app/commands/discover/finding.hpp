@@ -14,7 +14,9 @@ namespace qw::discover {
 
 struct Item {
   std::string text;
-  std::string note;  ///< where it was found; empty: nothing to say
+  std::string note;           ///< where it was found; empty: nothing to say
+  bool is_announced = false;  ///< named by a local server, and not found on this host
+  bool is_example = false;    ///< printed as a comment
 };
 
 /// One key of a target: a list, a mapping or a text.
@@ -35,6 +37,7 @@ struct Finding {
   std::vector<std::string> notes = {};
   std::vector<Entry> entries = {};
   bool usable = true;  ///< false: printed as a comment; the notes say why
+  bool needs_credentials = false;
 };
 
 /// The `tls` mapping for a server that speaks TLS. `ca_file`: the authority that its own files name; empty:
@@ -44,6 +47,8 @@ Entry tls_entry(HostFiles& files, const Process& process, const std::string& ca_
 
 /// The lines that tell of a password which the user has to put into a file. `who`: "The data nodes ask".
 void add_password(const std::string& prefix, const std::string& file, const std::string& who, Finding& to);
+
+Item announced(std::string address, std::string note);
 
 /// Adds what is not there yet.
 void add_item(std::vector<Item>& to, Item item);

@@ -204,7 +204,7 @@ class Cluster {
     for (const auto* server : servers_) {
       for (const auto& voter : server->voters) {
         if (!is_loopback(voter.host))
-          add_item(controllers_.list, {print(voter), fmt::format("a voter in {}", server->file)});
+          add_item(controllers_.list, announced(print(voter), fmt::format("a voter in {}", server->file)));
       }
     }
     out_.usable = !bootstrap_.list.empty();
@@ -223,7 +223,8 @@ class Cluster {
     if (first_) {
       const auto& listener = first_->clients.front();
       if (is_tls(listener.protocol)) add_tls(*first_, listener, files_, out_);
-      if (is_sasl(listener.protocol)) add_sasl(*first_, listener, out_);
+      out_.needs_credentials = is_sasl(listener.protocol);
+      if (out_.needs_credentials) add_sasl(*first_, listener, out_);
     }
     add_timeout();
     return std::move(out_);

@@ -196,7 +196,7 @@ void add_tls(const std::vector<const Server*>& servers, HostFiles& files, Findin
 }
 
 Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
-  Finding out{.system = "postgres", .name = name_of(servers)};
+  Finding out{.system = "postgres", .name = name_of(servers), .needs_credentials = true};
   Entry members{.key = "members"};
   std::vector<std::string> here;
   std::vector<Place> named;
@@ -224,8 +224,9 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
       if (is_loopback(primary.host) ||
           std::ranges::find(here, key_of(*server->process, primary)) != here.end())
         continue;
-      add_item(members.list, {print(primary), fmt::format("the primary of {}; not found on this host",
-                                                          describe(*server->process))});
+      add_item(members.list,
+               announced(print(primary), fmt::format("the primary of {}; not found on this host",
+                                                     describe(*server->process))));
     }
   }
   for (const auto* server : servers) {
@@ -233,13 +234,15 @@ Finding make(const std::vector<const Server*>& servers, HostFiles& files) {
       const bool known = std::ranges::any_of(
           members.list, [&](const auto& one) { return read_place(one.text).value_or(Place()).host == host; });
       if (!known)
-        out.notes.push_back(fmt::format("{} streams WAL to {}. Add that standby with its port.",
-                                        describe(*server->process), host));
+        add_item(members.list,
+                 announced(print({host, server->port}),
+                           fmt::format("receives WAL from {}; check the port, and that it is a standby",
+                                       describe(*server->process))));
     }
   }
   if (!members.list.empty())
     out.notes.emplace_back(
-        "Standbys on other hosts are not discovered. Add each by its own address, not through a connection "
+        "Some standbys may be missing. List each by its own address, not through a connection "
         "pooler.");
   out.usable = !members.list.empty();
   out.entries.push_back(std::move(members));

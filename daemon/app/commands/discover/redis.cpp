@@ -81,7 +81,8 @@ class Group {
   void add_named(const RedisServer& server) {
     const auto add = [&](Entry& to, const Place& place) {
       if (is_loopback(place.host) || known_.contains(key_of(*server.process, place))) return;
-      add_item(to.list, {print(place), fmt::format("not found on this host; listed in {}", server.file)});
+      add_item(to.list,
+               announced(print(place), fmt::format("not found on this host; listed in {}", server.file)));
     };
     if (server.master) add(members_, *server.master);
     for (const auto& [name, group] : server.monitored) {

@@ -163,7 +163,7 @@ class Writer {
     } else if (!entry.list.empty()) {
       to += fmt::format("{}{}:\n", mark, entry.key);
       for (const auto& item : entry.list) {
-        to += fmt::format("{}  - {}{}\n", mark, scalar(item.text),
+        to += fmt::format("{}  {}- {}{}\n", mark, item.is_example ? "# " : "", scalar(item.text),
                           item.note.empty() ? "" : "  # " + sanitize(item.note, kMaxNote));
       }
     } else if (!entry.text.empty()) {

@@ -27,6 +27,7 @@ struct Server {
   Settings settings;
   std::vector<Peer> peers;
   std::vector<std::string> notes;
+  std::string name = {};  ///< as in Peer; empty if myid cannot be read
 };
 
 std::string value_of(const Settings& settings, std::string_view name) {
@@ -52,6 +53,8 @@ std::vector<Peer> peers_of(const Settings& settings) {
     const auto semicolon = value.find(';');
     auto client = semicolon == std::string::npos ? "" : value.substr(semicolon + 1);
     if (const auto port = read_port(client)) client = print({.host = election->host, .port = *port});
+    if (const auto place = read_place(client); place && is_wildcard(place->host))
+      client = print({.host = election->host, .port = place->port});
     out.push_back({.name = name, .election = *election, .client = std::move(client)});
   }
   return out;
@@ -68,24 +71,34 @@ Server read_server(const Process& process, const std::string& path, HostFiles& f
   if (const auto dynamic = value_of(out.settings, "dynamicConfigFile"); !dynamic.empty()) {
     if (const auto more = files.read(process, dynamic)) out.settings.merge(read_properties(*more));
   }
+  if (const auto id = files.read(process, value_of(out.settings, "dataDir") + "/myid"))
+    out.name = fmt::format("server.{}", trim(*id));
   out.peers = peers_of(out.settings);
   return out;
 }
 
 /// The servers on other hosts. Only newer files contain their client addresses.
 void add_others(const std::vector<const Server*>& servers, Entry& members, Finding& to) {
+  const auto local = members.list.empty() ? std::nullopt : read_place(members.list.front().text);
   for (const auto* server : servers) {
-    for (const auto& peer : server->peers) {
+    const auto is_here = [&](const Peer& peer) {
       const auto key = key_of(*server->process, peer.election);
-      const auto is_here = [&](const Server* other) {
-        const auto own = keys_of(*other->process, peer.election.port);
-        return std::ranges::find(own, key) != own.end();
-      };
-      if (std::ranges::any_of(servers, is_here)) continue;
+      return is_wildcard(peer.election.host) || std::ranges::any_of(servers, [&](const Server* other) {
+               return other->name == peer.name ||
+                      std::ranges::count(keys_of(*other->process, peer.election.port), key) > 0;
+             });
+    };
+    // If its own entry is unknown, the local server would be listed twice.
+    const bool may_guess = local && !is_loopback(local->host) && std::ranges::any_of(server->peers, is_here);
+    for (const auto& peer : server->peers) {
+      if (is_here(peer)) continue;
       const auto note =
           fmt::format("Not on this host: {} at {}. Add its client address.", peer.name, peer.election.host);
       if (!peer.client.empty()) {
-        add_item(members.list, {peer.client, peer.name});
+        add_item(members.list, announced(peer.client, peer.name));
+      } else if (may_guess && !is_loopback(peer.election.host)) {
+        add_item(members.list,
+                 announced(print({peer.election.host, local->port}), peer.name + "; check the port"));
       } else if (std::ranges::find(to.notes, note) == to.notes.end()) {
         to.notes.push_back(note);
       }

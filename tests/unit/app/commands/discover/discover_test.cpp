@@ -290,7 +290,7 @@ TEST(Discover, APrimarysStandbysElsewhereAreNamedByTheirAddress) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["postgres/postgres members"], Values{"10.0.0.1:5432"});
-  EXPECT_THAT(printed, AllOf(HasSubstr("pid 1 streams WAL to 10.0.0.2. Add that standby with its port."),
+  EXPECT_THAT(printed, AllOf(HasSubstr("# - 10.0.0.2:5432  # receives WAL from pid 1"),
                              Not(HasSubstr("10.0.0.3")), Not(HasSubstr("10.0.0.4"))));
 }
 
@@ -352,18 +352,20 @@ TEST(Discover, ControllersThatSpeakOtherwiseThanBrokersAreLeftToTheUser) {
 
 TEST(Discover, ZookeeperWithMembersElsewhere) {
   const Tree tree;
-  tree.file("/zk/zoo.cfg",
-            "clientPort=2181\nserver.1=10.0.0.1:2888:3888\nserver.2=10.0.0.2:2888:3888:participant;2182\n"
-            "server.3=zk-3:2888:3888\nssl.keyStore.password=hunter2\n");
+  tree.file(
+      "/zk/zoo.cfg",
+      "clientPort=2181\nserver.1=10.0.0.1:2888:3888\nserver.2=10.0.0.2:2888:3888:participant;0.0.0.0:2182\n"
+      "server.3=zk-3:2888:3888\nssl.keyStore.password=hunter2\n");
   tree.add({.pid = 5,
             .comm = "java",
             .args = {"java", "-cp", "x", "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/zk/zoo.cfg"},
             .sockets = {every_address(2181), every_address(3888)}});
   const auto printed = tree.printed();
   auto found = targets(printed);
-  EXPECT_EQ(found["zookeeper/zookeeper members"], (Values{"10.0.0.1:2181", "10.0.0.2:2182"})) << printed;
-  EXPECT_THAT(printed, AllOf(HasSubstr("Not on this host: server.3 at zk-3. Add its client address"),
-                             Not(HasSubstr("server.1 at")), Not(HasSubstr("hunter2"))));
+  EXPECT_EQ(found["zookeeper/zookeeper members"], (Values{"10.0.0.1:2181", "10.0.0.2:2182", "zk-3:2181"}))
+      << printed;
+  EXPECT_THAT(printed, AllOf(HasSubstr("server.3; check the port"), Not(HasSubstr("server.1 at")),
+                             Not(HasSubstr("hunter2"))));
 }
 
 TEST(Discover, QueuesDatabasesAndWhatTheyStandOn) {
@@ -713,6 +715,22 @@ TEST(Discover, GaleraListsItsMembers) {
     EXPECT_THAT(tree.printed(), AllOf(HasSubstr("10.0.0.1:3306"), HasSubstr("10.0.0.2:3306"),
                                       HasSubstr("db-3:3306"), Not(HasSubstr("127.0.0.1:3306"))));
   }
+}
+
+TEST(Discover, AnnouncedMembersAreListedUnlessTheyWouldReceiveCredentials) {
+  const auto print_etcd = [](const std::string& flag) {
+    const Tree tree;
+    tree.add({.pid = 5,
+              .comm = "etcd",
+              .args = {"etcd", "--name=a", "--advertise-client-urls=http://10.0.0.1:2479",
+                       "--initial-cluster=a=http://10.0.0.1:2380,b=http://db-2:2380", flag},
+              .sockets = {every_address(2479)}});
+    return tree.printed();
+  };
+  EXPECT_EQ(targets(print_etcd("--pre-vote"))["etcd/etcd members"], (Values{"10.0.0.1:2479", "db-2:2479"}));
+  const auto secured = print_etcd("--auth-token=jwt");
+  EXPECT_EQ(targets(secured)["etcd/etcd members"], Values{"10.0.0.1:2479"});
+  EXPECT_THAT(secured, AllOf(HasSubstr("# - db-2:2479"), HasSubstr("credentials")));
 }
 
 }  // namespace
