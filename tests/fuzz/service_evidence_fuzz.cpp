@@ -21,6 +21,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(wire::zookeeper::read_code(text));
   static_cast<void>(wire::parse_rabbitmq_stopped_vhosts(text));
   static_cast<void>(wire::parse_rabbitmq_routed(text));
+  static_cast<void>(wire::parse_rabbitmq_connection_limits(text));
   static_cast<void>(wire::read_redis_storage(text));
   static_cast<void>(wire::parse_mounts(text));
   static_cast<void>(wire::parse_disk_activity(text));

@@ -40,11 +40,10 @@ Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime dea
 
 Task<void> RabbitmqLimits::count(HttpMember& node, ConnectionLimit vhost, SteadyTime now,
                                  SteadyTime deadline) {
-  const auto path =
-      "/api/vhosts/" + net::encode_part(vhost.name) + "/connections?page=1&page_size=1&columns=name";
-  const auto total = co_await node.get(path, &wire::parse_rabbitmq_total, deadline);
+  const auto path = "/api/vhosts/" + net::encode_part(vhost.name) + "/connections?columns=name";
+  const auto total = co_await node.stream(path, wire::stream_rabbitmq_count(), deadline);
   if (!total) co_return;
-  vhost.used = total->value;
+  vhost.used = total->value.entries;
   counts_[vhost.name] = {.connections = vhost, .read = now};
 }
 

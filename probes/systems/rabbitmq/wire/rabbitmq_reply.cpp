@@ -99,9 +99,12 @@ Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(st
   return root.finish(std::move(out));
 }
 
-Result<std::uint64_t> parse_rabbitmq_total(std::string_view body) {
-  auto root = JsonReader::of(body);
-  return root.finish(root.plain("total_count"));
+std::unique_ptr<JsonStream<RabbitmqCount>> stream_rabbitmq_count() {
+  return std::make_unique<JsonListStream<RabbitmqCount>>(
+      [](std::string_view /*item*/, RabbitmqCount& count) -> Result<void> {
+        ++count.entries;
+        return {};
+      });
 }
 
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {

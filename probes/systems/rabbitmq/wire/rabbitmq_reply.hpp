@@ -38,8 +38,11 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 Result<std::vector<std::string>> parse_rabbitmq_stopped_vhosts(std::string_view body);
 /// The positive values of max-connections in /api/vhost-limits, by virtual host.
 Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(std::string_view body);
-/// The length of a list, from one of its pages.
-Result<std::uint64_t> parse_rabbitmq_total(std::string_view body);
+struct RabbitmqCount {
+  std::uint64_t entries = 0;
+};
+/// Counts the entries of a list.
+std::unique_ptr<JsonStream<RabbitmqCount>> stream_rabbitmq_count();
 /// Whether a published message has reached a queue.
 Result<bool> parse_rabbitmq_routed(std::string_view body);
 

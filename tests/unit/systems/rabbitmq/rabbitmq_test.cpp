@@ -497,8 +497,8 @@ TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitRefusesClients) {
   auto node = broker("");
   node["GET /api/vhost-limits HTTP/1.1"] = http(R"([{"vhost":"/","value":{"max-connections":-1}},)"
                                                 R"({"vhost":"closed","value":{"max-connections":0}},)"
-                                                R"({"vhost":"shop","value":{"max-connections":20}}])");
-  node["GET /api/vhosts/shop/connections"] = http(R"({"total_count":20})");
+                                                R"({"vhost":"shop","value":{"max-connections":4}}])");
+  node["GET /api/vhosts/shop/connections"] = http("[{},{},{},{}]");
   TextCluster single(kRabbitmq, {node}, kUser);
   const auto refusals = [&single] {
     return std::ranges::count(single.round().facts->service, ServiceOutcome::refused,
@@ -507,7 +507,7 @@ TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitRefusesClients) {
   EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0);
   EXPECT_EQ(refusals(), 1);
 
-  single.member(0)["GET /api/vhosts/shop/connections"] = http(R"({"total_count":5})");
+  single.member(0)["GET /api/vhosts/shop/connections"] = http("[{}]");
   single.run_round();
   EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0.75);
   EXPECT_EQ(refusals(), 0);
