@@ -79,6 +79,7 @@ deep_versions() {
   with_server "RabbitMQ 4.2" '^integration\.queues\.' QW_RABBITMQ_VERSION echo 4.2.5
   with_server "MongoDB 4.2" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 4.2.15
   with_server "MongoDB 5.0" '^integration\.mongodb\.' QW_MONGODB_VERSION echo 5.0.3
+  might "power cuts with default timeouts" tests/deep/power_cuts
   harmless_with "etcd 3.6" etcd QW_ETCD_BINARY tests/support/lab/build-go etcd36
   harmless_with "PostgreSQL 18" postgres QW_POSTGRES_BINARIES tests/support/lab/postgres-binaries 18
   harmless_with "MySQL 8.4" mysql QW_MYSQL_VERSION echo 8.4.2

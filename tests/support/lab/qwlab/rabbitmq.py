@@ -26,6 +26,7 @@ def add_arguments(parser):
     parser.add_argument(
         "--set", action="append", default=[], metavar="KEY=VALUE", help="one more line of every rabbitmq.conf"
     )
+    parser.add_argument("--tick", type=int, default=8, help="net_ticktime in seconds (default 8; RabbitMQ's is 60)")
     parser.add_argument("--plugin", action="append", default=[], help="one more plugin to enable")
 
 
@@ -81,7 +82,7 @@ def _process(keeper, options, name, first):
         "CONFIG_FILE": directory / "rabbitmq.conf",
         "ENABLED_PLUGINS_FILE": directory / "plugins",
         "CONF_ENV_FILE": "/dev/null",
-        "SERVER_ADDITIONAL_ERL_ARGS": "+S 1:1 -kernel net_ticktime 8",
+        "SERVER_ADDITIONAL_ERL_ARGS": f"+S 1:1 -kernel net_ticktime {options.tick}",
     }
     command = [
         *ALL_OR_NONE,
