@@ -215,10 +215,11 @@ struct PostgresRows {
   PostgresRow role, log;
   PostgresRow identity{"7710639032056344760", "0", "1"};
   PostgresTable receiver = {}, senders = {}, slots = {}, commits = {};
-  PostgresRow activity{"1700000000100000", "0/3000100", std::nullopt, "0", "0", std::nullopt, "0", "0"};
+  PostgresRow activity{"1700000000100000", "0", "0", std::nullopt, "0", "0"};
+  PostgresRow flush{"0/3000100", std::nullopt};
 
   std::vector<PostgresTable> tables() const {
-    return {{role}, {log}, {identity}, receiver, senders, slots, commits, {activity}};
+    return {{role}, {log}, {identity}, receiver, senders, slots, commits, {flush}, {activity}};
   }
   std::string bytes() const {
     std::string out = ready();

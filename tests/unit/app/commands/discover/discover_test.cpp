@@ -80,9 +80,8 @@ TEST(Discover, AnEtcdWithMembersElsewhere) {
   EXPECT_FALSE(found.contains("etcd/control-plane election_timeout"))
       << "the probe reads it from the command line";
   EXPECT_THAT(printed, AllOf(HasSubstr("one, pid 7 (etcd.service)"),
-                             HasSubstr("member two, peer address 10.0.0.2:2380"),
+                             HasSubstr("# - 10.0.0.2:2379  # two, in --initial-cluster"),
                              HasSubstr("requires a client certificate")));
-  EXPECT_THAT(printed, Not(HasSubstr("10.0.0.2:2379"))) << "no port is guessed";
   EXPECT_THAT(printed, HasSubstr("# write_check: true"));
   EXPECT_FALSE(found.contains("etcd/control-plane write_check"));
 }
@@ -176,9 +175,9 @@ TEST(Discover, RedisWithSentinelsOfWhichOneRunsElsewhere) {
             "sentinel known-sentinel sessions 10.0.2.3 26379 aaaa\n");
   const auto printed = tree.printed();
   auto found = targets(printed);
-  EXPECT_EQ(found["redis/sessions members"], (Values{"10.0.2.1:6379", "10.0.2.2:6379", "10.0.2.3:6379"}))
-      << printed;
-  EXPECT_EQ(found["redis/sessions sentinels"], (Values{"10.0.2.1:26379", "10.0.2.3:26379"}));
+  EXPECT_EQ(found["redis/sessions members"], (Values{"10.0.2.1:6379", "10.0.2.2:6379"})) << printed;
+  EXPECT_EQ(found["redis/sessions sentinels"], Values{"10.0.2.1:26379"});
+  EXPECT_THAT(printed, AllOf(HasSubstr("# - 10.0.2.3:6379"), HasSubstr("# - 10.0.2.3:26379")));
   EXPECT_EQ(found["redis/sessions sentinel_master"], Values{"sessions"});
   EXPECT_FALSE(found.contains("redis/sessions password_file"));
   EXPECT_THAT(printed,
@@ -321,7 +320,8 @@ TEST(Discover, KafkaWithLogIn) {
   const auto printed = tree.printed();
   auto found = targets(printed);
   EXPECT_EQ(found["kafka/kafka bootstrap"], (Values{"10.0.5.1:9092", "10.0.5.2:9092"})) << printed;
-  EXPECT_EQ(found["kafka/kafka controllers"], (Values{"10.0.5.1:9093", "10.0.5.2:9093", "10.0.5.3:9093"}));
+  EXPECT_EQ(found["kafka/kafka controllers"], (Values{"10.0.5.1:9093", "10.0.5.2:9093"}));
+  EXPECT_THAT(printed, HasSubstr("# - 10.0.5.3:9093"));
   EXPECT_TRUE(found.contains("kafka/kafka tls"));
   EXPECT_FALSE(found.contains("kafka/kafka sasl"));
   EXPECT_THAT(
