@@ -120,7 +120,8 @@ class Recipes(Pasting):
             "PATH": os.path.dirname(api["kubectl"]) + ":" + os.environ["PATH"],
         }
         self.paste("client-go")
-        self.configure("client-go", {"10.0.8.1:10259": nodes["scheduler-1"]["address"] + ":10259"})
+        schedulers = "10.0.8.1:10259, 10.0.8.2:10259, 10.0.8.3:10259"
+        self.configure("client-go", {schedulers: nodes["scheduler-1"]["address"] + ":10259"})
         self.until(lambda result: result.values("leaders") == [1], "the scheduler to lead")
 
         self.paste("kubernetes")
