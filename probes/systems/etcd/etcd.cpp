@@ -317,8 +317,11 @@ class Etcd final : public Probe {
     const bool is_late = deadline - clock_.steady() < (deadline - began) / 4;
     Result<void> token =
         fail_at(ErrorStep::login, Error(ErrorKind::timeout, "no time was left in this probe round"));
-    if (!is_late) token = co_await log_in(refused.front()->index, half_way(deadline));
-    login_needs_time_ = is_late;
+    // It gets up to half of the round. A token that arrives at the end still serves the next round.
+    if (!is_late)
+      token = co_await log_in(refused.front()->index,
+                              std::min(deadline, clock_.steady() + ((deadline - began) / 2)));
+    login_needs_time_ = !token && token.error().kind() == ErrorKind::timeout;
     std::vector<Task<bool>> tasks;
     for (auto* answer : refused) {
       if (token) {
@@ -340,7 +343,7 @@ class Etcd final : public Probe {
     if (session_->login_failure && clock_.steady() < session_->next_login)
       co_return std::unexpected(*session_->login_failure);
     session_->token.clear();
-    session_->login_failure.reset();
+    const bool is_retry = std::exchange(session_->login_failure, std::nullopt).has_value();
     session_->next_login = clock_.steady() + kLoginPause;
     auto request = post("/v3/auth/authenticate", wire::make_etcd_login(username_, password_.reveal()));
     auto heard = co_await hear(*clients_[index], std::move(request), &wire::parse_etcd_token, deadline);
@@ -349,6 +352,8 @@ class Etcd final : public Probe {
       co_return Result<void>();
     }
     session_->login_failure = heard.error->at(ErrorStep::login);
+    // An election can swallow one login.
+    if (!is_retry && heard.error->kind() == ErrorKind::timeout) session_->next_login = clock_.steady();
     if (heard.replied && heard.error->kind() == ErrorKind::rejected)
       session_->login_failure = net::with_wrong_login_fix(*session_->login_failure);
     co_return std::unexpected(*session_->login_failure);

@@ -862,6 +862,17 @@ TEST_F(EtcdProbeWithUsers, LogsInWhileAMemberHangs) {
   EXPECT_THAT(ask({}, 400ms, true).requirements.at(0).members, SizeIs(3));
 }
 
+TEST_F(EtcdProbeWithUsers, ALoginThatTimesOutIsRetriedOnceBeforeThePause) {
+  servers_[0]->set_script([this](const ScriptedRequest& request) {
+    auto reply = guard_(request, "leader");
+    reply.hangs = request.line == kLogin;
+    return reply;
+  });
+  make("username: monitor, password_file: env:QW_TEST_ETCD_PASSWORD");
+  for (int round = 0; round < 3; ++round) ask({}, 400ms);
+  EXPECT_EQ(logins(), 2U);
+}
+
 TEST_F(EtcdProbeWithUsers, AReloadKeepsTheTokenOnlyIfThePasswordIsTheSame) {
   memory_ = ProbeMemory::for_new_target();
   const auto reload = [this] {
