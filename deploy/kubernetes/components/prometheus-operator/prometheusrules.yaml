@@ -2872,7 +2872,7 @@ spec:
             summary: A member is close to a hard limit.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
-              {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+              {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }}{{ if eq $labels.resource "connections" }} to{{ end }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
             first_step: >-
               Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
