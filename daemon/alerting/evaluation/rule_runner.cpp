@@ -332,6 +332,7 @@ Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_
   co_await data_.breathe();
   const bool transitions = engine_.transitions() != seen_;
   seen_ = engine_.transitions();
+  if (transitions) pipeline_.publish_verdict(parts_.clock.steady());
   // Finding the shortest hold visits every problem.
   const auto hold = transitions || !state_.is_old(0) ? std::nullopt : engine_.shortest_pending_hold();
   if (transitions || (hold && state_.is_old(*hold))) state_.want_save();

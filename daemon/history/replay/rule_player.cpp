@@ -172,6 +172,7 @@ void RulePlayer::evaluate(std::size_t number) {
   if (on_alerts_) publish_alerts(at);
   if (engine().transitions() == transitions_) return;
   transitions_ = engine().transitions();
+  pipeline_->publish_verdict(now_);
   for (auto& event : watch_.on_cycle(engine(), WallTime(milliseconds(at))))
     events_.push_back(std::move(event));
 }

@@ -71,7 +71,10 @@ class ViewsOfRecording {
     if (events_.size() == before) return;
     compare_alerts();
     compare_current_views();
-    compare_once(*round);
+    // The stored round includes the lag from before a restart.
+    for (const auto snapshot = player_.series().snapshot(); const auto& stored : snapshot->rounds) {
+      if (stored->target == round->target) compare_once(*stored);
+    }
     compare_grafana(*round);
   }
 
