@@ -100,8 +100,12 @@ unsigned count_voters(const Roster& roster, const Member* leader) {
   if (most.first > 0) return most.second;
   const auto known = std::ranges::count_if(members, [](const Member& m) { return m.looks > 0 && m.votes(); });
   // In an outage that predates the daemon, members that have never responded are the missing voters.
-  const bool led = std::ranges::any_of(
-      members, [](const Member& m) { return m.names() || (m.answered && m.said.hears_leader); });
+  const bool led = std::ranges::any_of(members, [&](const Member& m) {
+    if (m.answered && m.said.hears_leader) return true;
+    // With pre-vote, the last surviving voter keeps naming its dead leader (Kafka 4).
+    const auto* const named = m.names() ? roster.find(*m.names()) : nullptr;
+    return m.names() != nullptr && !(known == 1 && named != nullptr && named->failed());
+  });
   const auto presumed = known == 0 || led ? 0 : std::ranges::count_if(members, [](const Member& m) {
     return m.looks > 0 && !m.known;
   });

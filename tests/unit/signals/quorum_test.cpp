@@ -294,5 +294,11 @@ TEST(Quorum, UnlistedSentinelsDoNotHideAnIsolatedPrimary) {
   EXPECT_EQ(story.value("leader_isolated{member=r1}"), 1);
 }
 
+TEST(Quorum, ALoneVoterThatStillNamesItsDeadLeaderIsNoMajority) {
+  Story story(etcd());
+  story.round({Look(0, 2).follows("a", "b", 7).silent("b").silent("c")});
+  EXPECT_EQ(story.value("quorum_failures_tolerated"), -1);
+}
+
 }  // namespace
 }  // namespace qw::signals
