@@ -48,6 +48,7 @@ Task<Facts> KafkaControllers::ask(Question question, SteadyTime deadline) {
   }
   Facts facts;
   for (const auto& said : all_said) add_facts(said, facts);
+  if (!knows_voters_ && !second_look) add_listed_voters(facts);
   if (question.risks) facts.requirements.push_back(majority(all_said));
   co_return facts;
 }
@@ -132,6 +133,7 @@ void KafkaControllers::learn(std::int32_t id, std::string_view name) {
 
 /// In a dynamic quorum, a controller is only an observer until it is added.
 void KafkaControllers::learn_voters(const Said& leader) {
+  knows_voters_ = true;
   learn(leader.quorum->leader, leader.controller->name);
   for (const auto& controller : controllers_) {
     if (controller->cluster_id != leader.controller->cluster_id) continue;
@@ -139,6 +141,19 @@ void KafkaControllers::learn_voters(const Said& leader) {
     id.votes = !id.value || std::ranges::count(leader.quorum->voters, *id.value,
                                                &kafka::DescribeQuorumReply::Replica::id) > 0;
   }
+}
+
+/// Only a leader lists the voters. Without this count, the signals would take dead brokers for voters too.
+void KafkaControllers::add_listed_voters(Facts& into) const {
+  const bool may_have_leader = std::ranges::any_of(into.claims, [&into](const LeadershipClaim& claim) {
+    return claim.follows && std::ranges::count(into.unanswered, *claim.follows, &Unanswered::member) == 0;
+  });
+  if (may_have_leader || into.claims.empty() || controllers_.size() < 3) return;
+  const auto& claim = into.claims.front();
+  into.memberships.push_back({.member = claim.member,
+                              .asked = claim.asked,
+                              .lineage = claim.tenure.lineage,
+                              .voters = static_cast<unsigned>(controllers_.size())});
 }
 
 const KafkaControllers::Controller* KafkaControllers::find(std::int32_t id) const {

@@ -48,6 +48,7 @@ class KafkaControllers {
   std::string name_of(std::int32_t id) const;
   void add_facts(const Said& said, Facts& into) const;
   void add_quorum(const Said& said, Facts& into) const;
+  void add_listed_voters(Facts& into) const;
   std::optional<unsigned> heard_from(const wire::kafka::DescribeQuorumReply& quorum) const;
   Requirement majority(std::span<const Said> replies) const;
   void warn_of_strangers(const Said& said, Facts& into) const;
@@ -55,6 +56,7 @@ class KafkaControllers {
   const Clock& clock_;
   Nanoseconds fetch_timeout_;
   std::vector<std::unique_ptr<Controller>> controllers_;
+  bool knows_voters_ = false;
 };
 
 }  // namespace qw::probes

@@ -38,6 +38,14 @@ TEST_F(KafkaControllersTest, TheLeaderTellsHowFarEachVoterIs) {
   EXPECT_EQ(last->reported_by, controller(0).address());
 }
 
+TEST_F(KafkaControllersTest, TheListedControllersAreTheVotersUntilALeaderResponds) {
+  for (const auto i : {0U, 1U, 2U}) controller(i).quorum.leader = 104;
+  watch_controllers();
+  EXPECT_TRUE(ask().memberships.empty()) << "an unlisted controller leads";
+  for (const auto i : {0U, 1U, 2U}) controller(i).quorum.leader = -1;
+  EXPECT_EQ(ask().memberships.at(0).voters, 3U);
+}
+
 TEST_F(KafkaControllersTest, TheLeaderTellsFromHowManyVotersItHears) {
   controller(0).quorum.voters = {{101, 900}, {102, 890}, {103, 100}, {104, 900}, {105, 900}};
   watch_controllers();
