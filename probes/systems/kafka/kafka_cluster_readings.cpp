@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/systems/kafka/kafka_cluster.hpp"
@@ -71,12 +73,20 @@ constexpr MetricFamily kKafkaNotPreferred{
 
 namespace {
 
+struct FaultyPartitions {
+  std::uint64_t count = 0;
+  std::vector<std::string_view> topics;
+
+  void add(const KafkaTopic& topic) {
+    ++count;
+    if (topics.empty() || topics.back() != topic.name) topics.emplace_back(topic.name);
+  }
+};
+
 struct Counts {
   std::uint64_t partitions = 0;
-  std::uint64_t leaderless = 0;
-  std::uint64_t hidden = 0;  ///< the leader is live, but lacks the listener that we use
-  std::uint64_t under_replicated = 0;
-  std::uint64_t under_min_isr = 0;
+  FaultyPartitions leaderless, under_replicated, under_min_isr;
+  std::uint64_t hidden = 0;           ///< the leader is live, but lacks the listener that we use
   std::uint64_t min_isr_unknown = 0;  ///< with a replica that is not in sync
   std::uint64_t not_preferred = 0;
   std::map<std::int32_t, std::uint64_t> led;  ///< by broker
@@ -87,19 +97,19 @@ void count(const KafkaTopic& topic, const KafkaPartition& partition, bool affect
   if (partition.hidden) {
     ++counts.hidden;
   } else if (partition.leader < 0) {
-    if (affects_clients) ++counts.leaderless;
+    if (affects_clients) counts.leaderless.add(topic);
   } else {
     ++counts.led[partition.leader];
     if (partition.preferred >= 0 && partition.preferred != partition.leader) ++counts.not_preferred;
   }
-  if (partition.is_under_replicated()) ++counts.under_replicated;
+  if (partition.is_under_replicated()) counts.under_replicated.add(topic);
   if (!affects_clients) return;
   // Leaderless partitions are counted separately.
   if (!partition.lacks_replicas() || (partition.leader < 0 && !partition.hidden)) return;
   if (!topic.min_in_sync) {
     ++counts.min_isr_unknown;
   } else if (partition.in_sync < std::min<std::int64_t>(*topic.min_in_sync, partition.replicas)) {
-    ++counts.under_min_isr;
+    counts.under_min_isr.add(topic);
   }
 }
 
@@ -132,12 +142,19 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
   const auto add = [&into](const MetricFamily& family, std::uint64_t value) {
     into.readings.push_back({&family, {}, static_cast<double>(value)});
   };
+  const auto add_faulty = [&](const MetricFamily& family, FaultyPartitions& faulty) {
+    // The users' topics come before internal ones such as __consumer_offsets.
+    std::ranges::sort(faulty.topics, {}, [](auto name) { return std::pair(name.starts_with('_'), name); });
+    add(family, faulty.count);
+    into.readings.back().detail = sanitize(name_some(faulty.topics));
+  };
   add(kKafkaBrokers, brokers_.size());
   add(kKafkaPartitions, counts.partitions);
-  add(kKafkaLeaderless, counts.leaderless);
-  add(kKafkaUnderReplicated, counts.under_replicated);
+  add_faulty(kKafkaLeaderless, counts.leaderless);
+  add_faulty(kKafkaUnderReplicated, counts.under_replicated);
   // A partial count is enough to show that writes fail.
-  if (counts.under_min_isr > 0 || counts.min_isr_unknown == 0) add(kKafkaUnderMinIsr, counts.under_min_isr);
+  if (counts.under_min_isr.count > 0 || counts.min_isr_unknown == 0)
+    add_faulty(kKafkaUnderMinIsr, counts.under_min_isr);
   add(kKafkaNotPreferred, counts.not_preferred);
   for (const auto& [id, led] : counts.led)
     into.readings.push_back({&kKafkaBrokerLeaders, {{"member", name_of(id)}}, static_cast<double>(led)});

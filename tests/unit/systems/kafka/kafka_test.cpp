@@ -528,6 +528,20 @@ TEST_F(KafkaRound, CountsPartitionsThatRefuseSafeWrites) {
       << "nothing can be written at all";
 }
 
+TEST_F(KafkaRound, NamesTheTopicsOfOfflinePartitions) {
+  topic("healthy", {1});
+  for (const auto* name : {"__consumer_offsets", "orders"}) {
+    for (auto& partition : topic(name, {1, 1}).partitions) partition.leader = -1;
+  }
+  watch();
+  const auto facts = ask();
+  const auto offline = std::ranges::find(facts.readings, "quorumwatch_kafka_partitions_leaderless",
+                                         [](const auto& reading) { return reading.family->name; });
+  ASSERT_NE(offline, facts.readings.end());
+  EXPECT_EQ(offline->value, 4);
+  EXPECT_EQ(offline->detail, "orders, __consumer_offsets");
+}
+
 TEST_F(KafkaRound, AReplicaOnItsWayToAnotherBrokerIsNotMissed) {
   auto& partition = topic("orders", {1}).partitions[0];
   cluster_.controller = 2;
