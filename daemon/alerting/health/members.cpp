@@ -79,7 +79,8 @@ std::string_view advice_for_gap(std::string_view reason) {
   if (reason == "missing")
     return "Something named in the configuration does not exist. Correct the name or remove it.";
   if (reason == "unreadable")
-    return "The data cannot be read or parsed. Check its format and the target's configuration.";
+    return "The data cannot be read or parsed. Check the server's state, the data's format and the target's "
+           "configuration.";
   if (reason == "unsupported") return "The server's settings hide the data. Change the setting.";
   return "Requests for it fail. Check the server's health and logs.";
 }

@@ -280,8 +280,8 @@ void find_unavailable_locks(Survey& survey) {
         !survey.select(survey.metric_of(ProblemCode::slots_unserved), is_positive).empty())
       return;
     std::string text =
-        "no lock is readable, because of timeouts or server errors. Holders probably cannot renew their "
-        "locks.";
+        "no lock is readable, because of timeouts or server errors. Holders that use the same server as the "
+        "daemon probably cannot renew their locks.";
     if (const auto details = survey.select(metric::kFaultInfo, "part", "locks"); !details.empty())
       text += fmt::format(" Details: {}.", label(details.front(), "reason"));
     auto& problem = survey.add(ProblemCode::locks_unavailable, sample, std::move(text), {"scope", "reason"});
