@@ -230,6 +230,17 @@ TEST(OpenEvents, KnowWhatBeganAndDidNotEnd) {
                                                        "began stopped billing on orders"));
 }
 
+TEST(IncidentFirstStep, AWarningDoesNotAdviseOnAnOutage) {
+  IncidentRecord record;
+  auto& warning = record.ongoing.emplace_back();
+  warning.kind = Kind::alert;
+  warning.severity = Severity::warning;
+  warning.evidence = {{"first_step", "Check the replica."}};
+  EXPECT_EQ(record.first_step({}), "Check the replica.");
+  record.ongoing.emplace(record.ongoing.begin())->severity = Severity::critical;
+  EXPECT_EQ(record.first_step({}), "");
+}
+
 TEST(Report, DatesOldFiguresAndListsEachStepOnce) {
   Story story;
   for (const auto* subject : {"Diverged team=a", "Diverged team=b"}) {
