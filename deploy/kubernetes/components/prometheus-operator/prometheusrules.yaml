@@ -453,6 +453,8 @@ spec:
             summary: Kafka partitions are under-replicated.
             description: >-
               kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
+              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='kafka_partitions_under_replicated'}"
+              $labels.system $labels.target | query }} Affected: {{ . | first | label "reason" }}.{{ end }}
               {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
               $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
               {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
