@@ -1,8 +1,10 @@
 #include "probes/systems/redis/redis_cluster.hpp"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
+#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
@@ -235,7 +237,11 @@ bool RedisCluster::add_unserved_slots(Facts& facts) const {
   }
   if (served.empty()) return false;
   std::ranges::sort(served);
-  Readings(facts).add(kSlotsUnserved, wire::kRedisSlots - served[(served.size() - 1) / 2]);
+  std::set<std::string> failed;
+  for (const auto& [id, node] : directory_) {
+    if (node.failed && !node.slots.empty() && !slots_.is_deposed(id)) failed.insert(slots_.shard_of(id));
+  }
+  Readings(facts).add(kSlotsUnserved, wire::kRedisSlots - served[(served.size() - 1) / 2], name_some(failed));
   if (!slots_.any_assigned())
     facts.warnings.push_back(
         hint("no hash slots are assigned: create the cluster with `redis-cli --cluster create`"));

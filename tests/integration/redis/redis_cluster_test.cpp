@@ -78,6 +78,8 @@ TEST_F(ClusterOfSix, OnlyTheShardOfAKilledMasterHasAnAbsenceAndAnElection) {
   ASSERT_TRUE(lab_->kill(replica_.name));
   cluster.until([](const Round& now) { return value(now, "quorumwatch_slots_unserved") == 5461; });
   expect_alert(cluster, "QuorumwatchSlotsUnserved");
+  cluster.until(
+      [](const Round& now) { return value(now, "quorumwatch_fault_info", "reason", "0-5460") == 1; });
   EXPECT_EQ(expect_alert(given, "QuorumwatchSlotsUnserved").facts->claims.size(), 1U);
 }
 
