@@ -98,7 +98,7 @@ BLOCKS = [
     (r"daemon/alerting/pipeline/README\.md", r"facts -->", Figure("how data flows")),
     (r"probes/network/README\.md", r"nodes -> peers", Figure("which part hands what to which")),
     (r"tests/support/lab/delayline/README\.md", r"ARRIVED LEFT\|lost", Figure("the fields of a line")),
-    (r"README\.md", r"etcd control-plane", Figure("what `quorumwatch once` prints")),
+    (r"README\.md", r"\$ quorumwatch status", Figure("the output of `status` and `ok-to-stop` in the demo")),
     (r"docs/operations\.md", r"ARGS=", Figure("a line of /etc/default/quorumwatch")),
     (r"docs/getting-started\.md", r"\[Service\]", Figure("a systemd drop-in; tests/packaging/booted starts the service with one like it")),
     (r"daemon/history/recording/README\.md", r"quorumwatch-recording 1", Figure("lines of a recording, which tests/unit/history/recording writes and reads")),
