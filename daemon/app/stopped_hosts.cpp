@@ -21,8 +21,10 @@ std::string_view server_kind(std::string_view member) {
   return member.substr(member.rfind(host) + host.size());
 }
 
+/// An entry of `hosts` may lack an address.
 bool is_lab_host(const Machine& machine) {
-  return !machine.aliases.contains("localhost") && std::ranges::any_of(machine.aliases, is_lab_address);
+  return !machine.is_named && !machine.aliases.contains("localhost") &&
+         std::ranges::any_of(machine.aliases, is_lab_address);
 }
 
 bool has_short_form_of(const Machine& machine, const Machine& other) {
