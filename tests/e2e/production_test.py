@@ -38,7 +38,9 @@ class Production(unittest.TestCase):
                 -keyout web.key -out web.crt; cp web.crt ca.crt""")
 
     def shell(self, command):
-        return subprocess.run(["sh", "-ec", command], cwd=self.folder, capture_output=True, text=True, check=True).stdout
+        return subprocess.run(
+            ["sh", "-ec", command], cwd=self.folder, capture_output=True, text=True, check=True
+        ).stdout
 
     def start(self, *command):
         env = {"PATH": os.environ["PATH"], "CREDENTIALS_DIRECTORY": str(self.folder)}
