@@ -184,6 +184,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="broken"}', values: "2x10"}
+      - {series: 'quorumwatch_fault_info{system="kafka",target="broken",what="kafka_partitions_under_replicated",reason="orders"}', values: "1x10"}
+      - {series: 'quorumwatch_kafka_broker_up{system="kafka",target="broken",member="a:9092"}', values: "0x10"}
+      - {series: 'quorumwatch_kafka_broker_up{system="kafka",target="broken",member="b:9092"}', values: "0x10"}
       - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="fine"}', values: "0x10"}
       - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="unknown"}', values: "2 stale"}
     alert_rule_test:
@@ -192,7 +195,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: 2 partition(s) have fewer in-sync replicas than assigned replicas."
+              description: "kafka broken: 2 partition(s) have fewer in-sync replicas than assigned replicas. Affected: orders. Unavailable brokers: a:9092, b:9092."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated"
               first_step: "Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the meantime."
               summary: "Kafka partitions are under-replicated."

@@ -453,11 +453,12 @@ spec:
             summary: Kafka partitions are under-replicated.
             description: >-
               kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='kafka_partitions_under_replicated'}"
-              $labels.system $labels.target | query }} Affected: {{ . | first | label "reason" }}.{{ end }}
-              {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              {{- $listed := false }}{{ range $i, $one := printf `count by (member) (quorumwatch_kafka_broker_up{%s} == 0)
+              or topk(1, quorumwatch_fault_info{%[1]s,what='kafka_partitions_under_replicated'})`
+              (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
+              {{- if .Labels.reason }} Affected: {{ .Labels.reason }}.
+              {{- else if lt $i 5 }}{{ if $listed }},{{ else }} Unavailable brokers:{{ end }} {{ .Labels.member }}{{ $listed = true }}
+              {{- else if eq $i 5 }} and others{{ end }}{{ end }}{{ if $listed }}.{{ end }}
             first_step: >-
               Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the
               meantime.
