@@ -75,9 +75,13 @@ Task<void> echo(DatagramSocket& socket) {
 
 class UdpTest : public test::LoopbackTest {
   qw::test::RealTime real_time_;  // packets have the kernel's timestamps
-  qw::test::ReceiveTimestamps timestamps_;
+  std::optional<qw::test::ReceiveTimestamps> timestamps_{std::in_place};
 
  protected:
+  void TearDown() override {
+    timestamps_.reset();
+    LoopbackTest::TearDown();
+  }
   Opened open(const std::string& address, DatagramOptions options = {}) {
     options.local = Endpoint(asio::ip::make_address(address), 0);
     auto opened = DatagramSocket::open(loop().executor(), options);
