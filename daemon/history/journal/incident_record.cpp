@@ -92,8 +92,8 @@ std::string IncidentRecord::cause() const {
 
 std::string_view IncidentRecord::first_step(std::span<const Condition> current) const {
   for (const auto& event : ongoing) {
-    // The step of a warning does not fit an outage whose page is still waiting.
-    if (event.severity < ongoing.front().severity) continue;
+    // The step of a built-in warning does not fit an outage whose page is still waiting.
+    if (event.severity < ongoing.front().severity && health::is_built_in(event.subject)) continue;
     // The journal keeps only the steps of alerts up to date.
     const auto step = evidence_named(event, "first_step");
     if (event.kind == Kind::alert && !step.empty()) return step;

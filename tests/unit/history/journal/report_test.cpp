@@ -233,6 +233,7 @@ TEST(OpenEvents, KnowWhatBeganAndDidNotEnd) {
 TEST(IncidentFirstStep, AWarningDoesNotAdviseOnAnOutage) {
   IncidentRecord record;
   auto& warning = record.ongoing.emplace_back();
+  warning.subject = "QuorumwatchReplicationLag";
   warning.kind = Kind::alert;
   warning.severity = Severity::warning;
   warning.evidence = {{"first_step", "Check the replica."}};
