@@ -28,7 +28,15 @@ pkg_check_modules(PQ REQUIRED IMPORTED_TARGET libpq)
 pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 pkg_check_modules(MARIADB REQUIRED IMPORTED_TARGET libmariadb)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
-pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET liblz4 libzstd snappy)
+pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET liblz4 libzstd)
+# Some distributions ship only snappy's pkg-config file, and conda-forge only its CMake package.
+pkg_check_modules(SNAPPY QUIET IMPORTED_TARGET snappy)
+if(SNAPPY_FOUND)
+  target_link_libraries(PkgConfig::CODECS INTERFACE PkgConfig::SNAPPY)
+else()
+  find_package(Snappy CONFIG REQUIRED)
+  target_link_libraries(PkgConfig::CODECS INTERFACE Snappy::snappy)
+endif()
 pkg_search_module(BSON REQUIRED IMPORTED_TARGET libbson-1.0 bson2)
 
 # Asio and Beast are compiled once, here.

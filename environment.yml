@@ -1,0 +1,35 @@
+# The compiler and libraries from conda-forge, for a build without root. See docs/install.md.
+name: quorumwatch
+channels: [conda-forge, nodefaults]
+dependencies:
+  - gxx=14
+  - gxx_linux-64=14
+  - sysroot_linux-64=2.28
+  - cmake
+  - ninja
+  - pkg-config
+  - python
+  - cmark-gfm
+  - libboost-devel
+  - c-ares
+  - expat
+  - fmt
+  - libhiredis
+  - libbson
+  - libpq
+  - librdkafka
+  - libxcrypt
+  - lz4-c
+  - mariadb-connector-c
+  - openssl
+  - prometheus-cpp
+  - re2
+  - snappy
+  - spdlog
+  - yaml-cpp
+  - zlib
+  - zstd
+  # for the unit tests
+  - benchmark
+  - gmock
+  - gtest
