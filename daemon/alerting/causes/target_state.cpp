@@ -13,6 +13,7 @@
 #include "daemon/core/model/round.hpp"
 #include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::causes {
 namespace {
@@ -247,7 +248,7 @@ RoundFlags read_reports(TargetState& target, const Round& round) {
 void extend_probe_streaks(MemberState& member, bool is_server, const Round& round) {
   const auto kind = member.failure ? std::optional(member.failure->kind()) : std::nullopt;
   const auto step = member.failure ? member.failure->step() : ErrorStep::unknown;
-  const bool unreachable = kind == ErrorKind::timeout || kind == ErrorKind::unreachable;
+  const bool unreachable = member.failure && is_lost(*member.failure);
   const bool refused = kind == ErrorKind::refused;
   // The mesh reports a socket that it may not open as a rejection.
   const bool rejected = kind == ErrorKind::rejected && !member.pinged;

@@ -11,6 +11,7 @@
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
 
@@ -117,9 +118,7 @@ const std::string& Survey::unreachable() {
     std::vector<std::string> silent, others;
     for (const auto& failure : round_->facts->unanswered) {
       const auto kind = failure.error.kind();
-      auto& names = kind == ErrorKind::refused || kind == ErrorKind::timeout || kind == ErrorKind::unreachable
-                        ? silent
-                        : others;
+      auto& names = kind == ErrorKind::refused || is_lost(failure.error) ? silent : others;
       names.push_back(fmt::format("{} ({})", with_host(failure.member), name(kind)));
     }
     unreachable_ =

@@ -6,6 +6,7 @@
 
 #include "daemon/core/async/delay_meter.hpp"
 #include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/model/visibility.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/service/check_result.hpp"
 
@@ -23,9 +24,7 @@ bool affects_other_clients(const Error& error) {
   if (codes::is_server_full(error)) return true;
   const bool is_local =
       error.step() == ErrorStep::resolve || error.code() == "EPERM" || error.code() == "EACCES";
-  const auto kind = error.kind();
-  return !is_local &&
-         (kind == ErrorKind::timeout || kind == ErrorKind::refused || kind == ErrorKind::unreachable);
+  return !is_local && (error.kind() == ErrorKind::refused || is_lost(error));
 }
 
 }  // namespace
