@@ -38,6 +38,29 @@ std::string_view explain_failure(ErrorKind kind) {
              : "";
 }
 
+/// A server's own error comes first, because it says more than a timeout. A Cassandra node, for example,
+/// rejects logins because the other nodes are down.
+std::string quote_errors(Survey& survey) {
+  constexpr std::size_t kMaxErrors = 2;
+  std::set<std::string_view> responding;
+  for (const auto& failure : survey.round().facts->unanswered) {
+    if (!is_connection_failure(failure)) responding.insert(failure.member);
+  }
+  auto infos = survey.select(metric::kFaultInfo, "what", "member_up");
+  std::ranges::sort(infos, {}, [&responding](const Sample* info) {
+    const auto member = label(info, "member");
+    return std::pair(!responding.contains(member), member);
+  });
+
+  std::string out;
+  std::set<std::string_view> errors;
+  for (const auto* info : infos) {
+    if (errors.size() < kMaxErrors && errors.insert(label(info, "reason")).second)
+      out += fmt::format(" Error: {}.", label(info, "reason"));
+  }
+  return out;
+}
+
 void find_target_down(Survey& survey) {
   const auto rejects_all = [&survey](const Unanswered& failure) {
     return std::ranges::count(survey.profile().not_ready_errors, failure.error.code()) > 0;
@@ -50,12 +73,7 @@ void find_target_down(Survey& survey) {
     const bool is_unreachable = 2 * std::ranges::count_if(failures, also_hits_clients) > std::ssize(failures);
     const bool is_down = is_unreachable && survey.profile().has_clients;
 
-    auto text = "all probes failed." + survey.unreachable();
-    std::set<std::string_view> errors;
-    for (const auto* info : survey.select(metric::kFaultInfo, "what", "member_up")) {
-      if (errors.size() < 2 && errors.insert(label(info, "reason")).second)
-        text += fmt::format(" Error: {}.", label(info, "reason"));
-    }
+    auto text = "all probes failed." + survey.unreachable() + quote_errors(survey);
     const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
     if (!failures.empty() && !is_not_ready && !is_unreachable)
       text += explain_failure(failures.front().error.kind());

@@ -68,7 +68,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: quorumwatch, daemon: a, system: redis, target: s}
             exp_annotations:
-              summary: "All members of the target are unreachable."
+              summary: "All members of the target are unreachable or return errors."
               description: "redis s: No response."
               cause: ""
               first_step: "Start it."

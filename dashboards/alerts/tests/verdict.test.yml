@@ -271,7 +271,7 @@ tests:
               description: "etcd target_down: the text of target_down. The problem began 1m 30s ago."
               first_step: "The step for target_down."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
-              summary: "All members of the target are unreachable."
+              summary: "All members of the target are unreachable or return errors."
       - alertname: QuorumwatchMemberUnanswered
         eval_time: 90s
         exp_alerts:

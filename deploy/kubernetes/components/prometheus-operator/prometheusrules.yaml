@@ -656,7 +656,7 @@ spec:
             unless on (instance, system, target) quorumwatch:scraped:folded_targets{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
           labels: {severity: critical}
           annotations:
-            summary: All members of the target are unreachable.
+            summary: All members of the target are unreachable or return errors.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"

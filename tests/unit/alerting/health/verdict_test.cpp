@@ -287,6 +287,12 @@ TEST(Verdict, ACrashRecoveryIsAnOutageAndNoLoginProblem) {
   EXPECT_THAT(cluster.problems().front().first_step, testing::HasSubstr("Do not restart"));
 }
 
+TEST(Verdict, TheErrorOfTheLastRunningServerComesBeforeTimeouts) {
+  JudgedCluster cluster;
+  ASSERT_EQ(cluster.run(90, "power_loss of=0; crash part=1; wrong_password"), Alerts{"TargetDown"});
+  EXPECT_THAT(cluster.problems().front().text, testing::HasSubstr("(rejected). Error: wrong password."));
+}
+
 TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
   JudgedCluster cluster;
   ASSERT_THAT(cluster.run(15, "promotion"), testing::Contains("SplitBrain"));
