@@ -52,6 +52,9 @@ groups:
           first_step: >-
             Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
             Do not step the clock under a running database.
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
       - record: quorumwatch:scraped:clocks_apart
         expr: >-
@@ -89,6 +92,7 @@ groups:
             {{ . | first | value | printf "%+.3f" }} s.{{ end }}
           first_step: >-
             Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
       - alert: QuorumwatchOwnClockOutlier
         expr: >-
@@ -121,6 +125,7 @@ groups:
             the error bound of the measurement is wider than the tolerance.
           first_step: >-
             If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
       # A step far below the warning threshold does no harm.
       - alert: QuorumwatchClockStepped
@@ -146,6 +151,7 @@ groups:
             The latest step was within the last {{ . | first | value }}m.{{ end }}
           first_step: >-
             Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
       # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
       # unknown.
@@ -160,4 +166,5 @@ groups:
             (source: {{ $labels.source }}).
           first_step: >-
             Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised

@@ -374,4 +374,7 @@ groups:
             The quorumwatch daemon on that node is probably not running, or its UDP port is blocked.
             {{- else }}{{ $value }} daemon(s) that take precedence for this target do not respond to this
             daemon. They are either down, or partitioned and probing the target too. The status page lists them.{{ end }}
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent

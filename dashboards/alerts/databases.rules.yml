@@ -145,6 +145,9 @@ groups:
             A failover to this replica would spread them or break replication.
           first_step: >-
             Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it.
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
 
       # A schema change propagates within seconds, and drivers wait 10 s for it.
@@ -160,6 +163,7 @@ groups:
             $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
           first_step: >-
             Pause schema changes, and compare the versions with `nodetool describecluster`.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
       # A replacement node that is still streaming has a heartbeat and is not counted.
@@ -192,6 +196,7 @@ groups:
             {{ $value | humanizeDuration }} ago.
           first_step: >-
             Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
       - alert: QuorumwatchRangesUnavailable
@@ -223,6 +228,7 @@ groups:
             although all nodes are live and no range is reported as unavailable.
           first_step: >-
             Search the node's log for the affected ranges, and check its disk and its connections to the other nodes.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped
 
       # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
@@ -238,4 +244,5 @@ groups:
             maximum. The node shuts down at 80%.
           first_step: >-
             Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset

@@ -33,6 +33,9 @@ groups:
           first_step: >-
             Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use.
             Compare their data before it rejoins.
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
       # The default fencing timeout is 1 minute. A partition without quorum does not fence.
@@ -141,6 +144,7 @@ groups:
             so its backup servers receive all requests.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
             $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup
 
       # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
@@ -160,6 +164,7 @@ groups:
             server(s).
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
             $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
 
       # Sessions even out within minutes after a restart.
@@ -174,6 +179,7 @@ groups:
             {{ $value | printf "%.0f" }} times the load of the other servers, adjusted for weight.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_imbalance_ratio',member=%q,backend=%q}"
             $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
 
       # The proxy keeps sending requests to the server, so the fault does not clear by itself.
@@ -190,6 +196,7 @@ groups:
             fails {{ $value | humanizePercentage }} of its requests.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_failure_ratio',member=%q,backend=%q}"
             $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
       - alert: QuorumwatchDnsNameMissing
@@ -229,6 +236,7 @@ groups:
           first_step: >-
             Check the record of {{ $labels.name }} on the primary DNS server, and update it if it is wrong. If it is correct, flush the name
             or transfer the zone on {{ $labels.member }}.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
       # For servers whose SOA serials do not show which one is stale. Zone transfers take less than 10 minutes.
@@ -279,6 +287,7 @@ groups:
           first_step: >-
             Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
             CA first.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
       # QuorumwatchCertificateExpires covers expired certificates. Members are checked every minute.
@@ -303,6 +312,7 @@ groups:
             {{- else if eq $labels.reason "untrusted" }}Check that {{ $labels.member }} sends its full certificate chain, and that clients trust the CA.
             {{- else }}Compare the start date of the certificate of {{ $labels.member }} with the current time.{{ end }}
             If the certificate was just replaced and the previous one is still valid, restore it.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid
 
       # Based on when this certificate is usually renewed. Fires until QuorumwatchCertificateExpires takes over.
@@ -317,6 +327,7 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) should have been renewed
             by now and expires in {{ $value | humanizeDuration }}.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
       # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
@@ -341,6 +352,7 @@ groups:
           first_step: >-
             Check the time service on the host of {{ $labels.member }}, for example with `chronyc tracking`.
             Do not step the clock under a running database.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
       # Allows time to reload the members one at a time.
@@ -355,6 +367,7 @@ groups:
             file. Reload or restart the member.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='certificate_file_newer',member=%q}"
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} The file is {{ . | first | label "reason" }}.{{ end }}
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
       # Controllers fail over within 30 s. Until then, only standby paths remain.

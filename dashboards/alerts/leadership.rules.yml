@@ -454,6 +454,9 @@ groups:
             Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance.
             {{- else }}Check whether another instance holds the lock and is working. Only then restart {{ $labels.member }}.
             Do not delete the lock.{{ end }}
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
       - alert: QuorumwatchLocksUnavailable
@@ -504,6 +507,7 @@ groups:
             leader, but its progress value has not changed for {{ $value | humanizeDuration }}.
           first_step: >-
             Check whether {{ $labels.member }} is only idle. If it is stuck, save a thread dump and restart it.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled
 
       # More than 5% and at least 3 failures, because an election in the lock store can fail 1 or 2 of 30 attempts.

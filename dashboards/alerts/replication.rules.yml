@@ -154,6 +154,9 @@ groups:
             fails now, its latest commits may be lost.
           first_step: >-
             Start or reconnect a semi-synchronous replica, and let it catch up before any failover.
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
       - record: quorumwatch:scraped:slot_lost
         expr: >-
@@ -169,6 +172,7 @@ groups:
             subscriber that uses the slot must be rebuilt.
           first_step: >-
             Find the standby or subscriber that uses slot {{ $labels.slot }}. Rebuild it, unless it can fetch the missing WAL from an archive.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
       # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
       # role.
@@ -207,6 +211,7 @@ groups:
             {{ $value | humanize }}B of WAL.
           first_step: >-
             Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
       - alert: QuorumwatchSinglePointOfFailure

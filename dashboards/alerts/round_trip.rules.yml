@@ -22,6 +22,9 @@ groups:
             {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
           first_step: >-
             Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops.
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
       # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
       - record: quorumwatch:scraped:heavy_packet_loss
@@ -46,6 +49,7 @@ groups:
           first_step: >-
             Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
             unless clients or other members are affected too.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
       # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
       # election.
@@ -66,6 +70,7 @@ groups:
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
             of them.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
         expr: >-
@@ -84,6 +89,7 @@ groups:
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
             all of them.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
       - alert: QuorumwatchRoundTripSlow
@@ -101,6 +107,7 @@ groups:
             best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
           first_step: >-
             If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
       - alert: QuorumwatchMethodDegraded
         expr: >-
@@ -114,6 +121,7 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured with {{ $labels.method }} because no better method
             is available. The log shows which setting would enable a better one.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
       # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
       # The third ends the alert soon after a repair. A peer is an address, so any reported link fault or dead host folds it.

@@ -148,6 +148,9 @@ groups:
             The latest restart was within the last {{ . | first | value }}m.{{ end }}
           first_step: >-
             Read the member's log before its latest start, and check the kernel log for out-of-memory kills.
+          host: &host >-
+            {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+            {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
       - alert: QuorumwatchClusterReset
@@ -195,4 +198,5 @@ groups:
             {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }}{{ if eq $labels.resource "connections" }} to{{ end }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
           first_step: >-
             Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
+          host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow

@@ -198,7 +198,11 @@ TEXTS = {
     "split brain": [
         alert(
             "DivergedWrites sessions",
-            {"description": "redis sessions: 774B were written only to 10.0.1.1.", "cause": CAUSE + " "},
+            {
+                "description": "redis sessions: 774B were written only to 10.0.1.1.",
+                "cause": CAUSE + " ",
+                "host": "db-1",
+            },
         ),
         *(
             alert(
@@ -463,7 +467,7 @@ class Notifications(unittest.TestCase):
                 "First step: Stop writes to 10.0.1.1.",
                 f"Cause: {CAUSE}",
                 "Problem: as seen from node-2, two leaders accept writes.",
-                "Problem: 774B were written only to 10.0.1.1.",
+                "Problem: 774B were written only to 10.0.1.1. Host: db-1.",
                 "Reported by: node-1, node-2",
                 INCIDENT,
             ],

@@ -140,6 +140,7 @@ tests:
               cause: "The clock of host h is 5 min ahead. "
               description: "etcd a: a certificate that is valid by the quorumwatch host's clock is expired by the clock of h:1. The member's next TLS handshake will fail."
               first_step: "Check the time service on the host of h:1, for example with `chronyc tracking`. Do not step the clock under a running database."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
               summary: "Clock skew makes a member reject a valid TLS certificate."
   - name: consumer lag names missing leaders and the rebalances of its own group
@@ -176,6 +177,7 @@ tests:
             exp_annotations:
               effects: "etcd a has a member behind this path and had about 4 elections in 15 minutes. "
               description: "nodes mesh: packet loss of about 1% or more is confirmed to or from h (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
               first_step: "Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops."
               summary: "Packet loss on the network path to a member."
@@ -194,5 +196,6 @@ tests:
               cause: "The target that the name follows failed over 1m 40s ago."
               description: "dns a: r has been returning a stale address for db for 1m 40s."
               first_step: "Check the record of db on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on r."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."

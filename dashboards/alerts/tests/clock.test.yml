@@ -16,6 +16,7 @@ tests:
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 is confirmed to differ from the quorumwatch host's clock by more than the clock profile allows."
               first_step: "Check the time service on the host of db2:5432 and on the quorumwatch host, for example with `chronyc tracking`. Do not step the clock under a running database."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
               summary: "Clock offset exceeds the system's tolerance."
   - name: QuorumwatchClocksApart
@@ -47,6 +48,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 is confirmed to be out of sync with every majority of the members."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier"
               first_step: "Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database."
               summary: "A member's clock disagrees with the majority of members."
@@ -79,6 +81,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", state: "cannot_prove", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 cannot be shown to be in sync or skewed, because the error bound of the measurement is wider than the tolerance."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved"
               first_step: "If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert."
               summary: "Clock offset has been too uncertain to verify for 15 minutes."
@@ -95,6 +98,7 @@ tests:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 4m."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
               first_step: "Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped."
               summary: "A member's clock was stepped (time jump)."
@@ -114,6 +118,7 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", source: "ntp", system: "clocks", target: "broken"}
             exp_annotations:
               description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised (source: ntp)."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
               first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."
               summary: "A member reports that its clock is not synchronised."
@@ -133,6 +138,7 @@ tests:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "orders"}
             exp_annotations:
               description: "postgres orders: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 3m."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
               first_step: "Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped."
               summary: "A member's clock was stepped (time jump)."

@@ -238,6 +238,7 @@ tests:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
               description: "kafka broken: 2 daemon(s) that take precedence for this target do not respond to this daemon. They are either down, or partitioned and probing the target too. The status page lists them."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Peer quorumwatch daemons are unreachable."
   - name: QuorumwatchPeersSilent is one alert for a node of the mesh whose daemon has gone
@@ -258,5 +259,6 @@ tests:
           - exp_labels: {severity: "warning", system: "nodes", target: "mesh", member: "node3", host: "node3"}
             exp_annotations:
               description: "nodes mesh: node3 is reachable, but its STAMP reflector does not reply. The quorumwatch daemon on that node is probably not running, or its UDP port is blocked."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Peer quorumwatch daemons are unreachable."

@@ -59,6 +59,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1"}
             exp_annotations:
               description: "mysql broken: n1 has 3 transaction(s) that its primary does not have. A failover to this replica would spread them or break replication."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions"
               first_step: "Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it."
               summary: "MySQL replica has errant transactions."
@@ -74,6 +75,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
             exp_annotations:
               description: "cassandra broken: the schema version of n1 differs from that of most other nodes."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement"
               first_step: "Pause schema changes, and compare the versions with `nodetool describecluster`."
               summary: "Cassandra nodes disagree on the schema version."
@@ -104,6 +106,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
             exp_annotations:
               description: "cassandra broken: reads at ONE through n1 do not return data written 30s ago."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
               first_step: "Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes."
               summary: "Cassandra reads at consistency level ONE return stale data."
@@ -124,6 +127,7 @@ tests:
           - exp_labels: {severity: "warning", target: "leftover", system: "cockroachdb", member: "n1"}
             exp_annotations:
               description: "cockroachdb leftover: 1 replica(s) on n1 have a tripped circuit breaker, although all nodes are live and no range is reported as unavailable."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped"
               first_step: "Search the node's log for the affected ranges, and check its disk and its connections to the other nodes."
               summary: "CockroachDB replica circuit breaker is tripped."
@@ -139,6 +143,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "cockroachdb", member: "n1"}
             exp_annotations:
               description: "cockroachdb broken: the clock offset of n1 is 50% of the maximum. The node shuts down at 80%."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset"
               first_step: "Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node."
               summary: "CockroachDB node's clock offset is approaching max-offset."
@@ -165,6 +170,7 @@ tests:
           - exp_labels: {member: "c1", severity: "warning", system: "cassandra", target: "strict", team: "a"}
             exp_annotations:
               description: "cassandra strict: reads at ONE through c1 do not return data written 5s ago."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
               first_step: "Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes."
               summary: "Cassandra reads at consistency level ONE return stale data."

@@ -15,6 +15,7 @@ tests:
             exp_annotations:
               description: "pacemaker broken: n1 has started vip, which may still be running on a lost node because fencing is disabled."
               first_step: "Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use. Compare their data before it rejoins."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover"
               summary: "Pacemaker resource may be running on two nodes (takeover without fencing)."
   - name: QuorumwatchNodeUnclean
@@ -76,6 +77,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
               description: "haproxy broken: backend web on n1 has only 1 usable server(s)."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded"
               summary: "Load balancer backend has too few usable servers."
   - name: QuorumwatchBackendUneven
@@ -90,6 +92,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
               description: "haproxy broken: a server in backend web on n1 has 3 times the load of the other servers, adjusted for weight."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven"
               summary: "Load balancer backend is unevenly loaded."
   - name: QuorumwatchBackendFailing
@@ -104,6 +107,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
               description: "haproxy broken: a server in backend web on n1 is marked up but fails 100% of its requests."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing"
               summary: "Backend server passes health checks but fails requests."
   - name: QuorumwatchDnsBehind
@@ -122,6 +126,7 @@ tests:
               cause: ""
               description: "dns broken: n1 has been returning a stale address for db.example for 1m 30s."
               first_step: "Check the record of db.example on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on n1."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."
   - name: a backup server that works warns once, and one that fails every request does not warn
@@ -145,6 +150,7 @@ tests:
           - exp_labels: {severity: "warning", system: "haproxy", target: "works", member: "n1", backend: "web"}
             exp_annotations:
               description: "haproxy works: no regular server of backend web on n1 is usable, so its backup servers receive all requests."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup"
               summary: "Load balancer backend has only backup servers left."
       - alertname: QuorumwatchBackendDegraded
@@ -197,18 +203,21 @@ tests:
             exp_annotations:
               description: "certificates api: the certificate of n0 is for another name."
               first_step: "Compare the names in the certificate of n0 with the name that clients use. If the certificate was just replaced and the previous one is still valid, restore it."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
           - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n1", reason: "untrusted"}
             exp_annotations:
               description: "certificates api: the certificate of n1 has no valid chain to a trusted CA."
               first_step: "Check that n1 sends its full certificate chain, and that clients trust the CA. If the certificate was just replaced and the previous one is still valid, restore it."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
           - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n2", reason: "not_yet_valid"}
             exp_annotations:
               description: "certificates api: the certificate of n2 is not valid yet."
               first_step: "Compare the start date of the certificate of n2 with the current time. If the certificate was just replaced and the previous one is still valid, restore it."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
   - name: QuorumwatchDnsTtlTooLong
@@ -242,6 +251,7 @@ tests:
             exp_annotations:
               description: "etcd broken: the certificate of n1 (leaf) has 1d 0h 0m 0s of validity left."
               first_step: "Renew the certificate of n1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
               summary: "TLS certificate has expired or expires soon."
   - name: QuorumwatchCertificateOverdue
@@ -260,6 +270,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "etcd", member: "n1", part: "leaf"}
             exp_annotations:
               description: "etcd broken: the certificate of n1 (leaf) should have been renewed by now and expires in 12d 0h 0m 0s."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue"
               summary: "TLS certificate renewal is overdue."
   - name: QuorumwatchCertificateRefused
@@ -276,6 +287,7 @@ tests:
               cause: ""
               description: "etcd broken: a certificate that is valid by the quorumwatch host's clock is expired by the clock of n1. The member's next TLS handshake will fail."
               first_step: "Check the time service on the host of n1, for example with `chronyc tracking`. Do not step the clock under a running database."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
               summary: "Clock skew makes a member reject a valid TLS certificate."
   - name: QuorumwatchCertificateNotLoaded
@@ -290,6 +302,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "certificates", member: "n1"}
             exp_annotations:
               description: "certificates broken: n1 serves an older certificate than the one in its certificate file. Reload or restart the member."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded"
               summary: "Renewed TLS certificate has not been loaded."
   - name: QuorumwatchPathsLost

@@ -154,6 +154,7 @@ tests:
               cause: ""
               description: "application broken: a reports that it is the leader but does not hold the lock jobs. Its work may be done twice."
               first_step: "Check whether another instance holds the lock and is working. Only then restart a. Do not delete the lock."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
   - name: QuorumwatchShardWithoutReplica
@@ -220,6 +221,7 @@ tests:
             exp_annotations:
               description: "application broken: a reports that it is the leader, but its progress value has not changed for 6m 0s."
               first_step: "Check whether a is only idle. If it is stuck, save a thread dump and restart it."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
               summary: "Leader is not making progress."
   - name: QuorumwatchLockCanaryFails
@@ -312,6 +314,7 @@ tests:
             exp_annotations:
               description: "application strict: a1 reports that it is the leader, but its progress value has not changed for 45s."
               first_step: "Check whether a1 is only idle. If it is stuck, save a thread dump and restart it."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
               summary: "Leader is not making progress."
   - name: a lock that keeps expiring is reported by its store
@@ -347,6 +350,7 @@ tests:
               cause: ""
               description: "application patroni: db1:8008 reports that it is the leader, but its lock /leader keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is longer than the renewal interval."
               first_step: "Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
               summary: "An instance is acting as leader without holding its lock."
   - name: a loopback address does not identify the daemon

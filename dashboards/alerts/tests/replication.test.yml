@@ -66,6 +66,7 @@ tests:
             exp_annotations:
               description: "postgres broken: slot s on db1:5432 has lost WAL that it requires. The standby or subscriber that uses the slot must be rebuilt."
               first_step: "Find the standby or subscriber that uses slot s. Rebuild it, unless it can fetch the missing WAL from an archive."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
               summary: "WAL required by a PostgreSQL replication slot has been removed."
   - name: QuorumwatchSlotHoldsLog
@@ -86,6 +87,7 @@ tests:
           - exp_labels: {member: "db1:5432", severity: "warning", slot: "s", system: "postgres", target: "broken"}
             exp_annotations:
               description: "postgres broken: slot s on db1:5432 is not advancing and retains 21.47GB of WAL."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
               first_step: "Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt."
               summary: "PostgreSQL replication slot is not advancing and retains WAL."
@@ -94,6 +96,7 @@ tests:
     input_series:
       - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="broken",member="db1:3306"}', values: "0x10"}
       - {series: 'quorumwatch_leader_claim{system="mysql",target="broken",member="db1:3306"}', values: "1x10"}
+      - {series: 'quorumwatch_member_up{system="mysql",target="broken",member="db1:3306",host="node-7"}', values: "1x10"}
       - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="fine",member="db1:3306"}', values: "1x10"}
       - {series: 'quorumwatch_mysql_semi_sync_active{system="mysql",target="fine",member="db2:3306"}', values: "0x10"}
       - {series: 'quorumwatch_leader_claim{system="mysql",target="fine",member="db2:3306"}', values: "0x10"}
@@ -105,6 +108,7 @@ tests:
           - exp_labels: {member: "db1:3306", severity: "warning", system: "mysql", target: "broken"}
             exp_annotations:
               description: "mysql broken: db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
+              host: node-7
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback"
               first_step: "Start or reconnect a semi-synchronous replica, and let it catch up before any failover."
               summary: "MySQL semi-synchronous replication has fallen back to asynchronous."
@@ -159,6 +163,7 @@ tests:
           - exp_labels: {member: "db2", severity: "warning", slot: "s", system: "postgres", target: "strict", team: "a"}
             exp_annotations:
               description: "postgres strict: slot s on db2 is not advancing and retains 2.048kB of WAL."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
               first_step: "Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt."
               summary: "PostgreSQL replication slot is not advancing and retains WAL."

@@ -16,6 +16,7 @@ tests:
             exp_annotations:
               effects: ""
               description: "nodes broken: packet loss of about 1% or more is confirmed to or from n2 (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
               first_step: "Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops."
               summary: "Packet loss on the network path to a member."
@@ -39,6 +40,7 @@ tests:
               description: "nodes broken: 50% of the packets to n2 were lost (stamp, at least 100 packets in the last minute)."
               effects: ""
               first_step: "Check the network interfaces and links between the quorumwatch host and n2 for errors and saturation. Do not fail over unless clients or other members are affected too."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeded 20% in the last minute."
   - name: QuorumwatchElectionMarginLow
@@ -54,6 +56,7 @@ tests:
           - exp_labels: {member: "n2", method: "http", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               description: "etcd broken: in the last 5 minutes, the election timeout was only 1.2 times the recommended minimum of 10 round trips to n2. Below 1, expect elections even when nothing has failed."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all of them."
               summary: "Network latency was too high for the election timeout in the last 5 minutes."
@@ -70,6 +73,7 @@ tests:
           - exp_labels: {member: "n2", method: "http", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               description: "etcd broken: in the last 5 minutes, the 99th percentile round-trip time to n2 was longer than the heartbeat interval."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on all of them."
               summary: "Network latency exceeded the heartbeat interval in the last 5 minutes."
@@ -89,6 +93,7 @@ tests:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
               description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The slow part is the wire (stamp)."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host."
               summary: "Round-trip latency to a member has increased."
@@ -119,6 +124,7 @@ tests:
           - exp_labels: {member: "n2", method: "tcp_info", severity: "info", system: "nodes", target: "broken"}
             exp_annotations:
               description: "nodes broken: n2 is measured with tcp_info because no better method is available. The log shows which setting would enable a better one."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded"
               summary: "Round-trip time is measured with a less accurate method than configured."
   - name: QuorumwatchTcpRetransmits

@@ -88,6 +88,7 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: loop, member: n1}
             exp_annotations:
               description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2m."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting"
               first_step: "Read the member's log before its latest start, and check the kernel log for out-of-memory kills."
               summary: "A member restarted repeatedly."
@@ -148,12 +149,14 @@ tests:
           - exp_labels: {severity: warning, system: postgres, target: low, member: a, resource: transaction_ids}
             exp_annotations:
               description: "postgres low: a has 8% of its transaction IDs left. Requests fail when the limit is reached."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
               first_step: "Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit."
               summary: "A member is close to a hard limit."
           - exp_labels: {severity: warning, system: host, target: local, member: db-1, resource: disk, name: /data}
             exp_annotations:
               description: "host local: db-1 has 5% of its disk /data left. Requests fail when the limit is reached."
+              host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
               first_step: "Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit."
               summary: "A member is close to a hard limit."

@@ -61,6 +61,9 @@ spec:
             first_step: >-
               Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
               Do not step the clock under a running database.
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
         - record: quorumwatch:scraped:clocks_apart
           expr: >-
@@ -98,6 +101,7 @@ spec:
               {{ . | first | value | printf "%+.3f" }} s.{{ end }}
             first_step: >-
               Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
         - alert: QuorumwatchOwnClockOutlier
           expr: >-
@@ -130,6 +134,7 @@ spec:
               the error bound of the measurement is wider than the tolerance.
             first_step: >-
               If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved
         # A step far below the warning threshold does no harm.
         - alert: QuorumwatchClockStepped
@@ -155,6 +160,7 @@ spec:
               The latest step was within the last {{ . | first | value }}m.{{ end }}
             first_step: >-
               Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockStepped
         # The kernel's flag alone is not enough, because chronyd without rtcsync never sets it. STAMP is excluded because its 0 can also mean
         # unknown.
@@ -169,6 +175,7 @@ spec:
               (source: {{ $labels.source }}).
             first_step: >-
               Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -879,6 +886,9 @@ spec:
               The quorumwatch daemon on that node is probably not running, or its UDP port is blocked.
               {{- else }}{{ $value }} daemon(s) that take precedence for this target do not respond to this
               daemon. They are either down, or partitioned and probing the target too. The status page lists them.{{ end }}
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1035,6 +1045,9 @@ spec:
               A failover to this replica would spread them or break replication.
             first_step: >-
               Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it.
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions
 
         # A schema change propagates within seconds, and drivers wait 10 s for it.
@@ -1050,6 +1063,7 @@ spec:
               $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
             first_step: >-
               Pause schema changes, and compare the versions with `nodetool describecluster`.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement
 
         # A replacement node that is still streaming has a heartbeat and is not counted.
@@ -1082,6 +1096,7 @@ spec:
               {{ $value | humanizeDuration }} ago.
             first_step: >-
               Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleReads
 
         - alert: QuorumwatchRangesUnavailable
@@ -1113,6 +1128,7 @@ spec:
               although all nodes are live and no range is reported as unavailable.
             first_step: >-
               Search the node's log for the affected ranges, and check its disk and its connections to the other nodes.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped
 
         # The warning threshold of the clock profile, applied to the node's own, more precise measurement. A live migration takes less than 2
@@ -1128,6 +1144,7 @@ spec:
               maximum. The node shuts down at 80%.
             first_step: >-
               Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1172,6 +1189,9 @@ spec:
             first_step: >-
               Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use.
               Compare their data before it rejoins.
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover
 
         # The default fencing timeout is 1 minute. A partition without quorum does not fence.
@@ -1280,6 +1300,7 @@ spec:
               so its backup servers receive all requests.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
               $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup
 
         # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
@@ -1299,6 +1320,7 @@ spec:
               server(s).
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
               $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
 
         # Sessions even out within minutes after a restart.
@@ -1313,6 +1335,7 @@ spec:
               {{ $value | printf "%.0f" }} times the load of the other servers, adjusted for weight.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_imbalance_ratio',member=%q,backend=%q}"
               $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
 
         # The proxy keeps sending requests to the server, so the fault does not clear by itself.
@@ -1329,6 +1352,7 @@ spec:
               fails {{ $value | humanizePercentage }} of its requests.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_failure_ratio',member=%q,backend=%q}"
               $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
         - alert: QuorumwatchDnsNameMissing
@@ -1368,6 +1392,7 @@ spec:
             first_step: >-
               Check the record of {{ $labels.name }} on the primary DNS server, and update it if it is wrong. If it is correct, flush the name
               or transfer the zone on {{ $labels.member }}.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
         # For servers whose SOA serials do not show which one is stale. Zone transfers take less than 10 minutes.
@@ -1418,6 +1443,7 @@ spec:
             first_step: >-
               Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
               CA first.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
         # QuorumwatchCertificateExpires covers expired certificates. Members are checked every minute.
@@ -1442,6 +1468,7 @@ spec:
               {{- else if eq $labels.reason "untrusted" }}Check that {{ $labels.member }} sends its full certificate chain, and that clients trust the CA.
               {{- else }}Compare the start date of the certificate of {{ $labels.member }} with the current time.{{ end }}
               If the certificate was just replaced and the previous one is still valid, restore it.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid
 
         # Based on when this certificate is usually renewed. Fires until QuorumwatchCertificateExpires takes over.
@@ -1456,6 +1483,7 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) should have been renewed
               by now and expires in {{ $value | humanizeDuration }}.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
         # A member whose clock is behind accepts the certificate eventually, so that case fires only if the wait exceeds 15 minutes.
@@ -1480,6 +1508,7 @@ spec:
             first_step: >-
               Check the time service on the host of {{ $labels.member }}, for example with `chronyc tracking`.
               Do not step the clock under a running database.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused
 
         # Allows time to reload the members one at a time.
@@ -1494,6 +1523,7 @@ spec:
               file. Reload or restart the member.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='certificate_file_newer',member=%q}"
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} The file is {{ . | first | label "reason" }}.{{ end }}
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
         # Controllers fail over within 30 s. Until then, only standby paths remain.
@@ -2000,6 +2030,9 @@ spec:
               Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance.
               {{- else }}Check whether another instance holds the lock and is working. Only then restart {{ $labels.member }}.
               Do not delete the lock.{{ end }}
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock
 
         - alert: QuorumwatchLocksUnavailable
@@ -2050,6 +2083,7 @@ spec:
               leader, but its progress value has not changed for {{ $value | humanizeDuration }}.
             first_step: >-
               Check whether {{ $labels.member }} is only idle. If it is stuck, save a thread dump and restart it.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled
 
         # More than 5% and at least 3 failures, because an election in the lock store can fail 1 or 2 of 30 attempts.
@@ -2394,6 +2428,9 @@ spec:
               fails now, its latest commits may be lost.
             first_step: >-
               Start or reconnect a semi-synchronous replica, and let it catch up before any failover.
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
         - record: quorumwatch:scraped:slot_lost
           expr: >-
@@ -2409,6 +2446,7 @@ spec:
               subscriber that uses the slot must be rebuilt.
             first_step: >-
               Find the standby or subscriber that uses slot {{ $labels.slot }}. Rebuild it, unless it can fetch the missing WAL from an archive.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
         # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
         # role.
@@ -2447,6 +2485,7 @@ spec:
               {{ $value | humanize }}B of WAL.
             first_step: >-
               Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
         - alert: QuorumwatchSinglePointOfFailure
@@ -2500,6 +2539,9 @@ spec:
               {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
             first_step: >-
               Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops.
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
         # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
         - record: quorumwatch:scraped:heavy_packet_loss
@@ -2524,6 +2566,7 @@ spec:
             first_step: >-
               Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
               unless clients or other members are affected too.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
         # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
         # election.
@@ -2544,6 +2587,7 @@ spec:
             first_step: >-
               Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
               of them.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: >-
@@ -2562,6 +2606,7 @@ spec:
             first_step: >-
               Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
               all of them.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
         # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
         - alert: QuorumwatchRoundTripSlow
@@ -2579,6 +2624,7 @@ spec:
               best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
             first_step: >-
               If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
         - alert: QuorumwatchMethodDegraded
           expr: >-
@@ -2592,6 +2638,7 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured with {{ $labels.method }} because no better method
               is available. The log shows which setting would enable a better one.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
         # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
         # The third ends the alert soon after a repair. A peer is an address, so any reported link fault or dead host folds it.
@@ -2831,6 +2878,9 @@ spec:
               The latest restart was within the last {{ . | first | value }}m.{{ end }}
             first_step: >-
               Read the member's log before its latest start, and check the kernel log for out-of-memory kills.
+            host: &host >-
+              {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
+              {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting
 
         - alert: QuorumwatchClusterReset
@@ -2878,4 +2928,5 @@ spec:
               {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }}{{ if eq $labels.resource "connections" }} to{{ end }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
             first_step: >-
               Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
+            host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
