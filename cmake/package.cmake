@@ -13,6 +13,10 @@ execute_process(COMMAND date -u -R -d @${package_time}
   OUTPUT_VARIABLE package_date OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
 
+cmake_host_system_information(RESULT package_distribution QUERY DISTRIB_VERSION_CODENAME)
+if(NOT package_distribution)
+  set(package_distribution unstable)
+endif()
 configure_file(${debian}/changelog.in ${made}/changelog.Debian @ONLY)
 made_file(changelog.Debian.gz DEPENDS ${made}/changelog.Debian COMMAND gzip -9nc ${made}/changelog.Debian)
 made_file(changelog.gz DEPENDS ${PROJECT_SOURCE_DIR}/CHANGELOG.md COMMAND gzip -9nc ${PROJECT_SOURCE_DIR}/CHANGELOG.md)
