@@ -151,6 +151,8 @@ COMMANDS = [
     (r"(sha256sum -c quorumwatch-|(mkdir|tar|ln|test|cp) .*/opt/quorumwatch)", Elsewhere("tests/deep/formats", 'documented("sha256sum")')),
     (r"dnf install \S*quorumwatch\S*\.rpm$", ByHand("it needs an RPM-based distribution; tests/deep/formats installs the package with rpm")),
     (r"deploy/dependencies/install build$", Elsewhere("tests/run", "tests/packages build all")),
+    (r"micromamba create .*environment\.yml", Elsewhere("tests/deep/platforms/conda", "micromamba create")),
+    (r"cmake -G Ninja -B build\b", Elsewhere("tests/deep/platforms/conda", "cmake -G Ninja")),
     (r"cmake (-B|--build|--install) build\b", ByHand("it installs into this machine's /usr/local; tests/deep/platforms/debian13 builds and installs in a chroot")),
     (r"(QW_UPDATE_GOLDEN=1 )?tests/packaging/manifests\b", Elsewhere("tests/CMakeLists.txt", "packaging/manifests")),
     (r"ninja -C build/release deb && tests/packaging/booted\b", Elsewhere("tests/CMakeLists.txt", "packaging/booted")),
