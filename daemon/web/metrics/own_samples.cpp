@@ -28,12 +28,9 @@ MetricType type_of(prometheus::MetricType type) {
       return MetricType::counter;
     case prometheus::MetricType::Histogram:
       return MetricType::histogram;
-    case prometheus::MetricType::Gauge:
-    case prometheus::MetricType::Summary:  // the daemon has none of these two
-    case prometheus::MetricType::Untyped:
-      break;
+    default:  // the daemon uses no other type, and the list depends on the library's version
+      return MetricType::gauge;
   }
-  return MetricType::gauge;
 }
 
 /// A bound is part of the series' identity, so it is spelled as Go's clients do: "0.0001", "1" and in
