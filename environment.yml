@@ -2,8 +2,8 @@
 name: quorumwatch
 channels: [conda-forge, nodefaults]
 dependencies:
-  - gxx=14
-  - gxx_linux-64=14
+  - clangxx_linux-64=19
+  - libstdcxx-devel_linux-64=14
   - sysroot_linux-64=2.28
   - cmake
   - ninja
@@ -25,7 +25,7 @@ dependencies:
   - prometheus-cpp
   - re2
   - snappy
-  - spdlog
+  - spdlog>=1.12 # older builds bundle another fmt
   - yaml-cpp
   - zlib
   - zstd
