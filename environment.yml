@@ -7,7 +7,7 @@ dependencies:
   - sysroot_linux-64=2.28
   - cmake
   - ninja
-  - pkg-config
+  - pkgconf
   - python
   - cmark-gfm
   - libboost-devel
