@@ -1,6 +1,7 @@
 #include "probes/common/connections/handshake_turns.hpp"
 
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
@@ -87,7 +88,7 @@ class HandshakeTurns::Turn {
   /// On the thread, before and after its work.
   void begin() {
     const std::lock_guard lock(mutex_);
-    thread_ = ::gettid();
+    thread_ = static_cast<pid_t>(::syscall(SYS_gettid));
     if (ended_ == nullptr) yield_to_others();
   }
   static void end(const std::shared_ptr<Turn>& self) {

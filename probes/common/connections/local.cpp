@@ -9,6 +9,7 @@
 #include <array>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <csignal>
+#include <filesystem>
 #include <mutex>
 #include "daemon/core/net/socket_error.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
@@ -62,6 +63,20 @@ Error local_error(const std::string& path, int number) {
           path + ": " + std::generic_category().message(number), net::errno_name(number)};
 }
 
+void close_other_descriptors(posix_spawn_file_actions_t& actions) {
+#if __GLIBC__ == 2 && __GLIBC_MINOR__ >= 34
+  ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+#else
+  // This misses a descriptor that another thread opens meanwhile. One that is already closed is no error.
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry("/proc/self/fd", error), end; entry != end;
+       entry.increment(error)) {
+    const int descriptor = std::stoi(entry->path().filename());
+    if (descriptor > STDERR_FILENO) ::posix_spawn_file_actions_addclose(&actions, descriptor);
+  }
+#endif
+}
+
 /// Blocks until the program's file has been opened.
 Result<std::unique_ptr<LocalConnection>> start_program(std::vector<std::string> words) {
   auto connection = std::make_unique<LocalConnection>();
@@ -76,7 +91,7 @@ Result<std::unique_ptr<LocalConnection>> start_program(std::vector<std::string> 
   ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
   ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
-  ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+  close_other_descriptors(actions);
   const int error = ::posix_spawn(&connection->process, arguments.front(), &actions, nullptr,
                                   arguments.data(), &arguments.back());
   ::posix_spawn_file_actions_destroy(&actions);

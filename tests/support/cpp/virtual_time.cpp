@@ -31,8 +31,6 @@ decltype(::poll) wrap_poll asm("__wrap_poll");
 decltype(::poll) real_poll asm("__real_poll");
 decltype(::nanosleep) wrap_nanosleep asm("__wrap_nanosleep");
 decltype(::nanosleep) real_nanosleep asm("__real_nanosleep");
-decltype(::pthread_cond_clockwait) wrap_clockwait asm("__wrap_pthread_cond_clockwait");
-decltype(::pthread_cond_clockwait) real_clockwait asm("__real_pthread_cond_clockwait");
 
 namespace {
 
@@ -98,7 +96,7 @@ bool other_threads_sleep() {
   for (long offset = 0; offset < size;) {
     const auto* entry = static_cast<const dirent64*>(static_cast<const void*>(entries.data() + offset));
     const long thread = std::strtol(entry->d_name, nullptr, 10);
-    if (thread != 0 && thread != ::gettid() && is_busy(thread)) return false;
+    if (thread != 0 && thread != ::syscall(SYS_gettid) && is_busy(thread)) return false;
     offset += entry->d_reclen;
   }
   return true;
@@ -148,6 +146,10 @@ int wrap_nanosleep(const timespec* duration, timespec* remaining) {
   return 0;
 }
 
+#if __GLIBC_PREREQ(2, 30)
+decltype(::pthread_cond_clockwait) wrap_clockwait asm("__wrap_pthread_cond_clockwait");
+decltype(::pthread_cond_clockwait) real_clockwait asm("__real_pthread_cond_clockwait");
+
 int wrap_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                    const timespec* deadline) {
   if (RealTime::is_active() || clock != CLOCK_MONOTONIC)
@@ -159,5 +161,6 @@ int wrap_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t 
   // Each step is a spurious wake-up, because a notification between two steps would be lost.
   return result == ETIMEDOUT && now() < to_duration(*deadline) ? 0 : result;
 }
+#endif
 
 }  // namespace qw::test::virtual_time

@@ -1,7 +1,7 @@
 #include "probes/common/events/event_ledger.hpp"
 #include <gmock/gmock.h>
-#include <malloc.h>
 #include "probes/common/bookmarks.hpp"
+#include "tests/support/cpp/heap.hpp"
 
 namespace qw::probes {
 namespace {
@@ -75,8 +75,7 @@ TEST(EventLedger, ForgetsAfterItsWindowAndAfterASkip) {
 }
 
 TEST(EventLedger, TenMillionStreamsStayUnderTheCap) {
-  const auto taken = [] { return ::mallinfo2().uordblks + ::mallinfo2().hblkhd; };
-  const auto before = taken();
+  const auto before = test::allocated_bytes();
   // A sanitizer has an allocator of its own, which reports no statistics.
   const std::uint64_t streams = before == 0 ? 250'000 : 10'000'000;
   EventLedger ledger(10min);
@@ -84,7 +83,7 @@ TEST(EventLedger, TenMillionStreamsStayUnderTheCap) {
     for (const std::uint64_t number : {1U, 3U})
       ledger.add(wire::Event{stream, number, 4 * stream + number, 0}, {}, kBegin);
   }
-  EXPECT_LT(taken() - before, 35'000'000U);
+  EXPECT_LT(test::allocated_bytes() - before, 35'000'000U);
   EXPECT_TRUE(ledger.counts().overflowed);
 }
 

@@ -13,6 +13,10 @@
 #include <cerrno>
 #include <cstring>
 
+#ifndef PACKET_IGNORE_OUTGOING  // Linux 4.20
+#define PACKET_IGNORE_OUTGOING 23
+#endif
+
 namespace qw::lab {
 namespace {
 
