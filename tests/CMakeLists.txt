@@ -83,6 +83,7 @@ qw_tests(unit/systems/postgres LINK ${system_fixtures})
 # These programs contain both ends of their connections, so they can run in virtual time (support/cpp/virtual_time.hpp).
 add_library(qw_virtual_time OBJECT support/cpp/virtual_time.cpp)
 target_link_libraries(qw_virtual_time PRIVATE qw_flags)
+target_link_libraries(qw_virtual_time INTERFACE ${CMAKE_DL_LIBS}) # for the tests that replace a function of libc
 foreach(symbol _ZNSt6chrono3_V212steady_clock3nowEv epoll_wait poll nanosleep pthread_cond_clockwait)
   target_link_options(qw_virtual_time INTERFACE -Wl,--wrap=${symbol})
 endforeach()
