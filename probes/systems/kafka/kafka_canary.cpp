@@ -273,7 +273,9 @@ void KafkaCanary::State::on_complaint(std::string text) {
   last_error = std::move(text);
   // The errors that follow a failed login, also those of the next attempt, only say that connections are
   // down.
-  if (!login_rejected) complaint = last_error;
+  if (login_rejected) return;
+  // Newer versions of librdkafka follow each connection error with this summary, which lacks the reason.
+  if (complaint.empty() || !last_error.contains("brokers are down")) complaint = last_error;
 }
 
 void KafkaCanary::State::on_login_failed() {

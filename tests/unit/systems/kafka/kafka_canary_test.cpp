@@ -187,7 +187,8 @@ TEST_F(KafkaCanaryAlone, SaysWhyItDoesNotRun) {
   options.brokers = "127.0.0.1:1";
   KafkaCanary canary(options);
   canary.start();
-  ASSERT_TRUE(eventually(canary, [](const auto& said) { return said.problem.contains("refused"); }));
+  ASSERT_TRUE(eventually(canary, [](const auto& said) { return said.problem.contains("refused"); }))
+      << canary.said().problem;
   EXPECT_GT(canary.said().errors, 0U);
   EXPECT_EQ(canary.said().counts.sent, 0U);
 
