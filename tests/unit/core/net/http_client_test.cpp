@@ -287,7 +287,9 @@ TEST_F(HttpClientTest, StopsReadingAtTheCap) {
     const auto got = get();
     ASSERT_FALSE(got) << c.name;
     const bool interim = c.reply.empty();
-    EXPECT_EQ(got.error().kind(), interim ? ErrorKind::protocol : ErrorKind::too_large)
+    // Newer versions of Beast have their own, lower cap for a chunk's header.
+    const bool is_capped_by_beast = got.error().message() == "http: bad chunk extension";
+    EXPECT_EQ(got.error().kind(), interim || is_capped_by_beast ? ErrorKind::protocol : ErrorKind::too_large)
         << c.name << ": " << got.error().message();
     ASSERT_TRUE(loop().until([&] { return script.ended == 1; })) << c.name;
     // Kernel buffers of both ends stand between what the server sent and what was read.
