@@ -145,8 +145,18 @@ void KafkaControllers::learn_voters(const Said& leader) {
 
 /// Only a leader lists the voters. Without this count, the signals would take dead brokers for voters too.
 void KafkaControllers::add_listed_voters(Facts& into) const {
-  const bool may_have_leader = std::ranges::any_of(into.claims, [&into](const LeadershipClaim& claim) {
-    return claim.follows && std::ranges::count(into.unanswered, *claim.follows, &Unanswered::member) == 0;
+  const auto has_failed = [&into](const std::string& name) {
+    return std::ranges::count(into.unanswered, name, &Unanswered::member) > 0;
+  };
+  // Controllers report their IDs only to an account with Alter on the cluster. An unknown ID can therefore
+  // belong to a listed controller that is down.
+  const bool has_unidentified_failure = std::ranges::any_of(controllers_, [&](const auto& controller) {
+    return !controller->id->value && has_failed(controller->name);
+  });
+  const bool may_have_leader = std::ranges::any_of(into.claims, [&](const LeadershipClaim& claim) {
+    if (!claim.follows) return false;
+    const bool is_listed = std::ranges::count(controllers_, *claim.follows, &Controller::name) > 0;
+    return is_listed ? !has_failed(*claim.follows) : !has_unidentified_failure;
   });
   if (may_have_leader || into.claims.empty() || controllers_.size() < 3) return;
   const auto& claim = into.claims.front();

@@ -46,6 +46,15 @@ TEST_F(KafkaControllersTest, TheListedControllersAreTheVotersUntilALeaderRespond
   EXPECT_EQ(ask().memberships.at(0).voters, 3U);
 }
 
+TEST_F(KafkaControllersTest, ALeaderWithAnUnknownIdMayBeAListedControllerThatIsDown) {
+  controller(2).versions[Api::describe_cluster] = {0, 0};
+  watch_controllers();
+  for (const auto i : {0U, 1U}) controller(i).silent = {Api::describe_cluster};
+  const auto facts = ask(2s);
+  EXPECT_EQ(facts.claims.at(0).follows, "controller 101");
+  EXPECT_EQ(facts.memberships.at(0).voters, 3U);
+}
+
 TEST_F(KafkaControllersTest, TheLeaderTellsFromHowManyVotersItHears) {
   controller(0).quorum.voters = {{101, 900}, {102, 890}, {103, 100}, {104, 900}, {105, 900}};
   watch_controllers();
