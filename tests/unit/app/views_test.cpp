@@ -201,8 +201,14 @@ class ViewsOfRecording {
     const auto key = [](const journal::Condition& condition) {
       return std::pair(condition.what, condition.subject);
     };
+    const bool do_peers_reach_more = std::ranges::any_of(player_.causes(), [&round](const auto& cause) {
+      const auto* const affected = cause.find(round.target);
+      return affected != nullptr && !affected->reached_by_peers.empty();
+    });
     for (const auto& condition : once) {
       SCOPED_TRACE(condition.text);
+      // Only the daemon remembers the last leader, and knows that another daemon still reaches it.
+      if (condition.what == "no_leader" && do_peers_reach_more) continue;
       const auto same = std::ranges::find(shown, key(condition), key);
       ASSERT_NE(same, shown.end());
       // Only the daemon can wait for an election, or for locks to become readable.
