@@ -4,7 +4,6 @@
 // another order of events.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
-#include <malloc.h>
 
 #include <algorithm>
 #include <chrono>
@@ -19,6 +18,7 @@
 #include "daemon/core/base/text.hpp"
 #include "tests/integration/kafka/kafka_support.hpp"
 #include "tests/integration/support.hpp"
+#include "tests/support/cpp/heap.hpp"
 
 namespace qw::probes {
 
@@ -42,8 +42,7 @@ std::size_t heap_in_use() {
 #if __has_feature(address_sanitizer)
   return __sanitizer_get_current_allocated_bytes();
 #else
-  const auto info = ::mallinfo2();
-  return info.uordblks + info.hblkhd;
+  return qw::test::allocated_bytes();
 #endif
 }
 
