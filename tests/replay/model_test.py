@@ -57,16 +57,20 @@ class Model(unittest.TestCase):
                 system, name = recording.split(".")
                 self.assertEqual(simulated_pages(system, name, faults), recorded_pages(system, name))
 
-    def check_scenarios(self, file, notification):
+    def check_scenarios(self, file, expected):
         text = Path(ROOT, "tests/simulator", file).read_text(encoding="utf-8")
         for scenario in re.findall(r"(?m)^\w.*", text):
             with self.subTest(scenario):
                 timeline = simulate(scenario)
-                self.assertRegex(timeline, rf"\d  {notification} ")
+                self.assertRegex(timeline, rf"\d  {expected} ")
                 self.assertNotIn("FAILED", timeline)
 
     def test_past_faults_of_paging_stay_fixed(self):
         self.check_scenarios("regressions.txt", "page")
+
+    def test_past_false_pages_stay_fixed(self):
+        """The checker fails a page without a reason."""
+        self.check_scenarios("false_pages.txt", "truth")
 
     def test_past_faults_of_the_status_stay_fixed(self):
         self.check_scenarios("only_warnings.txt", "ticket")

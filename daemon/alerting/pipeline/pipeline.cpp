@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t kMostSeriesWithoutRules = 10'000;
 /// Just below the lookback of a query, after which all samples are stale.
 constexpr Nanoseconds kLongPause = std::chrono::minutes(4);
+/// This much of each pause counts towards `for`, so that the alerts of a starved daemon still fire.
+constexpr Nanoseconds kToleratedPause = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -68,12 +70,19 @@ void Pipeline::publish_causes(const causes::Finder::Update& update, SteadyTime n
     hurry(engine_.groups_of(update.series->target, {std::string(metric::kCause)}), now);
 }
 
-void Pipeline::publish_verdict(SteadyTime now) {
+void Pipeline::note_pause(SteadyTime now) {
+  const auto pause = now - std::max(last_active_, schedule_.next().at);
+  last_active_ = std::max(last_active_, now);
+  if (pause <= kToleratedPause) return;
+  paused_ += pause - kToleratedPause;
+  health_ = nullptr;
+  if (pause < kLongPause) return;
   // Stale samples are no recovery, so the rules treat a long pause like a restart.
-  if (now - std::max(std::exchange(last_active_, now), schedule_.next().at) >= kLongPause) {
-    for (auto& [id, target] : targets_) target.watched_since.reset();
-    health_ = nullptr;
-  }
+  for (auto& [id, target] : targets_) target.watched_since.reset();
+}
+
+void Pipeline::publish_verdict(SteadyTime now) {
+  note_pause(now);
   rules::publish_verdict(engine_, *store_, now);
 }
 
@@ -166,6 +175,7 @@ const std::shared_ptr<const rules::DataHealth>& Pipeline::data_health() {
   if (health_) return health_;
   auto made = std::make_shared<rules::DataHealth>();
   made->since = time_of(started_);
+  made->paused = std::chrono::floor<std::chrono::milliseconds>(paused_).count();
   made->targets.reserve(targets_.size());
   for (const auto& [id, target] : targets_) made->targets.push_back(target.health(id));
   return health_ = std::move(made);

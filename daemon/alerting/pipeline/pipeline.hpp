@@ -81,6 +81,7 @@ class Pipeline {
     std::vector<std::size_t> groups;  ///< that select its series
   };
 
+  void note_pause(SteadyTime now);
   void hurry(const std::vector<std::size_t>& groups, SteadyTime now);
   void publish_causes(const causes::Finder::Update& update, SteadyTime now);
 
@@ -88,6 +89,7 @@ class Pipeline {
   Nanoseconds line_;
   SteadyTime started_;
   SteadyTime last_active_ = started_;
+  Nanoseconds paused_{};
   Hooks hooks_;
   causes::Finder finder_;
   rules::RuleEngine engine_;

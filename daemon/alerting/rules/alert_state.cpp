@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <map>
+#include <utility>
 
 #include "daemon/alerting/health/policy.hpp"
 #include "daemon/core/model/hidden_consumers.hpp"
@@ -102,6 +103,7 @@ std::optional<std::size_t> AlertStates::recall(std::size_t& cursor, const Labels
 
 Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, std::size_t limit,
                                  const DataHealth* health, const Look& look, const Lasted& lasted) {
+  if (health) discount_pause(health->paused);
   if (health && asks_for_absence_) leave_out_unseen(candidates, *health);
   const auto twice = [] {
     return fail(ErrorKind::rejected,
@@ -163,6 +165,19 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
     return fail(ErrorKind::rejected, fmt::format("exceeded limit of {} with {} alerts", limit, active));
   }
   return {};
+}
+
+/// The samples from before a pause are still selected after it, but the pause must not count towards `for`.
+void AlertStates::discount_pause(Millis paused) {
+  const auto pause = paused - std::exchange(paused_, paused).value_or(paused);
+  if (pause == 0) return;
+  for (auto& entry : alerts_) {
+    // present() discounts all the time for which an alert was unknown.
+    if (entry.alert->state != AlertState::pending || entry.alert->unknown_since) continue;
+    auto alert = *entry.alert;
+    alert.active_at += pause;
+    entry.alert = std::make_shared<const ActiveAlert>(std::move(alert));
+  }
 }
 
 /// The entry as of this evaluation, in which it has a result.
@@ -325,6 +340,8 @@ bool AlertStates::any_pending() const {
 }
 
 void AlertStates::restore(std::vector<ActiveAlert> alerts) {
+  // A rule without alerts is rarely evaluated, so it may have missed a pause.
+  if (alerts_.empty()) paused_.reset();
   std::map<Labels, Entry> all;
   for (auto& entry : alerts_) all[entry.alert->labels] = std::move(entry);
   for (auto& alert : alerts) {

@@ -71,6 +71,7 @@ struct DataHealth {
   std::vector<TargetHealth> targets;  ///< in order of system and target
   /// Since when there is history: the daemon's start. What a rule looks at from before that is missing.
   Millis since = 0;
+  Millis paused = 0;  ///< the total time for which the daemon was suspended, such as in a frozen VM
 };
 
 /// Which of a rule's series are there, as far as their labels agree with those of an alert.
@@ -137,6 +138,7 @@ class AlertStates {
 
  private:
   std::size_t place_of(const Labels& labels) const;
+  void discount_pause(Millis paused);
   void leave_out_unseen(std::vector<Candidate>& candidates, const DataHealth& health) const;
   bool is_unknown(const ActiveAlert& alert, Millis at, const DataHealth& health, const Look& look,
                   const Lasted& lasted) const;
@@ -160,6 +162,7 @@ class AlertStates {
   /// The alert of each candidate of the last update, in their order.
   std::vector<std::uint32_t> order_;
   std::uint64_t transitions_ = 0;
+  std::optional<Millis> paused_;  ///< DataHealth::paused at the last update
 };
 using AlertStatesPtr = std::shared_ptr<const AlertStates>;
 

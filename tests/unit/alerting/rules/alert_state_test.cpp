@@ -93,6 +93,25 @@ TEST(AlertStates, ForIsPendingUntilItHasHeldThatLong) {
   EXPECT_EQ(story.alert()->fired_at, 10 * kSecond);
 }
 
+TEST(AlertStates, APauseOfTheDaemonDoesNotCountTowardsFor) {
+  Story story(rule("m > 0", 60 * kSecond));
+  story.answers(true).holds(0).holds(10);
+  story.health().paused = 100 * kSecond;
+  EXPECT_EQ(story.holds(110).state(), AlertState::pending);
+  EXPECT_EQ(story.holds(159).state(), AlertState::pending);
+  EXPECT_EQ(story.holds(160).state(), AlertState::firing);
+  story.health().paused = 300 * kSecond;
+  EXPECT_EQ(story.holds(360).state(), AlertState::firing);
+}
+
+TEST(AlertStates, APauseWhileAnAlertIsUnknownIsDiscountedOnce) {
+  Story story(rule("m > 0", 60 * kSecond));
+  story.answers(true).holds(0).answers(false).gone(10);
+  story.health().paused = 100 * kSecond;
+  EXPECT_EQ(story.answers(true).holds(110).state(), AlertState::pending);
+  EXPECT_EQ(story.holds(160).state(), AlertState::firing);
+}
+
 TEST(AlertStates, APendingAlertThatEndsIsForgotten) {
   Story story(rule("m > 0", 10 * kSecond));
   story.holds(0).gone(5);
