@@ -44,9 +44,15 @@ class PrimaryCluster : public Cluster {
   Sight sight_of(Index daemon) const override {
     auto out = Cluster::sight_of(daemon);
     bool sees_all_primaries = out.has_response;
-    for (Index member = 0; member < size(); ++member)
-      sees_all_primaries &= !servers_[member].is_primary || responds_to(daemon, member);
+    unsigned seen_primaries = 0;
+    for (Index member = 0; member < size(); ++member) {
+      if (!servers_[member].is_primary) continue;
+      sees_all_primaries &= responds_to(daemon, member);
+      seen_primaries += responds_to(daemon, member) ? 1U : 0U;
+    }
     out.decidable.set(Harm::split_brain, sees_all_primaries);
+    // Only the write check shows a full disk, and it does not write during a split brain.
+    if (has(FaultKind::disk_full) && seen_primaries > 1) out.decidable.reset(Harm::outage);
     // Without a manager, no probe shows that the clients use the other, unreachable primary.
     for (Index member = 0; member < size() && plan().system == System::postgres; ++member) {
       if (servers_[member].is_primary && responds_to(daemon, member) && !responds_to(daemon, primary_))
