@@ -1,5 +1,5 @@
-// Any bytes as GTIDs, a result of CQL, a MongoDB reply or the metrics of CockroachDB: no crash, and no GTID
-// set has transactions beyond itself.
+// Any bytes as GTIDs, Galera's options, a result of CQL, a MongoDB reply or the metrics of CockroachDB: no
+// crash, no GTID set has transactions beyond itself, and Galera's failover time is bounded.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -10,6 +10,7 @@
 #include "probes/systems/cockroachdb/wire/cockroachdb_vars.hpp"
 #include "probes/systems/mongodb/wire/mongodb_message.hpp"
 #include "probes/systems/mongodb/wire/mongodb_replies.hpp"
+#include "probes/systems/mysql/galera_options.hpp"
 #include "probes/systems/mysql/wire/mysql_gtid.hpp"
 
 namespace {
@@ -28,6 +29,15 @@ void read_as_mongodb(std::string_view text) {
   static_cast<void>(mongodb::read_oplog(*reply));
   static_cast<void>(mongodb::read_write_error(*reply));
   static_cast<void>(mongodb::read_shard_map(*reply));
+}
+
+void read_as_galera_options(std::string_view text) {
+  std::vector<qw::probes::MysqlAnswer> answers(1);
+  answers.front().state.values.values["wsrep_provider_options"] = text;
+  const auto time = qw::probes::galera_failover_time(answers);
+  if (time && (*time <= qw::Nanoseconds{} || *time > std::chrono::minutes(2))) std::abort();
+  qw::Facts facts;
+  qw::probes::add_risky_galera_options(answers, facts);
 }
 
 }  // namespace
@@ -50,5 +60,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     static_cast<void>(qw::wire::cql::read_body(*head, text.substr(qw::wire::cql::kHeadBytes)));
   static_cast<void>(qw::wire::parse_cockroach_vars(text));
   read_as_mongodb(text);
+  read_as_galera_options(text);
   return 0;
 }

@@ -16,6 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(qw::wire::parse_rabbitmq_queue(text));
   static_cast<void>(qw::wire::stream_rabbitmq_bindings({{"/", "dlx"}})->read_all(text));
   static_cast<void>(qw::wire::stream_rabbitmq_vhosts()->read_all(text));
+  static_cast<void>(qw::wire::stream_rabbitmq_count()->read_all(text));
   static_cast<void>(qw::wire::parse_rabbitmq_replicas(text));
   const auto whole = qw::wire::parse_nats_jsz(text);
   // Where the reply is cut into pieces makes no difference.

@@ -15,6 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto again = qw::notify::read_rules_reply(body, now);
   if (names.has_value() != again.has_value() || (names && **names != **again)) std::abort();
   static_cast<void>(qw::notify::read_alertmanagers_reply(body));
+  static_cast<void>(qw::notify::read_query_reply(body));
   static_cast<void>(qw::notify::read_receivers(body, {{"alertname", "A"}}));
   return 0;
 }
