@@ -324,6 +324,10 @@ class Release040(SinceVerdict, unittest.TestCase):
     name, version = "0.4.0", "0.4.0"
 
 
+class Release050(SinceVerdict, unittest.TestCase):
+    name, version = "0.5.0", "0.5.0"
+
+
 class Fixtures(unittest.TestCase):
     releases = [
         value for value in globals().values() if isinstance(value, type) and issubclass(value, Release) and value.name
