@@ -1,4 +1,5 @@
 import os
+import uuid
 
 from support.conformance.column import Column, wait
 
@@ -45,7 +46,7 @@ class Kubernetes(Column):
     load_period = 2
 
     def write_once(self):
-        self.shell("kubectl create configmap load-$RANDOM$RANDOM")
+        self.shell(f"kubectl create configmap load-{uuid.uuid4().hex}")
 
     def delete(self):
         """A scheduler would create the Lease again."""
