@@ -179,11 +179,9 @@ void read_commits(const PostgresTable& table, PostgresSaid& into) {
 }
 
 ConnectionLimit read_database_limit(std::string_view text) {
-  const auto words = split(text, ' ');
-  if (words.size() < 3) return {};
-  return {.name = sanitize(text.substr(words[0].size() + words[1].size() + 2), kLongestName),
-          .used = parse_uint64(words[0]).value_or(0),
-          .limit = parse_uint64(words[1]).value_or(0)};
+  const auto database = wire::parse_database_connections(text);
+  if (!database) return {};
+  return {.name = sanitize(database->name, kLongestName), .used = database->used, .limit = database->limit};
 }
 
 void read_activity(const PostgresTable& table, PostgresSaid& into) {

@@ -58,4 +58,13 @@ Result<std::vector<TimelineSwitch>> parse_timeline_history(std::string_view text
   return found;
 }
 
+std::optional<DatabaseConnections> parse_database_connections(std::string_view text) {
+  const auto words = split(text, ' ');
+  if (words.size() < 3) return std::nullopt;
+  const auto used = parse_uint64(words[0]);
+  const auto limit = parse_uint64(words[1]);
+  if (!used || !limit) return std::nullopt;
+  return DatabaseConnections{*used, *limit, text.substr(words[0].size() + words[1].size() + 2)};
+}
+
 }  // namespace qw::wire

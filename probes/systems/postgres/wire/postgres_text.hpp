@@ -6,7 +6,7 @@
 
 #include "daemon/core/base/error.hpp"
 
-/// The three notations of PostgreSQL that its own functions leave to the reader.
+/// Parsers for the text values that PostgreSQL returns.
 namespace qw::wire {
 
 /// A position in the write-ahead log, "16/B374D848": the upper and the lower 32 bits.
@@ -25,5 +25,15 @@ struct TimelineSwitch {
 /// A timeline's history file, oldest switch first: "1\t0/3000688\tno recovery target specified". Errors:
 /// protocol; more than 1000 switches: too_large.
 Result<std::vector<TimelineSwitch>> parse_timeline_history(std::string_view text);
+
+struct DatabaseConnections {
+  std::uint64_t used = 0;
+  std::uint64_t limit = 0;
+  std::string_view name;  ///< refers to the parsed text
+  bool operator==(const DatabaseConnections&) const = default;
+};
+
+/// A database's connections, their limit and its name, which can contain spaces: "18 20 shop".
+std::optional<DatabaseConnections> parse_database_connections(std::string_view text);
 
 }  // namespace qw::wire

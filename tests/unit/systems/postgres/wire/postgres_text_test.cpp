@@ -40,5 +40,12 @@ TEST(PostgresText, ReadsTheHistoryOfATimeline) {
   EXPECT_EQ(refused.error().kind(), ErrorKind::too_large);
 }
 
+TEST(PostgresText, ParsesTheConnectionsOfADatabase) {
+  EXPECT_EQ(parse_database_connections("18 20 my shop"), (DatabaseConnections{18, 20, "my shop"}));
+  for (const auto* bad : {"", "18", "18 20", "x 20 shop", "18 -1 shop", " 20 shop"}) {
+    EXPECT_FALSE(parse_database_connections(bad)) << bad;
+  }
+}
+
 }  // namespace
 }  // namespace qw::wire
