@@ -10,6 +10,7 @@ from support.pasting import BLOCKS
 class _Search(Harmless):
     bounds = {
         "connections": Bound("One to each node, and one more for the check", fixed=3 * 4),
+        "peak connections": Bound("After timeouts, up to six more to each node", fixed=3 * (4 + 3 * 6)),
         "documents": Bound("no documents"),
         "translog bytes": Bound("under 100 bytes for each check", per_check=100),
     }
@@ -41,8 +42,11 @@ class _Search(Harmless):
     def footprint(self):
         self.request("POST", "/quorumwatch-write-check/_refresh")
         primary = self.request("GET", "/quorumwatch-write-check/_stats")["_all"]["primaries"]
+        # A request that has timed out is held on a connection of its own until the node responds. A leak lasts.
+        connections = [self.daemon_connections() for _ in range(20)]
         return {
-            "connections": self.daemon_connections(),
+            "connections": min(connections),
+            "peak connections": max(connections),
             "documents": primary["docs"]["count"],
             "translog bytes": primary["translog"]["size_in_bytes"],
         }
