@@ -93,6 +93,11 @@ bool has_reason(const Run& run, const Notice& notice, int at) {
              fault.is_active(at);
     });
   }
+  if (alert == "DiskFault") {
+    return std::ranges::any_of(run.scenario.faults, [at](const Fault& fault) {
+      return fault.kind == FaultKind::disk_full && fault.is_active(at);
+    });
+  }
   const auto cluster = cluster_of(notice);
   for (int number = 0; cluster && number < kHarms; ++number) {
     const auto harm = static_cast<Harm>(number);

@@ -79,7 +79,8 @@ void Cluster::check_write(Poll& poll, const std::string& leader) const {
                                 .operation = Operation::write,
                                 .outcome = is_full ? ServiceOutcome::refused : ServiceOutcome::succeeded,
                                 .essential = true,
-                                .reason = is_full ? "no space left on device" : ""});
+                                .reason = is_full ? "no space left on device" : "",
+                                .disk = is_full ? DiskFault::full : DiskFault::none});
 }
 
 void Cluster::add_reading(Poll& poll, std::string_view metric, bool value, const std::string& member) {
