@@ -1,6 +1,7 @@
 #include "daemon/alerting/health/cause_survey.hpp"
 
 #include "daemon/alerting/causes/lost_groups.hpp"
+#include "daemon/alerting/health/presence.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
 
@@ -9,6 +10,12 @@ namespace {
 
 /// Until a restarted daemon has diagnosed a lasting fault again.
 constexpr Nanoseconds kCausesWarmUp = std::chrono::seconds(60);
+
+/// Whether only the responses of a cluster can show the cause, so that it vanishes with them.
+bool needs_responses(const Code& code) {
+  using enum ProblemCode;
+  return code.id == leader_disk_fault || code.id == disk_fault || code.id == clock_skewed;
+}
 
 }  // namespace
 
@@ -92,6 +99,7 @@ void CauseSurvey::index_targets(SteadyTime now) {
       ++probes.all;
       probes.lost += target.members.lost.count(member);
       if (responds) ++probes.responding;
+      probes.has_history = probes.has_history || has_history(target, now);
     }
   }
 }
@@ -106,9 +114,11 @@ Presence CauseSurvey::presence_of(const Problem& problem, SteadyTime now) {
     const auto probes = probes_.contains(member) ? probes_.at(member) : Probes();
     sum = {.all = sum.all + probes.all,
            .lost = sum.lost + probes.lost,
-           .responding = sum.responding + probes.responding};
+           .responding = sum.responding + probes.responding,
+           .has_history = sum.has_history || probes.has_history};
     all_respond = all_respond && probes.responding > 0;
   }
+  if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return Presence::unknown;
   // Servers exit when their disk is full, and then no longer report it.
   if (problem.impact == Impact::outage && sum.responding < sum.all) return Presence::unknown;
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.

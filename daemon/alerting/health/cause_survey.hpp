@@ -20,6 +20,7 @@ class CauseSurvey {
   /// The results for one address, which several targets may probe.
   struct Probes {
     std::size_t all = 0, lost = 0, responding = 0;
+    bool has_history = false;  ///< for one of those targets
   };
 
   bool needs_disk_page(const causes::Cause& cause) const;

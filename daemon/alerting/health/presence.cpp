@@ -71,6 +71,11 @@ bool reports_gap(const Problem& problem) {
 
 }  // namespace
 
+bool has_history(const Subject& target, SteadyTime now) {
+  return now - std::max(target.watched_since, target.last_failed) >= kSignalsWarmUp &&
+         target.responding_rounds > kWarmUpRounds;
+}
+
 bool warns_of_gap(const Subject& target, SteadyTime now) {
   return now - target.last_failed >= kLongestUnknown &&
          find_problem(*target.episodes, reports_gap) != nullptr;
@@ -84,10 +89,8 @@ Presence presence_of(const Problem& problem, Survey& survey, const Subject& targ
   // A restart, or another split brain, makes the signal forget the lost data.
   if (problem.lasted < code.period) return Presence::unknown;
 
-  const auto& round = survey.round();
-  const bool is_warm =
-      round.finished - target.watched_since >= kSignalsWarmUp && round.number > kWarmUpRounds;
-  if (code.needs_history && problem.is_restored && !is_warm && !is_disproved(problem, survey))
+  if (code.needs_history && problem.is_restored && !has_history(target, survey.round().finished) &&
+      !is_disproved(problem, survey))
     return Presence::unknown;
   return shows_end_of(problem, survey) ? Presence::recovered : Presence::unknown;
 }

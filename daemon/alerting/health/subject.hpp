@@ -21,7 +21,8 @@ struct Subject {
   TuningPtr tuning;
   std::optional<SteadyTime> updated;
   SteadyTime watched_since, published;
-  SteadyTime last_failed;  ///< the end of the last round without any response
+  SteadyTime last_failed;               ///< the end of the last round without any response
+  std::uint64_t responding_rounds = 0;  ///< consecutive, since `watched_since`
   bool warns_of_gap = false;
   SteadyTime blind_until = SteadyTime::min();
   Labels blinded_by;  ///< the labels of that cause's alert

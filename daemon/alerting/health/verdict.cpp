@@ -106,6 +106,7 @@ void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
   }
   target.episodes = std::move(episodes);
   target.watched_since = at;
+  target.responding_rounds = 0;
 }
 
 bool Verdict::Impl::update_causes() {
@@ -170,6 +171,7 @@ bool Verdict::on_round(const Round& round) {
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   if (!round.success) target.last_failed = round.finished;
+  target.responding_rounds = round.success ? target.responding_rounds + 1 : 0;
   target.warns_of_gap = health::warns_of_gap(target, round.finished);
   Step step;
   step.elapsed = advance_time(target, round.finished);

@@ -14,13 +14,13 @@
 namespace qw::rules {
 namespace {
 
-bool is_hidden_consumer(const ActiveAlert& alert, std::span<const RuleSelector> selectors,
-                        const TargetHealth& target) {
-  return target.hidden_consumers && alert.system == target.system && alert.target == target.target &&
-         std::ranges::any_of(
-             selectors,
-             [](const RuleSelector& one) { return one.name().starts_with(metric::kConsumerPrefix); }) &&
-         target.hidden_consumers->contains(alert.labels);
+/// A round can lack all consumer metrics, because one unreachable member may be the only one to list them.
+bool is_about_consumer(const ActiveAlert& alert, std::span<const RuleSelector> selectors,
+                       const TargetHealth& target) {
+  return alert.system == target.system && alert.target == target.target &&
+         std::ranges::any_of(selectors, [](const RuleSelector& one) {
+           return one.name().starts_with(metric::kConsumerPrefix);
+         });
 }
 
 /// The signal keeps a confirmed split brain at 1 for as long as that is justified, and then reports unchecked
@@ -152,7 +152,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
       continue;
     }
     auto alert = *entry.alert;
-    const auto outcome = missing(alert, at, health, look, lasted);
+    const auto outcome = missing(alert, entry.gap, at, health, look, lasted);
     if (alert != *entry.alert) entry.alert = std::make_shared<const ActiveAlert>(std::move(alert));
     keep(std::move(entry), kNobody, outcome);
   }
@@ -199,6 +199,7 @@ void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
   alert.system = std::move(candidate.system);
   alert.target = std::move(candidate.target);
   present(alert, at);
+  entry.gap = {};
   entry.incomplete = candidate.incomplete;
   if (!entry.source || *entry.source != candidate.source)
     entry.source = std::make_shared<const Labels>(std::move(candidate.source));
@@ -227,9 +228,9 @@ AlertStates::Outcome AlertStates::present(ActiveAlert& alert, Millis at) {
   return Outcome::active;
 }
 
-AlertStates::Outcome AlertStates::missing(ActiveAlert& alert, Millis at, const DataHealth* health,
-                                          const Look& look, const Lasted& lasted) {
-  if (alert.state != AlertState::inactive && health && is_unknown(alert, at, *health, look, lasted)) {
+AlertStates::Outcome AlertStates::missing(ActiveAlert& alert, DataGap& gap, Millis at,
+                                          const DataHealth* health, const Look& look, const Lasted& lasted) {
+  if (alert.state != AlertState::inactive && health && is_unknown(alert, gap, at, *health, look, lasted)) {
     if (!alert.unknown_since) ++transitions_;
     alert.unknown_since = alert.unknown_since.value_or(at);
     return Outcome::active;
@@ -266,27 +267,40 @@ void AlertStates::leave_out_unseen(std::vector<Candidate>& candidates, const Dat
   });
 }
 
-bool AlertStates::is_unknown(const ActiveAlert& alert, Millis at, const DataHealth& health, const Look& look,
-                             const Lasted& lasted) const {
+bool AlertStates::is_unknown(const ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
+                             const Look& look, const Lasted& lasted) const {
   // The verdict itself keeps a problem until there is evidence of its end.
   if (!selectors_->empty() && selectors_->front().name() == metric::kProblem) return false;
+  if (asks_for_absence_ || is_replaced_by_gap(alert, at, health)) {
+    gap = {};
+  } else {
+    gap.update(at, lacks_data(alert, health, look));
+  }
+  if (gap.is_open()) return true;
   // Not even a rule that asks for absence can say more before we have looked; and what made it true may lie
   // before our start, in history that nobody has any more.
   if (!selectors_->empty() && is_too_new(alert, health.since, at)) return true;
-  const auto targets = targets_of(health, alert.system, alert.target);
-  const bool unseen = std::ranges::any_of(targets, [&](const TargetHealth& target) {
+  return std::ranges::any_of(targets_of(health, alert.system, alert.target), [&](const TargetHealth& target) {
     const bool began_here = target.watched_since && alert.active_at >= *target.watched_since;
-    if (began_here || !may_come_from(alert.system, alert.target, target)) return false;
-    return is_too_new(alert, target.watched_since, at) || may_last_longer(alert, target, at, lasted);
+    if (began_here) return false;
+    if (!is_about_consumer(alert, *selectors_, target) && !may_come_from(alert.system, alert.target, target))
+      return false;
+    if (!target.watched_since) return true;
+    // The signals of a new probe gather no history while their subject is unobserved.
+    const auto since = gap.postpone(*target.watched_since);
+    return is_too_new(alert, since, at) || may_last_longer(alert, at - since, lasted);
   });
-  if (unseen) return true;
-  if (asks_for_absence_ || is_replaced_by_gap(alert, at, health)) return false;
+}
+
+bool AlertStates::lacks_data(const ActiveAlert& alert, const DataHealth& health, const Look& look) const {
   // Looking at the series is not free, and is the same for all targets.
   std::optional<SeriesThere> there;
-  return std::ranges::any_of(targets, [&](const TargetHealth& target) {
-    if (is_hidden_consumer(alert, *selectors_, target)) return true;
+  return std::ranges::any_of(targets_of(health, alert.system, alert.target), [&](const TargetHealth& target) {
+    const bool is_consumer = is_about_consumer(alert, *selectors_, target);
+    if (is_consumer && target.hidden_consumers && target.hidden_consumers->contains(alert.labels))
+      return true;
     if (target.answered && target.silent.empty()) return false;
-    if (!may_come_from(alert.system, alert.target, target)) return false;
+    if (!is_consumer && !may_come_from(alert.system, alert.target, target)) return false;
     if (!target.answered) return true;
     if (!look || is_withheld(*selectors_, target)) return false;
     const auto member = alert.labels.get("member");
@@ -306,11 +320,8 @@ bool AlertStates::is_too_new(const ActiveAlert& alert, std::optional<Millis> wat
 
 /// A duration that the daemon counts itself restarts with the first probe, so the true one may exceed the
 /// threshold. A duration that clearly began before the first probe has not restarted.
-bool AlertStates::may_last_longer(const ActiveAlert& alert, const TargetHealth& target, Millis at,
-                                  const Lasted& lasted) const {
-  if (threshold_ == 0 || !lasted || !target.watched_since) return false;
-  const auto watched = at - *target.watched_since;
-  if (watched >= threshold_ + kLeastWatched) return false;
+bool AlertStates::may_last_longer(const ActiveAlert& alert, Millis watched, const Lasted& lasted) const {
+  if (threshold_ == 0 || !lasted || watched >= threshold_ + kLeastWatched) return false;
   const auto duration = lasted(alert);
   return duration > 0 && std::abs(duration - watched) < kLeastWatched;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "daemon/alerting/promql/value.hpp"
+#include "daemon/alerting/rules/data_gap.hpp"
 #include "daemon/alerting/rules/derived_series.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
@@ -109,6 +110,7 @@ class AlertStates {
     ActiveAlertPtr alert;
     std::shared_ptr<const Labels> source;  ///< of the result that it came from; null: not known
     bool incomplete = false;
+    DataGap gap;
     struct Series {
       DerivedSeriesPtr pending, firing, for_state, unknown;
     };
@@ -140,17 +142,17 @@ class AlertStates {
   std::size_t place_of(const Labels& labels) const;
   void discount_pause(Millis paused);
   void leave_out_unseen(std::vector<Candidate>& candidates, const DataHealth& health) const;
-  bool is_unknown(const ActiveAlert& alert, Millis at, const DataHealth& health, const Look& look,
-                  const Lasted& lasted) const;
+  bool is_unknown(const ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
+                  const Look& look, const Lasted& lasted) const;
+  bool lacks_data(const ActiveAlert& alert, const DataHealth& health, const Look& look) const;
   bool is_too_new(const ActiveAlert& alert, std::optional<Millis> watched_since, Millis at) const;
-  bool may_last_longer(const ActiveAlert& alert, const TargetHealth& target, Millis at,
-                       const Lasted& lasted) const;
+  bool may_last_longer(const ActiveAlert& alert, Millis watched, const Lasted& lasted) const;
   bool may_come_from(std::string_view system, std::string_view name, const TargetHealth& target) const;
   bool keeps_firing(ActiveAlert& alert, Millis at) const;
   enum class Outcome : std::uint8_t { active, ended, gone };
   void take(Entry& entry, Candidate& candidate, Millis at);
   Outcome present(ActiveAlert& alert, Millis at);
-  Outcome missing(ActiveAlert& alert, Millis at, const DataHealth* health, const Look& look,
+  Outcome missing(ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth* health, const Look& look,
                   const Lasted& lasted);
 
   RulePtr rule_;

@@ -163,6 +163,28 @@ TEST(Verdict, ADiskPageOutlastsTheServerThatReportedIt) {
   EXPECT_EQ(cluster.run(25), Alerts());
 }
 
+TEST(Verdict, AFaultThatOnlyResponsesShowOutlastsBlindness) {
+  for (const auto& [kind, alert] : {std::pair(causes::Kind::disk_fault, "DiskFault"),
+                                    std::pair(causes::Kind::clock_skewed, "HostClockSkewed")}) {
+    JudgedCluster cluster("etcd");
+    cluster.diagnose(kind);
+    cluster.run(40);
+    cluster.verdict().on_causes({});
+    EXPECT_THAT(cluster.run(200, "wrong_password"), testing::Contains(alert));
+    EXPECT_THAT(cluster.run(25), testing::Contains(alert)) << "a diagnosis takes several rounds";
+    EXPECT_EQ(cluster.run(25), Alerts());
+  }
+}
+
+TEST(Verdict, ARestoredProblemWaitsForSeveralResponsesIfTheClusterWasUnreachable) {
+  JudgedCluster cluster;
+  cluster.run(150, "promotion");
+  cluster.restart();
+  cluster.run(100, "wrong_password");
+  EXPECT_THAT(cluster.run(25, kLeaderDown), testing::Contains("SplitBrain"));
+  EXPECT_THAT(cluster.run(10, kLeaderDown), testing::Not(testing::Contains("SplitBrain")));
+}
+
 TEST(Verdict, ADiskIsOnlyAWarningIfItsClusterPages) {
   JudgedCluster cluster("postgres write_check=1");
   cluster.diagnose(causes::Kind::disk_fault);

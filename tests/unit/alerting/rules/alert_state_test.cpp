@@ -353,6 +353,41 @@ TEST(AlertStates, AfterAStartNothingIsOverBeforeItWasLookedAtForLongEnough) {
   }
 }
 
+TEST(AlertStates, TimeWithoutDataDoesNotCountAsWatchedAfterARestart) {
+  Story story(rule("m > 0"));
+  const auto state_at = [&story](Millis at, bool responds) {
+    story.answers(responds).health().targets[0].watched_since = 1000 * kSecond;
+    return story.gone(at).state();
+  };
+  story.states().restore({from_before()});
+  EXPECT_EQ(state_at(1000, false), AlertState::firing);
+  EXPECT_EQ(state_at(1300, true), AlertState::firing);
+  EXPECT_EQ(state_at(1340, false), AlertState::firing);
+  EXPECT_EQ(state_at(1500, true), AlertState::firing);
+  EXPECT_EQ(state_at(1519, true), AlertState::firing);
+  EXPECT_EQ(state_at(1520, true), AlertState::inactive) << "40 s and 20 s of data add up";
+}
+
+TEST(AlertStates, ADurationMayBeOlderIfItBeganWithTheFirstResponseAfterARestart) {
+  Story story(rule("x_seconds > 300"));
+  story.states().restore({from_before()});
+  story.answers(false).health().targets[0].watched_since = 1000 * kSecond;
+  story.gone(1000);
+  story.answers(true).health().targets[0].watched_since = 1000 * kSecond;
+  story.gone(1500);
+  EXPECT_EQ(story.lasts(200).gone(1700).state(), AlertState::firing);
+  EXPECT_EQ(story.lasts(0).gone(1705).state(), AlertState::inactive);
+}
+
+TEST(AlertStates, AGapAfterALongWatchDoesNotDelayTheResolution) {
+  Story story(rule("m > 0"));
+  story.states().restore({from_before()});
+  story.answers(false).health().targets[0].watched_since = 1000 * kSecond;
+  story.holds(1100).gone(1105);
+  story.answers(true).health().targets[0].watched_since = 1000 * kSecond;
+  EXPECT_EQ(story.gone(1500).state(), AlertState::inactive);
+}
+
 TEST(AlertStates, ARestartThatFixesAPermissionResolvesTheAlertBeforeItsForHasPassed) {
   Story story(rule("quorumwatch_target_incomplete or last_over_time(quorumwatch_target_incomplete[3m])",
                    300 * kSecond));
