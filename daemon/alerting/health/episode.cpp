@@ -91,6 +91,8 @@ void continue_problem(Problem& known, Problem found) {
 void add_observation(Episode& episode, Problem found, WallTime now, const Policy& policy) {
   const double gap = std::exchange(episode.calm, 0);
   if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
+  // The finder already waits for the next failure, so a second wait would only delay the resolution.
+  if (found.spans_gaps) episode.longest_gap = 0;
   if (found.is_recurring) episode.longest_gap = std::max(episode.longest_gap, found.code->calm);
   if (found.impact != found.code->impact) {
     // The rounds before the diagnosis were blind too.

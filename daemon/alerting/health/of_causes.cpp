@@ -97,6 +97,7 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) 
   Problem problem;
   problem.code = &code_of(*words.code);
   problem.labels = labels_of_cause(cause);
+  problem.spans_gaps = cause.intermittent;
 
   std::vector<std::string> targets;
   for (const auto& affected : cause.affected) {

@@ -114,6 +114,7 @@ struct Problem {
   std::set<std::string> witnesses;  ///< the members that a cause has affected, or the sides of a split
   double lasted = 0;          ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;  ///< it has come and gone before it was found
+  bool spans_gaps = false;    ///< its finder keeps reporting it between two failures
   JournalEntry entry = {};
 
   // Set by the verdict.
