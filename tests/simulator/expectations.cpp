@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tests/simulator/model/environment.hpp"
+
 namespace qw::sim {
 namespace {
 
@@ -94,8 +96,10 @@ bool has_reason(const Run& run, const Notice& notice, int at) {
     });
   }
   if (alert == "DiskFault") {
-    return std::ranges::any_of(run.scenario.faults, [at](const Fault& fault) {
-      return fault.kind == FaultKind::disk_full && fault.is_active(at);
+    return std::ranges::any_of(run.scenario.faults, [&](const Fault& fault) {
+      return fault.kind == FaultKind::disk_full && fault.is_active(at) &&
+             std::ranges::count(run.scenario.clusters[fault.subject].hosts, notice.labels.get("host"),
+                                &Environment::address_of) > 0;
     });
   }
   const auto cluster = cluster_of(notice);
