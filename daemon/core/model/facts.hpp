@@ -67,7 +67,8 @@ struct LeadershipClaim {
   Tenure tenure;
   /// Whom the member itself follows or names as leader; nothing when it names nobody.
   std::optional<std::string> follows;
-  bool names_leader = true;  ///< false: whom it follows was not to be learnt (a right is missing)
+  /// The probe has read whom the member follows, so an empty `follows` means that it knows no leader.
+  bool names_leader = false;
   /// It hears from whom it follows at this moment, so that one leads, whether we can ask it or not.
   bool hears_leader = false;
   bool votes = true;  ///< its vote counts for the quorum (false: learner, Redis data node)

@@ -40,9 +40,14 @@ class Fields {
   Fields(std::string_view text, const Base& base, std::size_t depth = 0)
       : rest_(text), base_(base), depth_(depth) {}
 
-  template <class T>
-  void operator()(std::string_view name, T& value, const std::type_identity_t<T>& /*otherwise*/ = {}) {
+  void operator()(std::string_view name, auto& value) {
     if (const auto written = next(name)) check(name, get(*written, value));
+  }
+  /// The format defines what an omitted field means, so a later change of the fact's default cannot alter it.
+  template <class T>
+  void operator()(std::string_view name, T& value, const std::type_identity_t<T>& otherwise) {
+    value = otherwise;
+    (*this)(name, value);
   }
   void text(std::string_view name, auto& value, Text /*what*/) {
     if (const auto written = next(name)) value = percent_decode_leniently(*written);

@@ -12,7 +12,7 @@ namespace {
 
 bool supports_leader(const LeadershipClaim& claim, std::string_view leader) {
   if (claim.campaigning || claim.abstains || (claim.claim == Claim::unknown && claim.may_lead)) return false;
-  return !claim.names_leader || claim.follows == leader;
+  return claim.follows ? claim.follows == leader : !claim.names_leader;
 }
 
 Readiness readiness_of_position(const ReplicaPosition& replica, const ReplicaPosition* head,

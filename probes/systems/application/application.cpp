@@ -206,6 +206,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     LeadershipClaim claim;
     claim.member = answer.member;
     claim.asked = answer.times;
+    claim.names_leader = true;
     claim.scope = *scope;
     claim.votes = false;
     claim.claim = claim_in(state, key);

@@ -407,6 +407,7 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     LeadershipClaim claim;
     claim.member = answer.member;
     claim.asked = answer.times;
+    claim.names_leader = true;
     claim.claim = self.state == ConsulState::leader ? Claim::leader : Claim::not_leader;
     if (several_datacenters()) claim.scope = self.datacenter;
     claim.tenure.lineage = self.datacenter;

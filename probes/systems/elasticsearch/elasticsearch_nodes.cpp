@@ -205,6 +205,7 @@ LeadershipClaim Nodes::make_claim(const Answer<Status>& answer, Statuses answers
   LeadershipClaim claim;
   claim.member = answer.member;
   claim.asked = answer.times;
+  claim.names_leader = true;
   if (balancer) {
     claim.votes = claim.may_lead = false;
     // A node that is behind is not a term that has decreased.

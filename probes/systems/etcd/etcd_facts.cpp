@@ -249,6 +249,7 @@ void EtcdCluster::add_claim(const EtcdAnswer& answer, Facts& facts) const {
   const auto& member = *members_[answer.index];
   LeadershipClaim claim;
   claim.member = member.name;
+  claim.names_leader = true;
   claim.tenure.lineage = print_lineage(member.identity->cluster);
   claim.votes = claim.may_lead = !known_->learners.contains(member.identity->member);
   std::uint64_t lead = 0;

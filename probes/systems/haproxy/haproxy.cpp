@@ -205,6 +205,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
                               .claim = claim,
                               .tenure = {{}, {}, server.address.empty() ? server.name : server.address},
                               .follows = {},
+                              .names_leader = true,
                               .votes = false,
                               .scope = size() > 1 ? name + " at " + answer.member : name});
       fall_ = std::max(fall_, static_cast<int>(std::min<std::uint64_t>(server.fall, 100)));

@@ -186,6 +186,7 @@ void KafkaControllers::add_facts(const Said& said, Facts& into) const {
   LeadershipClaim claim;
   claim.member = name;
   claim.asked = said.quorum_asked;
+  claim.names_leader = true;
   claim.votes = said.controller->id->votes;
   claim.tenure.lineage = said.controller->cluster_id;
   if (said.quorum->error == kafka::ErrorCode::none) {

@@ -24,6 +24,7 @@ Result<void> KafkaNamedController::take(KafkaBroker& broker, const KafkaReply& r
   LeadershipClaim claim;
   claim.member = broker.name();
   claim.asked = reply.asked;
+  claim.names_leader = true;
   claim.claim = read->controller == broker.address.id ? Claim::leader : Claim::not_leader;
   for (const auto& other : read->brokers) {
     const bool named = other.id == read->controller && other.port > 0 && other.port <= 65535;

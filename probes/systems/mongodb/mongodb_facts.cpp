@@ -119,6 +119,7 @@ LeadershipClaim claim_of_member(const MongoReport& report, const MongoPeers& pee
   const auto& status = report.status;
   LeadershipClaim claim;
   claim.member = report.member;
+  claim.names_leader = true;
   claim.scope = report.scope;
   claim.asked = status ? report.status_times : report.hello_times;
   claim.tenure.lineage = lineage_of_set(report, peers);
@@ -283,6 +284,7 @@ void add_set_member(const MongoReport& report, const MongoPeers& peers, Facts& i
 void add_outsider(const MongoReport& report, std::string reason, Facts& into) {
   auto& claim = into.claims.emplace_back();
   claim.member = report.member;
+  claim.names_leader = true;
   claim.scope = report.scope;
   claim.asked = report.hello_times;
   claim.votes = false;

@@ -31,6 +31,7 @@ LeadershipClaim apparent_mysql_role(const MysqlAnswer& answer, std::span<const M
   const auto& channels = answer.state.channels;
   LeadershipClaim claim;
   claim.member = answer.member;
+  claim.names_leader = true;
   claim.claim =
       answer.state.is_writable() && (!channels || channels->empty()) ? Claim::leader : Claim::not_leader;
   if (!channels || channels->empty()) return claim;

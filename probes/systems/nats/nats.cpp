@@ -389,6 +389,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
       auto& claim = facts.claims.emplace_back();
       claim.member = peer.name;
       claim.asked = answer.times;
+      claim.names_leader = true;
       claim.abstains = true;
       claim.scope = scope;
     }
@@ -399,6 +400,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     auto& claim = facts.claims.emplace_back();
     claim.member = answer.member;
     claim.asked = answer.times;
+    claim.names_leader = true;
     claim.scope = scope;
     auto leader = group.leader;
     if (const auto raft = answer.state.rafts.find(group.id); raft != answer.state.rafts.end()) {
@@ -437,6 +439,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
                                 .claim = Claim::not_leader,
                                 .tenure = {},
                                 .follows = {},
+                                .names_leader = true,
                                 .votes = false,
                                 .may_lead = false,
                                 .scope = topic});

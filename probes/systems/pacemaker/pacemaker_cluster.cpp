@@ -169,6 +169,7 @@ void add_resource_claims(const Answer<wire::PacemakerStatus>& answer, Facts& int
                           .asked = answer.times,
                           .tenure = {{}, {}, status.self},
                           .follows = {},
+                          .names_leader = true,
                           .votes = false,
                           .scope = name};
     if (resource.nodes.contains(status.self)) {
@@ -197,6 +198,7 @@ void add_unprobed_nodes(std::span<const Answer<wire::PacemakerStatus>> answers, 
                            .asked = answers.front().times,
                            .tenure = {},
                            .follows = {},
+                           .names_leader = true,
                            .votes = false,
                            .scope = scope});
 }

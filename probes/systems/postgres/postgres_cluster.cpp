@@ -72,6 +72,7 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
       LeadershipClaim claim;
       claim.member = outcome.member;
       claim.asked = outcome.asked;
+      claim.names_leader = true;
       claim.votes = false;
       claim.handing_over = true;
       facts.claims.push_back(std::move(claim));
@@ -213,6 +214,7 @@ void PostgresCluster::add_claim(const PostgresSaid& said, Facts& into) {
   LeadershipClaim claim;
   claim.member = said.member;
   claim.asked = said.asked;
+  claim.names_leader = true;
   const bool is_closed = said.read_only && !kept_for(said.member).read_only.is_overridden();
   claim.claim = said.in_recovery || is_closed ? Claim::not_leader : Claim::leader;
   claim.votes = false;

@@ -54,6 +54,7 @@ void add_queue_claims(const wire::RabbitmqQueue& queue, const RabbitmqNodes& nod
     auto& claim = into.claims.emplace_back();
     claim.member = member_of_node(nodes, node);
     claim.asked = times;
+    claim.names_leader = true;
     claim.scope = topic;
     claim.abstains = !is_online(node);
     if (claim.abstains) continue;
@@ -156,6 +157,7 @@ Task<void> RabbitmqLeaders::fetch_replicas(HttpMember& node, const RabbitmqNodes
       LeadershipClaim claim;
       claim.member = member_of_node(nodes, replica.node);
       claim.asked = response->times;
+      claim.names_leader = true;
       claim.claim = replica.node == queue.placement->leader ? Claim::leader : Claim::not_leader;
       claim.scope = rabbitmq_topic(queue.vhost, queue.name);
       into.positions.push_back(raft_position(claim, claim.scope, replica.committed));

@@ -85,6 +85,7 @@ void FactWriter::add_claim(const RedisNodeState& node) {
   LeadershipClaim claim;
   claim.member = node.member;
   claim.asked = node.informed;
+  claim.names_leader = true;
   claim.votes = false;
   if (several_shards_) {
     claim.names_leader = false;
@@ -169,6 +170,7 @@ void FactWriter::add_claim(const RedisSentinelState& sentinel) {
   LeadershipClaim claim;
   claim.member = sentinel.member;
   claim.asked = sentinel.informed;
+  claim.names_leader = true;
   claim.may_lead = false;
   claim.abstains = !sentinel.master;
   const auto& master = sentinel.master;

@@ -264,6 +264,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     LeadershipClaim claim;
     claim.member = answer.member;
     claim.asked = answer.times;
+    claim.names_leader = true;
     auto& peer = *peers_.at(answer.member);
     if (state.srvr.mode == ZookeeperMode::observer) peer.is_observer = true;
     if (state.srvr.mode == ZookeeperMode::follower) peer.is_observer = false;

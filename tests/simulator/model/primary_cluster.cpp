@@ -153,6 +153,7 @@ class PrimaryCluster : public Cluster {
     auto& claim = poll.facts.claims.emplace_back();
     claim.member = endpoint(member);
     claim.asked = poll.times;
+    claim.names_leader = true;
     claim.claim = server.is_primary ? Claim::leader : Claim::not_leader;
     claim.votes = false;
     claim.hears_leader = streams(member);
@@ -223,6 +224,7 @@ class SentinelCluster : public PrimaryCluster {
            .claim = Claim::not_leader,
            .tenure = {.lineage = "sentinel", .epoch = named.epoch, .token = ""},
            .follows = endpoint(named.primary),
+           .names_leader = true,
            .hears_leader = runs(named.primary) && env().are_linked(host(member), host(named.primary)),
            .may_lead = false});
       poll.facts.memberships.push_back({.member = own,

@@ -72,6 +72,7 @@ class RaftCluster : public Cluster {
                                 .claim = leads ? Claim::leader : Claim::not_leader,
                                 .tenure = {.lineage = id().name, .epoch = voters_[member].term, .token = ""},
                                 .follows = follows(member) ? std::optional(endpoint(*leader_)) : std::nullopt,
+                                .names_leader = true,
                                 .hears_leader = !leads && follows(member),
                                 .campaigning = !follows(member)};
     auto& facts = poll.facts;

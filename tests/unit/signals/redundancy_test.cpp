@@ -22,6 +22,7 @@ class RedundancyTest : public testing::Test {
       claim.member = position.member = member;
       claim.claim = member == "a:1" ? Claim::leader : Claim::not_leader;
       claim.follows = "a:1";
+      claim.names_leader = true;
       position.lineage = "log";
       position.unit = PositionUnit::entries;
       position.position = 10;
@@ -64,6 +65,12 @@ TEST_F(RedundancyTest, AReplicaMustReachThePreviousPositionOfTheLeader) {
   EXPECT_FALSE(risks->by_host.at("b").failover);
   EXPECT_EQ(answers(), "no no yes");
   EXPECT_EQ(single_points(), 0);
+}
+
+TEST_F(RedundancyTest, AMemberThatFollowsAnotherLeaderIsNoSupport) {
+  facts.claims[2].follows = "d:1";
+  facts.claims[2].names_leader = false;
+  EXPECT_EQ(answers(), "no no yes");
 }
 
 TEST_F(RedundancyTest, AMemberMustRespondAndFollowTheLeader) {

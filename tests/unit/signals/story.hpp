@@ -145,7 +145,8 @@ class Look {
                              .asked = asked_,
                              .claim = claim,
                              .tenure = {.lineage = "", .epoch = epoch, .token = ""},
-                             .follows = std::nullopt});
+                             .follows = std::nullopt,
+                             .names_leader = true});
     return facts_.claims.back();
   }
 

@@ -63,7 +63,8 @@ TEST(Recording, EveryFieldOfEveryFactIsReadAgain) {
 TEST(Recording, AFactOfDefaultsAloneIsShort) {
   Round round;
   round.looks.emplace_back();
-  round.facts->claims.emplace_back();
+  // The format's default, which differs from that of the fact.
+  round.facts->claims.emplace_back().names_leader = true;
   round.facts->groups.emplace_back();
   round.looks[0].until = {1, 0, 0, 1};
   const auto text = write_one(round);
@@ -71,6 +72,7 @@ TEST(Recording, AFactOfDefaultsAloneIsShort) {
   const auto again = read_text(text);
   ASSERT_EQ(again.all.size(), 1U);
   EXPECT_TRUE(again.all[0].round.facts->claims.at(0).votes);
+  EXPECT_TRUE(again.all[0].round.facts->claims.at(0).names_leader);
   EXPECT_EQ(write_one(again.all[0].round), text);
 }
 
