@@ -11,6 +11,13 @@ namespace {
 /// After the last failed request. It covers that request's timeout, so later probes use the repaired network.
 constexpr Nanoseconds kReconnected = std::chrono::seconds(20);
 
+/// Beyond `max_alerts`, so that a flood of warnings cannot withhold a page.
+constexpr std::size_t kReserveForPages = 10'000;
+
+bool is_firing_page(const Alert& alert) {
+  return !alert.ends_at && alert.labels.get("severity") == "critical";
+}
+
 bool has_cause(const Alert& alert) {
   return alert.annotations.get("cause").find_first_not_of(" \n") != std::string_view::npos;
 }
@@ -51,7 +58,8 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
       continue;
     }
     if (found == entries_.end()) {
-      if (entries_.size() >= options_.max_alerts && (alert->ends_at || !make_room(spare))) {
+      if (entries_.size() >= options_.max_alerts && (alert->ends_at || !make_room(spare)) &&
+          !(is_firing_page(*alert) && entries_.size() < options_.max_alerts + kReserveForPages)) {
         ++left_out_;
         continue;
       }

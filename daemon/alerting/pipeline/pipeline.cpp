@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/pipeline/reserved_metrics.hpp"
 #include "daemon/alerting/rules/history.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -125,6 +126,7 @@ void Pipeline::configure(Configuration next, SteadyTime now) {
   elsewhere_ = std::move(next.elsewhere);
   health_ = nullptr;
 
+  store_->reserve(metrics_for_alerts(engine_));
   const auto retention = std::max(next.history, rules::keep_history(*store_, engine_));
   if (engine_.rules() == 0) {
     store_->set_retention(retention, kMostSeriesWithoutRules);

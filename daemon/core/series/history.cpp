@@ -12,10 +12,10 @@ constexpr std::size_t kSpareLines = 2000;
 
 }  // namespace
 
-std::vector<bool> History::append(const Round& round) {
+void History::append(const Round& round) {
   auto& target = targets_[round.target];
   if (target.staged.get() != &round) begin(target, round);
-  return commit(target, round);
+  commit(target, round);
 }
 
 bool History::stage(const RoundPtr& round, std::size_t series) {
@@ -31,9 +31,7 @@ void History::begin(Target& target, const Round& round) {
   if (const auto abandoned = target.staged) commit(target, *abandoned);
   ++target.rounds;
   target.now = round.finished;
-  target.kept.clear();
-  target.kept.reserve(round.samples.size());
-  target.present = target.checked = 0;
+  target.added = target.present = target.checked = 0;
   target.order.resize(round.samples.size());
   if (target.lines.empty()) target.lines.reserve(round.samples.size());
 }
@@ -42,12 +40,10 @@ void History::begin(Target& target, const Round& round) {
 bool History::advance(Target& target, const Round& round, std::size_t series) {
   const auto number = target.times.next();
   const auto usual = target.times.at_or_after(target.now - retention_);
-  for (auto i = target.kept.size(); i < round.samples.size(); ++i) {
+  for (; target.added < round.samples.size(); ++target.added) {
     if (series-- == 0) return false;
-    const auto& sample = round.samples[i];
-    Line* line = find_or_make(target, sample.series, i);
-    target.kept.push_back(line != nullptr);
-    if (!line) continue;
+    const auto& sample = round.samples[target.added];
+    Line* line = find_or_make(target, sample.series, target.added);
     if (std::exchange(line->round, target.rounds) != target.rounds) ++target.present;
     if (line->track.push(number, sample.value)) line->named->changes = ++changes_;
     line->track.drop_before(first_of(*line, target, usual));
@@ -67,19 +63,18 @@ bool History::advance(Target& target, const Round& round, std::size_t series) {
   return true;
 }
 
-std::vector<bool> History::commit(Target& target, const Round& round) {
+void History::commit(Target& target, const Round& round) {
   advance(target, round, std::numeric_limits<std::size_t>::max());
   target.times.push(round.finished);
   drop_times(target);
   limit_vanished(target);
   target.staged = nullptr;
-  return std::exchange(target.kept, {});
 }
 
 /// While members keep changing, the series that ended first are dropped before their retention has passed.
-void History::limit_vanished(Target& target) {
+void History::limit_vanished(Target& target) const {
   target.most_present = std::max(target.most_present, target.present);
-  const auto most = (2 * target.most_present) + kSpareLines;
+  const auto most = (series_ > max_series_ ? target.present : 2 * target.most_present) + kSpareLines;
   if (target.all.size() <= most) return;
   const auto first_excess = target.all.begin() + static_cast<std::ptrdiff_t>(most);
   std::ranges::nth_element(target.all, first_excess, std::greater(), &Line::round);
@@ -101,7 +96,6 @@ History::Line* History::find_or_make(Target& target, const SeriesPtr& series, st
   if (const auto found = target.lines.find(series); found != target.lines.end()) {
     return target.order[position] = found->second.get();
   }
-  if (series_ >= max_series_) return target.order[position] = nullptr;
   auto line = std::make_unique<Line>(series, target.times);
   const auto name = metric_name(*series);
   if (const auto longer = longer_.find(name); longer != longer_.end()) line->longer = longer->second;

@@ -19,9 +19,8 @@ class History {
  public:
   History(Nanoseconds retention, std::size_t max_series) : retention_(retention), max_series_(max_series) {}
 
-  /// Adds the round's samples at its end; series of the target that are not in it get a stale marker. Returns
-  /// for each sample whether there was room for its series.
-  std::vector<bool> append(const Round& round);
+  /// Adds the round's samples at its end; series of the target that are not in it get a stale marker.
+  void append(const Round& round);
   /// Does the work of append() for so many series in advance; readers see none of it before append(). True:
   /// nothing is left to do. If another round of the target comes instead, this one is appended first.
   bool stage(const RoundPtr& round, std::size_t series);
@@ -69,7 +68,7 @@ class History {
     std::uint64_t dropped_until = 0;  ///< lines that were last present in this round or earlier are dropped
     // How far the newest round has got.
     RoundPtr staged;
-    std::vector<bool> kept;   ///< of the samples so far
+    std::size_t added = 0;    ///< of its samples
     std::size_t present = 0;  ///< lines that it has
     std::size_t checked = 0;  ///< of `all`, for whether they have vanished
   };
@@ -79,8 +78,8 @@ class History {
   Line* find_or_make(Target& target, const SeriesPtr& series, std::size_t position);
   void begin(Target& target, const Round& round);
   bool advance(Target& target, const Round& round, std::size_t series);
-  std::vector<bool> commit(Target& target, const Round& round);
-  static void limit_vanished(Target& target);
+  void commit(Target& target, const Round& round);
+  void limit_vanished(Target& target) const;
   /// True: nothing is left of the line.
   bool end_vanished(Line& line, const Target& target, RoundTimes::Number usual) const;
   /// The first round of which the series is kept; `usual`: of most.

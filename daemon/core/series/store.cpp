@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/core/base/thread_owner.hpp"
+#include "daemon/core/series/budget.hpp"
 #include "daemon/core/series/history.hpp"
 #include "daemon/core/series/matchers.hpp"
 
@@ -14,15 +15,6 @@ namespace {
 /// Prometheus' value.StaleNaN: a signalling NaN that no arithmetic yields.
 constexpr std::uint64_t kStaleBits = 0x7ff0000000000002;
 constexpr std::size_t kNoLimit = static_cast<std::size_t>(-1);
-
-/// The round without the samples that found no room.
-RoundPtr cut(const Round& round, const std::vector<bool>& kept) {
-  auto copy = std::make_shared<Round>(round);
-  std::size_t i = 0;
-  std::erase_if(copy->samples, [&](const Sample&) { return !kept[i++]; });
-  copy->layout = nullptr;
-  return copy;
-}
 
 }  // namespace
 
@@ -34,14 +26,15 @@ bool is_stale_marker(double value) {
 }
 
 struct Store::Impl {
-  explicit Impl(Options options_) : options(options_), history(options.retention, options.max_series) {}
+  explicit Impl(Options options_)
+      : options(options_), budget(options.max_series), history(options.retention, options.max_series) {}
 
   bool keeps_history() const { return options.retention.count() > 0; }
-  std::vector<bool> room_for(const Round& round, std::size_t before) const;
 
   ThreadOwner thread;
   Options options;
   std::map<TargetId, RoundPtr> rounds;
+  Budget budget;
   History history;
   std::size_t samples = 0;  ///< in the last rounds
   std::size_t most_series = kNoLimit;
@@ -65,15 +58,13 @@ void Store::release_thread() {
 }
 
 void Store::publish(RoundPtr round) {
+  const auto offered = round->samples.size();
+  round = impl().budget.fit(round);
+  impl().dropped += offered - round->samples.size();
   auto& last = impl().rounds[round->target];
   const std::size_t before = last ? last->samples.size() : 0;
-  if (impl().samples - before + round->samples.size() > impl().most_series) set_retention({});
-  const auto kept = impl().keeps_history() ? impl().history.append(*round) : impl().room_for(*round, before);
-  const auto left_out = static_cast<std::uint64_t>(std::ranges::count(kept, false));
-  if (left_out > 0) {
-    round = cut(*round, kept);
-    impl().dropped += left_out;
-  }
+  if (impl().samples - before + offered > impl().most_series) set_retention({});
+  if (impl().keeps_history()) impl().history.append(*round);
   impl().samples = impl().samples - before + round->samples.size();
   last = std::move(round);
   ++impl().generation;
@@ -85,23 +76,19 @@ bool Store::stage(const RoundPtr& round, std::size_t series) {
   const auto last = last_round(round->target);
   const auto others = impl().samples - (last ? last->samples.size() : 0);
   if (!impl().keeps_history() || others + round->samples.size() > impl().most_series) return true;
-  return impl().history.stage(round, series);
+  return impl().history.stage(impl().budget.fit(round), series);
 }
 
 void Store::remember(const Round& round) {
-  if (!impl().keeps_history()) return;
-  impl().dropped += static_cast<std::uint64_t>(std::ranges::count(impl().history.append(round), false));
+  if (impl().keeps_history()) impl().history.append(round);
 }
 
-std::vector<bool> Store::Impl::room_for(const Round& round, std::size_t before) const {
-  const std::size_t others = samples - before;
-  const std::size_t room = options.max_series > others ? options.max_series - others : 0;
-  std::vector<bool> kept(round.samples.size(), true);
-  for (std::size_t i = room; i < kept.size(); ++i) kept[i] = false;
-  return kept;
+void Store::reserve(MetricNames names) {
+  impl().budget.reserve(std::move(names));
 }
 
 void Store::forget(const TargetId& target) {
+  impl().budget.forget(target);
   impl().history.forget(target);
   const auto found = impl().rounds.find(target);
   if (found == impl().rounds.end()) return;

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -45,6 +46,8 @@ struct SeriesView {
 
 class Track;  // track.hpp
 
+using MetricNames = std::set<std::string, std::less<>>;
+
 /// Which rounds a reader of tracks sees: all, or those before the last Store::mark().
 enum class Seen : std::uint8_t { all, marked };
 
@@ -55,7 +58,7 @@ class Store {
   struct Options {
     Options() = default;
     Nanoseconds retention{0};            ///< how far back select() can look; 0: no history is kept
-    std::size_t max_series = 1'000'000;  ///< samples of further series are left out and counted
+    std::size_t max_series = 1'000'000;  ///< the excess is left out and counted (budget.hpp)
   };
   explicit Store(Options options);
   ~Store();
@@ -96,6 +99,8 @@ class Store {
   Nanoseconds retention() const;
   /// Series of these names are kept for so long, where that is longer; set_retention() then makes it so.
   void keep_longer(std::map<std::string, Nanoseconds> names);
+  /// At the limit, these metrics are kept in preference to all others.
+  void reserve(MetricNames names);
   /// What the history takes besides the labels; walks over all series.
   std::size_t history_bytes() const;
   /// Series held now; with retention also those that have ended but can still be looked at.

@@ -301,6 +301,17 @@ TEST_F(OutboxTest, IsBoundedAndFiringOnesPushOutEndedOnes) {
   EXPECT_EQ(outbox.left_out(), 2U);
 }
 
+TEST_F(OutboxTest, AFloodOfWarningsDoesNotWithholdAPage) {
+  Outbox::Options options;
+  options.max_alerts = 2;
+  outbox = Outbox(options);
+  auto page = std::make_shared<Alert>(*alert("page"));
+  page->labels.set("severity", "critical");
+  update({alert("a"), alert("b"), alert("c"), page});
+  EXPECT_EQ(due(), "a fires, b fires, page fires");
+  EXPECT_EQ(outbox.left_out(), 1U);
+}
+
 /// With work that grows with the square this takes minutes.
 TEST_F(OutboxTest, ManyMoreThanThereIsRoomForAreCountedAtOnce) {
   const auto room = Outbox::Options().max_alerts;

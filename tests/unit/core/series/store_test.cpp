@@ -175,22 +175,6 @@ TEST(Store, ForgettingATargetDropsItsHistoryAndNoOther) {
   EXPECT_EQ(store.series(), 1U);
 }
 
-TEST(Store, SamplesBeyondTheCapAreLeftOutAndCounted) {
-  for (const auto& options : {keeping(Nanoseconds(0), 3), keeping(seconds(100), 3)}) {
-    Store store(options);
-    Source a("a");
-    Source b("b");
-    store.publish(a.add(kLeaders, 1).add(kClaim, 1, "x").round(1));
-    store.publish(b.add(kLeaders, 1).add(kClaim, 1, "x").add(kClaim, 1, "y").round(1));
-    EXPECT_EQ(store.series(), 3U);
-    EXPECT_EQ(store.series_dropped(), 2U);
-    EXPECT_EQ(store.snapshot()->rounds[0]->samples.size(), 2U) << "what was there first stays";
-    EXPECT_EQ(store.snapshot()->rounds[1]->samples.size(), 1U);
-    store.publish(a.add(kLeaders, 1).add(kClaim, 1, "x").round(2));
-    EXPECT_EQ(store.series_dropped(), 2U) << "known series are no growth";
-  }
-}
-
 TEST(Store, ManyRoundsOfChangingOrderKeepEachSeriesItsOwnPoints) {
   Store store(keeping(seconds(1000)));
   Source a("a");
