@@ -2,6 +2,7 @@
 """docs/prometheus.md with a real Alertmanager and Prometheus. tests/deep/senders runs it with real faults and the printed intervals."""
 
 import json
+import re
 import subprocess
 import unittest
 import urllib.parse
@@ -94,13 +95,14 @@ class Guide(unittest.TestCase):
     def test_the_daemon_exports_no_series_that_prometheus_records_itself(self):
         groups = yaml.load(self.output(DAEMON, "rules"), yaml.CSafeLoader)["groups"]
         shipped = [rule for group in groups if group["name"] != "quorumwatch-scrapes" for rule in group["rules"]]
-        names = [*{rule["record"] for rule in shipped if "record" in rule}, "team:own"]
+        own = ["quorumwatch:elections:own", "quorumwatch:members:up"]
+        names = [*{rule["record"] for rule in shipped if "record" in rule}, *own, "team:own"]
         rules = [{"record": name, "expr": "vector(1)"} for name in names]
         (self.folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "recorded", "rules": rules}]}))
         self.configure("targets: []", rules={"files": ["rules.yml"], "interval": "1s", "scrape_labels": {"job": "a"}})
         daemon = self.start_daemon()
         until(lambda: daemon.metric("team:own"), PATIENCE, "the user's own series")
-        self.assertNotRegex(daemon.get("/metrics"), r"(?m)^quorumwatch:")
+        self.assertCountEqual(re.findall(r"(?m)^quorumwatch:[\w:]+", daemon.get("/metrics")), own)
 
 
 if __name__ == "__main__":

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <mutex>
+#include <set>
 #include <utility>
 
+#include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/core/base/gzip.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -98,13 +100,29 @@ std::optional<TargetId> target_of(std::string_view path) {
   return TargetId{.system = std::string(path.substr(0, slash)), .name = std::string(path.substr(slash + 1))};
 }
 
+bool is_recorded_by_shipped_rule(std::string_view name) {
+  static const auto kNames = [] {
+    constexpr std::string_view kKey = "- record: ";
+    std::set<std::string_view> names;
+    for (const auto& file : builtin_rule_files()) {
+      for (const auto line : split(file.text, '\n')) {
+        if (const auto text = trim(line); text.starts_with(kKey)) names.insert(text.substr(kKey.size()));
+      }
+    }
+    return names;
+  }();
+  return kNames.contains(name);
+}
+
 /// Removes the series that a Prometheus server with the same rules produces itself.
 store::SnapshotPtr for_export(const store::Snapshot& snapshot, bool with_alerts) {
   const auto is_internal = [with_alerts](const Sample& sample) {
     const auto name = sample.series->family->name;
-    return name.starts_with(metric::kFoldedPrefix) || name.starts_with("quorumwatch:elections:") ||
-           name.starts_with("quorumwatch:restarts:") ||
-           (!with_alerts && (name.starts_with("ALERTS") || name.starts_with("quorumwatch:")));
+    if (name.starts_with(metric::kFoldedPrefix)) return true;
+    if (name.starts_with("ALERTS")) return !with_alerts;
+    const bool doubles_alerts =
+        name.starts_with("quorumwatch:elections:") || name.starts_with("quorumwatch:restarts:");
+    return (doubles_alerts || !with_alerts) && is_recorded_by_shipped_rule(name);
   };
   auto out = std::make_shared<store::Snapshot>(snapshot);
   for (auto& round : out->derived) {
