@@ -20,6 +20,8 @@ constexpr Nanoseconds kSaveAfter = milliseconds(50);
 constexpr int kPartOfHold = 20, kPartOfRun = 5;
 /// A save writes all alerts, and in a mass failure there is always a transition.
 constexpr Nanoseconds kSavePausePerAlert = milliseconds(5), kLongestSavePause = std::chrono::seconds(10);
+/// After a crash, the time of the last save shows whether Alertmanager still has the firing alerts.
+constexpr Nanoseconds kSaveWhileFiring = std::chrono::minutes(1);
 constexpr Nanoseconds kRetryAfter = std::chrono::seconds(4);
 constexpr Nanoseconds kLogAgainAfter = std::chrono::minutes(1);
 
@@ -69,8 +71,9 @@ bool StateKeeper::is_old(rules::Millis shortest_hold) const {
 Task<void> StateKeeper::run() {
   while (true) {
     while (!save_) {
-      const bool going_on = co_await save_requested_.wait();
+      const bool going_on = co_await save_requested_.wait_until(parts_.clock.steady() + kSaveWhileFiring);
       if (!going_on) co_return;
+      if (parts_.metrics.firing > 0) want_save();
     }
     const auto alerts = static_cast<std::int64_t>(parts_.metrics.pending + parts_.metrics.firing);
     const auto earliest = saved_ + std::min(alerts * kSavePausePerAlert, kLongestSavePause);

@@ -53,6 +53,13 @@ Impact impact_of(std::string_view alert, Severity severity) {
   return kind == alert_kinds().end() ? Impact::degraded : kind->impact;
 }
 
+bool reports_lost_data(std::string_view alert) {
+  constexpr std::string_view kReports[] = {"QuorumwatchCanaryLost",     "QuorumwatchClusterReset",
+                                           "QuorumwatchDivergedWrites", "QuorumwatchEpochRegression",
+                                           "QuorumwatchMessagesLost",   "QuorumwatchTopicTruncated"};
+  return std::ranges::count(kReports, alert) > 0;
+}
+
 Topic topic_of_alert(std::string_view alert) {
   const auto kind = std::ranges::find(alert_kinds(), alert, &AlertKind::alert);
   return kind == alert_kinds().end() ? Topic::other : kind->topic;

@@ -22,5 +22,7 @@ inline bool is_built_in(std::string_view alert) {
 /// The impact of any alert, including those whose rule compares a measurement with a threshold.
 Impact impact_of(std::string_view alert, Severity severity);
 Topic topic_of_alert(std::string_view alert);
+/// Whether the alert reports a past loss, which a repair does not undo.
+bool reports_lost_data(std::string_view alert);
 
 }  // namespace qw::health

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/implies.hpp"
 #include "daemon/alerting/health/waits.hpp"
@@ -21,6 +22,8 @@ constexpr double kMaxCalm = 75;
 constexpr double kRemembered = 300;
 /// How long a problem that is due waits for a page that would include it.
 constexpr double kWaitForWider = 30;
+/// The part of its wait that an expired problem repeats: three rounds at the default interval.
+constexpr double kReconfirmation = 10;
 
 using Pointers = std::vector<const Problem*>;
 
@@ -251,6 +254,18 @@ void update_headline_text(Episode& episode) {
 
 bool is_repeatedly_blind(const Episode& episode) {
   return episode.blind > 0 && episode.longest_gap > 0 && episode.blind + episode.failing >= kWaitWhenBlind;
+}
+
+void expire(Episode& episode, const Policy& policy) {
+  episode.failing = episode.blind = 0;
+  for (auto& problem : episode.problems) {
+    if (reports_lost_data(problem.code->alert)) continue;
+    const double wait = policy.wait_of(*problem.code).value_or(problem.code->wait);
+    problem.lasted = std::clamp(wait - kReconfirmation, 0.0, problem.lasted);
+    if (is_observed(problem)) problem.presence = Presence::unknown;
+    problem.stage = Stage::waiting;
+    problem.is_headline = false;
+  }
 }
 
 Labels identity_of(const Problem& problem) {

@@ -27,6 +27,10 @@ Labels identity_of(const Problem& problem);
 /// Whether separate periods of blindness have added up to the wait for blindness.
 bool is_repeatedly_blind(const Episode& episode);
 
+/// The daemon was away for so long that Alertmanager has dropped the alerts. Each problem waits again, until
+/// probes have confirmed it. Reports of lost data stay as they are.
+void expire(Episode& episode, const Policy& policy);
+
 /// One probe round of a target, or the causes at one time.
 struct Step {
   Problems observed;

@@ -7,6 +7,7 @@
 #include "daemon/alerting/health/presence.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::health {
@@ -186,6 +187,17 @@ bool Verdict::on_round(const Round& round) {
   };
   const bool changed = self.update(round.target, std::move(step));
   return self.update_causes() || changed;
+}
+
+void Verdict::on_pause(Nanoseconds pause) {
+  for (auto& [id, subject] : impl_->subjects) {
+    if (subject.updated) *subject.updated += pause;
+    if (pause <= kAlertLifetime || subject.episodes->empty()) continue;
+    auto episodes = std::make_shared<Episodes>(*subject.episodes);
+    for (auto& [key, episode] : *episodes) expire(episode, impl_->policy);
+    subject.episodes = std::move(episodes);
+    impl_->unpublished.insert(id);
+  }
 }
 
 void Verdict::on_alerts(std::uint64_t version, const std::function<std::map<TargetId, Levels>()>& find) {

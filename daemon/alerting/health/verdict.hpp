@@ -25,6 +25,9 @@ class Verdict {
   RoundPtr continue_lag(const RoundPtr& round);
   /// In order of time. Returns whether a problem began or ceased to be reported.
   bool on_round(const Round& round);
+  /// The daemon was suspended. That time is neither failing nor healthy, and a long pause expires the
+  /// problems.
+  void on_pause(Nanoseconds pause);
   /// The pending and firing alerts that have no problem code. `find` is called if `version` is new.
   void on_alerts(std::uint64_t version, const std::function<std::map<TargetId, Levels>()>& find);
   /// Ends the problems of the targets that are no longer probed.

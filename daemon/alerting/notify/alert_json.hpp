@@ -12,10 +12,6 @@ namespace qw::notify {
 /// broken.
 inline constexpr std::string_view kWatchdog = "QuorumwatchWatchdog";
 
-/// Alertmanager expires a firing alert this long after it was last sent. A page thus outlasts a reboot of its
-/// daemon's host, and with a `group_interval` of 1m, that of a dead daemon ends within ten minutes.
-inline constexpr Nanoseconds kAlertLifetime = std::chrono::minutes(9);
-
 /// The body of POST /api/v2/alerts (Alertmanager's API v2), as Prometheus writes it. `their_now`: what
 /// Alertmanager's clock says, where ours is ahead of it; a time of ours that lies beyond it would be refused
 /// (400) or would keep a resolved alert firing, so it is cut there. `fires_until`: the endsAt of firing

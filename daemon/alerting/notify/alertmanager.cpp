@@ -104,6 +104,7 @@ Delivery Alertmanager::stats() const {
 Task<void> Alertmanager::run() {
   while (true) {
     take_up();
+    outbox_.note_time(clock_.steady());
     auto batch = outbox_.due(clock_.steady());
     SteadyTime next = outbox_.next_due().value_or(SteadyTime::max());
     if (!batch.empty()) {

@@ -11,6 +11,9 @@ namespace {
 /// After the last failed request. It covers that request's timeout, so later probes use the repaired network.
 constexpr Nanoseconds kReconnected = std::chrono::seconds(20);
 
+/// After a pause, all rule groups are due at once.
+constexpr Nanoseconds kAllGroupsEvaluated = std::chrono::seconds(15);
+
 /// Beyond `max_alerts`, so that a flood of warnings cannot withhold a page.
 constexpr std::size_t kReserveForPages = 10'000;
 
@@ -195,6 +198,14 @@ bool Outbox::is_done(const Entry& entry, SteadyTime now) const {
   if (entry.listed || fires(entry)) return false;
   if (entry.said == Said::ended) return !is_repeated(entry);
   return entry.refused || now - entry.since > options_.keep_ended;
+}
+
+void Outbox::note_time(SteadyTime now) {
+  if (now - std::exchange(noted_, now).value_or(now) <= kAlertLifetime) return;
+  for (auto& [key, entry] : entries_) {
+    if (fires(entry) && now - entry.since > kAlertLifetime)
+      entry.due = std::max(entry.due, now + kAllGroupsEvaluated);
+  }
 }
 
 std::vector<AlertPtr> Outbox::due(SteadyTime now) const {

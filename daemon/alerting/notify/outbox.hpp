@@ -64,6 +64,9 @@ class Outbox {
   /// sent from here and has ended is.
   void hold(Names held) { held_ = std::move(held); }
 
+  /// Call it before due(). After the daemon was suspended for longer than kAlertLifetime, the old alerts wait
+  /// until the rules have had time to withdraw them.
+  void note_time(SteadyTime now);
   /// What should go out now, the longest waiting first; empty: nothing. The same alerts come again until they
   /// are acknowledged or refused.
   std::vector<AlertPtr> due(SteadyTime now) const;
@@ -135,6 +138,7 @@ class Outbox {
   Names held_;
   bool is_failing_ = false;            ///< the last request failed
   std::optional<SteadyTime> cut_off_;  ///< the last failure at which the daemon may have been cut off
+  std::optional<SteadyTime> noted_;    ///< by note_time()
   std::uint64_t left_out_ = 0;
 };
 

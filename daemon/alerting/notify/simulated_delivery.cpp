@@ -46,7 +46,9 @@ void SimulatedDelivery::send_until(WallTime end) {
     const auto at = std::max(WallTime(due.time_since_epoch()), earliest_request_);
     if (at > end) return;
     const SteadyTime now(at.time_since_epoch());
+    outbox_.note_time(now);
     const auto batch = outbox_.due(now);
+    if (batch.empty()) continue;
     outbox_.begin(batch);
     failure_ = transport_(at, batch);
     earliest_request_ = at + failure_.value_or(Failure()).took;

@@ -27,6 +27,7 @@ rules::Millis Pipeline::time_of(SteadyTime time) const {
 }
 
 void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
+  note_pause(now);
   const auto round = engine_.verdict().continue_lag(measured);
   store_->publish(hooks_.stored_part ? hooks_.stored_part(round) : round);
   const auto update = finder_.on_round(*round);
@@ -76,6 +77,7 @@ void Pipeline::note_pause(SteadyTime now) {
   last_active_ = std::max(last_active_, now);
   if (pause <= kToleratedPause) return;
   paused_ += pause - kToleratedPause;
+  engine_.verdict().on_pause(pause - kToleratedPause);
   health_ = nullptr;
   if (pause < kLongPause) return;
   // Stale samples are no recovery, so the rules treat a long pause like a restart.

@@ -7,7 +7,9 @@
 #include <map>
 #include <utility>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/policy.hpp"
+#include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/hidden_consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -68,6 +70,10 @@ std::string_view name(AlertState state) {
       break;
   }
   return "firing";
+}
+
+void expire(ActiveAlert& alert) {
+  alert.is_expired = !health::reports_lost_data(alert.labels.get("alertname"));
 }
 
 AlertStates::AlertStates(RulePtr rule)
@@ -172,11 +178,11 @@ void AlertStates::discount_pause(Millis paused) {
   const auto pause = paused - std::exchange(paused_, paused).value_or(paused);
   if (pause == 0) return;
   for (auto& entry : alerts_) {
-    // present() discounts all the time for which an alert was unknown.
-    if (entry.alert->state != AlertState::pending || entry.alert->unknown_since) continue;
     auto alert = *entry.alert;
-    alert.active_at += pause;
-    entry.alert = std::make_shared<const ActiveAlert>(std::move(alert));
+    // present() discounts all the time for which an alert was unknown.
+    if (alert.state == AlertState::pending && !alert.unknown_since) alert.active_at += pause;
+    if (std::chrono::milliseconds(pause) > kAlertLifetime) expire(alert);
+    if (alert != *entry.alert) entry.alert = std::make_shared<const ActiveAlert>(std::move(alert));
   }
 }
 
@@ -208,7 +214,7 @@ void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
 }
 
 AlertStates::Outcome AlertStates::present(ActiveAlert& alert, Millis at) {
-  if (alert.unknown_since) ++transitions_;
+  if (std::exchange(alert.is_expired, false) || alert.unknown_since) ++transitions_;
   // Time without evidence does not count towards `for`.
   if (alert.state == AlertState::pending)
     alert.active_at += at - std::min(alert.unknown_since.value_or(at), at);
@@ -269,8 +275,10 @@ void AlertStates::leave_out_unseen(std::vector<Candidate>& candidates, const Dat
 
 bool AlertStates::is_unknown(const ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
                              const Look& look, const Lasted& lasted) const {
-  // The verdict itself keeps a problem until there is evidence of its end.
-  if (!selectors_->empty() && selectors_->front().name() == metric::kProblem) return false;
+  // The verdict itself keeps a problem until there is evidence of its end. An expired alert keeps its start
+  // while the verdict confirms the problem again.
+  if (!selectors_->empty() && selectors_->front().name() == metric::kProblem)
+    return alert.is_expired && is_too_new(alert, health.since, at);
   if (asks_for_absence_ || is_replaced_by_gap(alert, at, health)) {
     gap = {};
   } else {

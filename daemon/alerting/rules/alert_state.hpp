@@ -39,9 +39,13 @@ struct ActiveAlert {
   std::optional<Millis> unknown_since;
   /// The labels of those names in the expression's result; empty where it has none.
   std::string system, target;
+  /// The daemon was away for longer than kAlertLifetime. The alert is not sent until its condition is seen.
+  bool is_expired = false;
 
   bool operator==(const ActiveAlert&) const = default;
 };
+/// Marks the alert as expired, unless it reports lost data, which no later probe can confirm.
+void expire(ActiveAlert& alert);
 using ActiveAlertPtr = std::shared_ptr<const ActiveAlert>;
 
 /// Resolved alerts are kept for this long, so that whoever sends them can repeat it.

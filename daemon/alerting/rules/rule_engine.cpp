@@ -189,7 +189,7 @@ std::vector<AlertPtr> AlertView::alerts(Millis now, Nanoseconds offset, Made& ma
   Made next;
   std::vector<AlertPtr> out;
   const auto add = [&](const ActiveAlertPtr& alert, const auto& url) {
-    if (alert->state == AlertState::pending || !alert->fired_at) return;
+    if (alert->state == AlertState::pending || !alert->fired_at || alert->is_expired) return;
     if (alert->resolved_at && now - *alert->resolved_at > kResolvedRetention) return;
     auto known = made.extract(alert.get());
     if (!known) {

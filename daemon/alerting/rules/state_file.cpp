@@ -9,6 +9,7 @@
 #include <cmath>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/alert.hpp"
 
 namespace qw::rules {
 namespace {
@@ -18,6 +19,15 @@ constexpr std::string_view kMagic = "quorumwatch-alerts 1\n";
 constexpr std::size_t kHeader = kMagic.size() + 8 + 1 + 16 + 1;
 /// The two clocks are read in turn and truncated to milliseconds, so a difference this small is not a step.
 constexpr Millis kClockReadingError = 10;
+
+/// The format has no field for ActiveAlert::is_expired, so this annotation stands for it.
+constexpr std::string_view kExpiredAnnotation = "__expired__";
+
+Labels without_expired_mark(const Labels& annotations) {
+  std::vector<Labels::Pair> pairs(annotations.begin(), annotations.end());
+  std::erase_if(pairs, [](const Labels::Pair& pair) { return pair.first == kExpiredAnnotation; });
+  return Labels(std::move(pairs));
+}
 
 std::uint32_t crc32c(std::string_view bytes) {
   boost::crc_optimal<32, 0x1EDC6F41, 0xFFFFFFFF, 0xFFFFFFFF, true, true> crc;
@@ -54,7 +64,13 @@ class Writer {
   }
   void alert(const ActiveAlert& alert) {
     labels(alert.labels);
-    labels(alert.annotations);
+    if (alert.is_expired) {
+      auto marked = alert.annotations;
+      marked.set(kExpiredAnnotation, "1");
+      labels(marked);
+    } else {
+      labels(alert.annotations);
+    }
     number(std::bit_cast<std::uint64_t>(alert.value));
     number(static_cast<std::uint64_t>(alert.state));
     time(alert.active_at);
@@ -143,6 +159,8 @@ class Reader {
     ActiveAlert out;
     out.labels = labels();
     out.annotations = labels();
+    out.is_expired = out.annotations.get(kExpiredAnnotation) == "1";
+    if (out.is_expired) out.annotations = without_expired_mark(out.annotations);
     out.value = std::bit_cast<double>(number());
     const auto state = number();
     if (state > static_cast<std::uint64_t>(AlertState::firing)) refuse();
@@ -237,6 +255,7 @@ void resume_state(SavedState& state, Millis now, std::string_view boot_id, Milli
       move(alert.resolved_at, shift);
       move(alert.keep_firing_since, shift + downtime);
       move(alert.unknown_since, shift + (alert.state == AlertState::pending ? downtime : 0));
+      if (std::chrono::milliseconds(elapsed) > kAlertLifetime) expire(alert);
     }
   }
   state.at += shift;

@@ -41,7 +41,8 @@ std::size_t declared_state_size(std::string_view head);
 /// Moves the state to the time line of this run: `now` is the present on it, `boot_id` and `boot_time` those
 /// of the machine. Within one boot the downtime is exact whatever the wall clock did; otherwise it is the
 /// wall clock's difference, at least 0 and at most kMostDowntime. It does not count towards `for` and
-/// keep_firing_for, except for kStateRefresh, by which it may be overestimated.
+/// keep_firing_for, except for kStateRefresh, by which it may be overestimated. After more downtime
+/// than kAlertLifetime, the alerts are expired.
 void resume_state(SavedState& state, Millis now, std::string_view boot_id, Millis boot_time);
 
 }  // namespace qw::rules

@@ -217,9 +217,13 @@ SavedRule pack_problems(std::span<const std::shared_ptr<const health::Episodes>>
 
 void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSettings& settings) {
   std::vector<health::Episode> episodes;
+  const auto add = [&](health::Episode episode, const ActiveAlert& stored) {
+    if (stored.is_expired) health::expire(episode, engine.verdict().policy());
+    episodes.push_back(std::move(episode));
+  };
   if (const auto packed = std::ranges::find(state.rules, kProblemsRule, &SavedRule::rule);
       packed != state.rules.end()) {
-    for (const auto& alert : packed->alerts) episodes.push_back(unpack_problem(alert));
+    for (const auto& alert : packed->alerts) add(unpack_problem(alert), alert);
     unpack_lag(*packed, engine.verdict().lag_bounds());
     engine.verdict().restore(std::move(episodes));
     return;
@@ -232,7 +236,7 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
       for (const auto& alert : saved.alerts) {
         if (alert.state == AlertState::inactive) continue;
         // An alert does not state its code. The first round ends those that do not apply.
-        for (const auto* code : codes) episodes.push_back(episode_of_alert(alert, *code, added, state.at));
+        for (const auto* code : codes) add(episode_of_alert(alert, *code, added, state.at), alert);
       }
     }
   });

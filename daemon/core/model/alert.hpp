@@ -10,6 +10,10 @@
 
 namespace qw {
 
+/// Alertmanager expires a firing alert this long after it was last sent. A page thus outlasts a reboot of its
+/// daemon's host, and with a `group_interval` of 1m, that of a dead daemon ends within ten minutes.
+inline constexpr Nanoseconds kAlertLifetime = std::chrono::minutes(9);
+
 /// One alert as it goes to Alertmanager: made by daemon/alerting/rules, sent by daemon/alerting/notify, which
 /// know nothing of each other.
 struct Alert {

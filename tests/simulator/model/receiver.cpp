@@ -81,7 +81,7 @@ void Receiver::receive(int now, const Alert& alert) {
   auto& held =
       group.alerts.try_emplace(alert.labels, Held{.alert = alert, .arrived = now, .ends = now}).first->second;
   held.alert = alert;
-  held.ends = alert.ends_at ? std::min(held.ends, now) : second_of(wall_at(now) + notify::kAlertLifetime);
+  held.ends = alert.ends_at ? std::min(held.ends, now) : second_of(wall_at(now) + kAlertLifetime);
 }
 
 void Receiver::flush(int now) {

@@ -120,6 +120,21 @@ TEST_F(StateKeeperTest, SavesWhatChangesWhileItRuns) {
   while (tasks_.size() > 0) io_.run_one();
 }
 
+TEST_F(StateKeeperTest, SavesEveryMinuteWhileAnAlertFires) {
+  const auto keeper = this->keeper(directory_);
+  std::optional<rules::SavedState> state;
+  finish(restore(*keeper, state));
+  metrics_.firing = 1;
+  clock_.ahead = std::chrono::seconds(-59);  // shortens the wait
+  io_.restart();
+  tasks_.spawn("state", keeper->run());
+  const auto deadline = clock_.steady() + std::chrono::seconds(30);
+  while (!saved_at() && io_.run_one_for(std::chrono::seconds(5)) > 0 && clock_.steady() < deadline) continue;
+  EXPECT_EQ(saved_at(), kNow);
+  tasks_.cancel();
+  while (tasks_.size() > 0) io_.run_one();
+}
+
 TEST_F(StateKeeperTest, ALongForIsSavedLessOftenOnceTheDaemonHasRunForAWhile) {
   using std::chrono::seconds;
   constexpr rules::Millis kShort = 30'000, kLong = 900'000;

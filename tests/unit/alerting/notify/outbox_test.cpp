@@ -301,6 +301,24 @@ TEST_F(OutboxTest, IsBoundedAndFiringOnesPushOutEndedOnes) {
   EXPECT_EQ(outbox.left_out(), 2U);
 }
 
+TEST_F(OutboxTest, AfterALongPauseOldAlertsWaitForTheRules) {
+  update({alert("repaired"), alert("lasting")});
+  outbox.note_time(now);
+  deliver();
+  now += 8min;
+  outbox.note_time(now);
+  EXPECT_EQ(deliver(), "lasting fires, repaired fires") << "Alertmanager still has them";
+
+  now += 10min;
+  update({alert("repaired"), alert("lasting"), alert("new")});
+  outbox.note_time(now);
+  EXPECT_EQ(deliver(), "new fires");
+  update({alert("lasting"), alert("new")});
+  now += 15s;
+  outbox.note_time(now);
+  EXPECT_EQ(deliver(), "lasting fires, repaired ended");
+}
+
 TEST_F(OutboxTest, AFloodOfWarningsDoesNotWithholdAPage) {
   Outbox::Options options;
   options.max_alerts = 2;

@@ -55,6 +55,21 @@ const ActiveAlert& alert(const SavedState& state, std::size_t i) {
   return state.rules[0].alerts[i];
 }
 
+TEST(StateFile, AnExpiredAlertStaysExpiredAcrossAnotherRestart) {
+  auto state = sample();
+  resume_state(state, state.at + 540'000, "boot", 545'000);
+  EXPECT_FALSE(alert(state, 0).is_expired) << "Alertmanager still has it";
+
+  state = sample();
+  resume_state(state, state.at + 541'000, "boot", 546'000);
+  EXPECT_TRUE(alert(state, 0).is_expired);
+  state.boot_time = 546'000;
+  auto read = decode_state(encode_state(state)).value();
+  EXPECT_EQ(read, state);
+  resume_state(read, read.at + 1'000, "boot", 547'000);
+  EXPECT_TRUE(alert(read, 0).is_expired);
+}
+
 TEST(StateFile, WithinOneBootTheDowntimeIsThatOfTheBootClock) {
   // 30 s of downtime by the boot clock; the wall clock meanwhile went back by an hour.
   auto state = sample();
