@@ -20,6 +20,12 @@ schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
 # Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The full tier runs them optimised,
 # if tests/run lists their directory.
 schedule("^unit\\..*\\.(PassesTheShippedFiles|TargetsAreSpreadEvenly|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
+# Fewer cases would change what these assert, so they also run only optimised.
+schedule("^unit\\.alerting\\.causes\\.(GeneratedFaults\\.|MeshOfDaemons\\..*/500)|^unit\\.history\\.journal\\..*(OfALongTrouble|NeverTakeMoreThanTheirBound)"
+  LABELS slow COST 100)
+schedule("^unit\\.signals\\.LossTruth\\.LossInBursts" LABELS slow COST 100)
+# These mostly wait, so they start first.
+schedule("^unit\\..*\\.(InShadowModeWhatPrometheusRaises|TheReportFollowsTheValue|DoNotResolveTheAlertsOfADeadTarget|NobodyWaitsForAServer)" COST 100)
 
 # These measure time, and run when no compiler does.
 schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)

@@ -19,4 +19,10 @@ constexpr int repeated(int times) {
   return kSlow ? times / 20 : times;
 }
 
+/// The same for a test that needs more cases to meet every situation that it counts.
+template <class Count>
+constexpr Count sampled(Count cases) {
+  return kSlow ? cases / 5 : cases;
+}
+
 }  // namespace qw::test

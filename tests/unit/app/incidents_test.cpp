@@ -17,8 +17,10 @@ std::string poll_for_text(const std::function<std::string()>& read, const std::s
                           std::chrono::seconds within = std::chrono::seconds(20)) {
   const auto limit = std::chrono::steady_clock::now() + within;
   auto body = read();
-  while (!body.contains(text) && std::chrono::steady_clock::now() < limit) {
-    usleep(50'000);
+  // The pauses grow, because a read may start a whole program.
+  for (unsigned pause = 50'000; !body.contains(text) && std::chrono::steady_clock::now() < limit;
+       pause = std::min(2 * pause, 800'000U)) {
+    usleep(pause);
     body = read();
   }
   return body;

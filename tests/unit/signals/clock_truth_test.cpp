@@ -166,7 +166,7 @@ class Nodes {
 };
 
 TEST(ClockTruth, TwentyPercentLossStartsNoFalseVerdict) {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= test::sampled(20U); ++seed) {
     Nodes nodes(seed, 0.001);
     for (int round = 0; round < 200; ++round) {
       nodes.round();

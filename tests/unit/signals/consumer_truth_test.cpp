@@ -152,7 +152,7 @@ std::uint64_t seeds(std::uint64_t usual = 40) {
 TEST(ConsumerTruth, LagIsRightWithinASecondOrFivePerCentAndItsErrorHoldsTheTruth) {
   std::map<std::string, int> methods;
   int behind = 0, zero = 0, looks = 0;
-  const auto last = seeds(test::kSlow ? 10 : 40);
+  const auto last = seeds(test::sampled(40U));
   // QW_FIRST_SEED=781 QW_SEEDS=782 tells that one alone.
   for (auto seed = setting("QW_FIRST_SEED", 0); seed < last; ++seed) {
     World world(seed, seed % 2 == 0 ? 1000 : 5000);
@@ -237,7 +237,7 @@ TEST(ConsumerTruth, StatusesAreRightWithinTwoIntervalsAndNoneWhileIdle) {
 // before.
 TEST(ConsumerTruth, MarksAndAbortedTransactionsAreNeitherLagNorLoss) {
   int idle = 0, behind = 0;
-  for (std::uint64_t seed = 0; seed < seeds() * 2; ++seed) {
+  for (std::uint64_t seed = 0; seed < test::sampled(seeds() * 2); ++seed) {
     std::mt19937_64 random(seed);
     ConsumerStory story;
     story.topics["t"].retention = std::chrono::hours(1);
@@ -277,8 +277,8 @@ TEST(ConsumerTruth, MarksAndAbortedTransactionsAreNeitherLagNorLoss) {
       }
     }
   }
-  EXPECT_GT(idle, 1000);
-  EXPECT_GT(behind, 1000);
+  EXPECT_GT(idle, test::sampled(1000));
+  EXPECT_GT(behind, test::sampled(1000));
 }
 
 }  // namespace

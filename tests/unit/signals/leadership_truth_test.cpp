@@ -9,6 +9,7 @@
 #include "probes/signals/leadership/split_brain.hpp"
 #include "probes/signals/leadership/standing.hpp"
 #include "story.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::signals {
 namespace {
@@ -233,7 +234,7 @@ class Watch {
 // As many histories as QW_SEEDS says; the deep run takes thousands.
 std::uint64_t seeds() {
   const char* text = std::getenv("QW_SEEDS");
-  return text ? std::strtoull(text, nullptr, 10) : 200;
+  return text ? std::strtoull(text, nullptr, 10) : test::sampled(200U);
 }
 constexpr double kIntervals[] = {200, 500, 1000, 2500, 5000};
 

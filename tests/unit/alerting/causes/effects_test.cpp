@@ -8,6 +8,7 @@
 #include <set>
 
 #include "daemon/alerting/causes/symptoms.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 #include "tests/unit/alerting/causes/claims.hpp"
 #include "tests/unit/alerting/causes/simulated_daemon.hpp"
 
@@ -109,11 +110,11 @@ void check_effects(Layout layout, Index most_hosts, std::uint64_t cases) {
 }
 
 TEST(GeneratedEffects, ASingleDaemonListsOnlyMembersThatACauseCanAffect) {
-  check_effects(Layout::single_daemon, 10, 600);
+  check_effects(Layout::single_daemon, 10, test::sampled(600U));
 }
 
 TEST(GeneratedEffects, DaemonsInAMeshListOnlyMembersThatACauseCanAffect) {
-  check_effects(Layout::daemon_on_every_host, 4, 100);
+  check_effects(Layout::daemon_on_every_host, 4, test::sampled(100U));
 }
 
 /// Random results for real members. Half of them are attributed to the host of the receiving daemon.
@@ -156,7 +157,7 @@ std::set<TargetId> blind_targets(SimulatedDaemon& daemon) {
 
 // An outage is hidden only in a target that is blind.
 TEST(GeneratedEffects, ForgedObservationsNeverMakeATargetBlind) {
-  for (std::uint64_t seed = 0; seed < 800 && !HasFailure(); ++seed) {
+  for (std::uint64_t seed = 0; seed < test::sampled(800U) && !HasFailure(); ++seed) {
     Dice dice(seed);
     const auto layout = dice.percent(25) ? Layout::single_daemon : Layout::daemon_on_every_host;
     const auto site = make_installation(layout, dice.between(2, 5), dice);

@@ -5,6 +5,7 @@
 #include <random>
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/store_source.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::promql {
 namespace {
@@ -86,7 +87,7 @@ TEST_F(Emptiness, NothingThatHasAResultIsProvedEmpty) {
   const std::array<std::optional<double>, 8> choices{0, 0, 1, 2, -1, std::nan(""), HUGE_VAL, std::nullopt};
   std::array<std::optional<double>, 4> values{};
   int proved = 0;
-  for (int round = 0; round < 400; ++round) {
+  for (int round = 0; round < test::sampled(400); ++round) {
     if (random_() % 2 == 0) values.at(random_() % values.size()) = choices.at(random_() % choices.size());
     publish(values);
     for (int i = 0; i < 100; ++i) {
@@ -97,7 +98,7 @@ TEST_F(Emptiness, NothingThatHasAResultIsProvedEmpty) {
       ASSERT_TRUE(!answer || std::get<Vector>(answer->value).empty()) << text << " in round " << round;
     }
   }
-  EXPECT_GT(proved, 10'000);
+  EXPECT_GT(proved, test::sampled(10'000));
 }
 
 }  // namespace

@@ -1,9 +1,11 @@
 // The PostgreSQL probe without PostgreSQL: what is asked, and what servers do that real ones do not on
 // demand.
 #include <libpq-fe.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 
 #include "probes/systems/postgres/postgres_parameters.hpp"
@@ -306,8 +308,14 @@ TEST_F(PostgresServerTest, EndlessAnswersFillNoMemoryAndEndBeforeTheDeadline) {
   EXPECT_LT(resident_bytes(), before + (std::size_t{32} << 20) + kKept);
 }
 
+/// Only root may raise a priority. Other users just wait longer for an abandoned thread.
+void restore_thread_priorities() {
+  for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task"))
+    ::setpriority(PRIO_PROCESS, static_cast<id_t>(std::stoul(thread.path().filename())), 0);
+}
+
 TEST_F(PostgresServerTest, NobodyWaitsForAServerThatMakesUsHashWithoutEnd) {
-  // About 2 s of CPU time. The abandoned thread has a low priority, so busy cores stretch that tenfold.
+  // About 2 s of CPU time.
   constexpr std::uint32_t kIterations = __has_feature(address_sanitizer) ? 500'000 : 2'000'000;
   ScriptedPostgres hostile(io_, tasks_, {.hash_rounds = 1});
   ScriptedPostgres sound(io_, tasks_, {.replies = primary_rows().bytes()});
@@ -330,6 +338,7 @@ TEST_F(PostgresServerTest, NobodyWaitsForAServerThatMakesUsHashWithoutEnd) {
   probe.reset();  // as a reload does
   EXPECT_FALSE(kPostgres.threads_ended(Nanoseconds{}))
       << "neither the rounds nor the reload waited for the hashing";
+  restore_thread_priorities();
   EXPECT_TRUE(kPostgres.threads_ended(120s));
 }
 
