@@ -315,6 +315,34 @@ class Secured(unittest.TestCase):
         of_lists = [block for block in first_commands("redis") if block.page == "QuorumwatchConsumerStopped"]
         self.assertEqual(self.run_first_commands("redis", "v6", blocks=of_lists, topic="jobs"), "7\n")
 
+    def test_redis_with_the_account_of_the_guide(self):
+        guide = Path(ROOT, "probes/systems/redis/README.md").read_text()
+        of_nodes, of_sentinels = re.findall(r'password\) (\+ping .*)"', guide)
+        of_queues = " ".join(re.findall(r"SETUSER quorumwatch (\+(?:xinfo|llen) .*)", guide))
+        data, sentinel = self.up(
+            "redis",
+            "--replicas=0",
+            "--sentinels=1",
+            f"--acl=quorumwatch on >of-the-guide {of_nodes} {of_queues}",
+            f"--sentinel-acl=quorumwatch on >of-the-guide {of_sentinels}",
+        )
+        cli = f"redis-cli -h {data['address']} -p {data['port']}"
+        self.paste(f"{cli} xadd jobs '*' a b; {cli} xgroup create jobs workers 0; {cli} rpush celery 1 2 3")
+        login = {"username": "quorumwatch", "password_file": self.secret("of-the-guide")}
+        keys = {"streams": ["jobs"], "lists": ["celery"], **login, **{f"sentinel_{k}": v for k, v in login.items()}}
+        self.watch("redis", own={"members": self.ipv4([data]), "sentinels": self.ipv4([sentinel]), **keys})
+        self.daemon.expect_values('count(count by (topic) (q_consumer_status{topic=~"jobs|celery"}))', 2)
+
+        blocks = [b for b in first_commands("redis") if not b.needs_administrator and "cluster nodes" not in b.text]
+        output = self.run_first_commands(
+            "redis", "own", blocks=blocks, member=self.ipv4([data])[0], topic="jobs", consumer_group="workers"
+        )
+        for expected in (f"address={self.ipv4([data])[0]}", "config-epoch", "last-delivered-id"):
+            self.assertIn(expected, output)
+        of_lists = [block for block in blocks if block.page == "QuorumwatchConsumerStopped"]
+        self.assertEqual(self.run_first_commands("redis", "own", blocks=of_lists, topic="celery"), "3\n")
+        self.assertIn("Log in as an administrator", self.page("/runbooks/QuorumwatchServiceSlow?system=redis").html)
+
     def test_redis_cluster(self):
         nodes = self.up("redis-cluster", "--replicas", "0")
         self.watch("redis", cache={"members": self.behind_tls(nodes[:1]), "shards": "given", "tls": self.tls()})

@@ -32,7 +32,7 @@ _WITH_ANY_ARGUMENTS = (
     r"rabbitmqctl (cluster_status|list_\w+)|rabbitmq-queues quorum_status",
     r"rabbitmq-diagnostics (alarms|check_running|memory_breakdown|status)",
     r"(\$REDIS_CLI -u \"[^\"]*\"|queue) (cluster nodes|info|llen|ping|role|slowlog get|type|xinfo|xpending|xrange"
-    r"|sentinel (ckquorum|get-master-addr-by-name|master|sentinels))",
+    r"|sentinel (ckquorum|get-master-addr-by-name|masters?|sentinels))",
 )
 # A further argument could make these write.
 _EXACT = (

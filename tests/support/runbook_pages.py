@@ -39,6 +39,10 @@ class Block:
         """The name under which a drill runs this block."""
         return next((word.removeprefix("drill=") for word in self.info.split() if word.startswith("drill=")), "")
 
+    @property
+    def needs_administrator(self) -> bool:
+        return self.info.endswith(" admin")
+
     def where(self):
         return f"dashboards/runbooks/{self.page}.md:{self.line}"
 

@@ -68,8 +68,13 @@ std::string block_head(std::string_view attributes) {
   if (attributes.contains(R"(data-meta="untried)")) {
     return R"(<div class="commands untested"><p>Untested. Check these commands before you run them.</p>)";
   }
-  return fmt::format(R"(<div class="commands"><p>{}</p>)",
-                     attributes.contains(R"(data-meta="fix)") ? "These commands make changes." : "");
+  std::string_view note;
+  if (attributes.contains(R"(data-meta="fix)")) {
+    note = "These commands make changes.";
+  } else if (attributes.ends_with(R"(admin")")) {
+    note = "Log in as an administrator. The monitoring account may get an error or an incomplete result.";
+  }
+  return fmt::format(R"(<div class="commands"><p>{}</p>)", note);
 }
 
 }  // namespace
