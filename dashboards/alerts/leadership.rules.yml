@@ -81,8 +81,8 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            No daemon sees both sides, so you must choose the one to keep. Compare their clients and replicas before you stop
-            either side or repair the network.
+            No daemon sees both sides, so you must choose the one to keep. Until then, hold the writes on one side as the
+            runbook describes, and compare the sides. Do not stop any server or repair the network yet.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
       # A daemon on the minority side of a partition cannot see whether the leader was replaced.

@@ -390,7 +390,7 @@ class Secured(unittest.TestCase):
         # The variables of this page do not change with the evidence for the two sides.
         steady = path.replace("SplitBrain", "ClusterReset")
         self.check_copy_buttons(steady, self.page(steady))
-        steps = [f"REDIS_OLD={old}", page.inline("--rdb"), page.inline("redis-check-rdb")]
+        steps = [f"REDIS_DISCARD={old}", page.inline("--rdb FILE"), page.inline("redis-check-rdb")]
         self.assertIn("RDB looks OK", self.paste(page.setup + "\n".join(steps)).stdout)
 
     def check_copy_buttons(self, path, page):
@@ -429,7 +429,7 @@ class Secured(unittest.TestCase):
         self.paste(setup + f"psql -h {nodes[1]['address']} -Xc 'select pg_promote()'")
         page = self.page(self.page_of_alert("SplitBrain", "v6"))
         self.paste(setup + f"psql -h {nodes[1]['address']} -Xc 'create table only_here ()'")
-        side = f"PG_OLD=::1/{addresses['v6'][1].rpartition(':')[2]}\n"
+        side = f"PG_DISCARD=::1/{addresses['v6'][1].rpartition(':')[2]}\n"
         self.assertIn("only_here", self.paste(page.setup + as_administrator + side + page.inline("pg_dumpall")).stdout)
 
     def run_mysql(self, *options, missing):

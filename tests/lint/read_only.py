@@ -10,14 +10,14 @@ _SUBSTITUTION = re.compile(r"\$\(([^()]*)\)")
 _PREFIX = re.compile(
     rf"^(?:(?:if|then|else|fi|do|done|[{{}}]|\w+={_WORD}|timeout \d+|env(?: -u \w+)+|\$ON_NODE|\$ON_PEER)(?: |$))+"
 )
-_HARMLESS_REDIRECTIONS = {"2>&1", "</dev/null", ">quorumwatch-failure.log"}
+_HARMLESS_REDIRECTIONS = {"2>&1", "</dev/null", ">quorumwatch-failure.log", ">side-a.txt", ">side-b.txt"}
 # The calls of this function are checked instead of its body.
 _QUEUE_FUNCTION = 'queue() { $REDIS_CLI -u "redis://$REDIS_LEADER" -c -n "$REDIS_DB" "$@"; }'
 _ZOOKEEPER_STATUS = 'printf srvr | ${ZOOKEEPER_SEND:-curl -sS -m 2} "telnet://$z"'
 
 # These only read, whatever arguments follow.
 _WITH_ANY_ARGUMENTS = (
-    r"for \w+ in|\[|true|echo|cat|cut|grep|head|tr|uniq -c",
+    r"for \w+ in|\[|true|echo|cat|comm|cut|grep|head|tr|uniq -c",
     r"df|dig|findmnt|getent|iostat|ls|ping|ps|uptime|vmstat",
     r"ip (route get|-s link show|neigh show)|nft list|multipathd show|chronyd -Q|\$S_CLIENT|openssl x509 -noout",
     r"quorumwatch (check|check-rules|once)|amtool \S+ silence add",
@@ -45,11 +45,14 @@ _EXACT = (
     r"crm_simulate --live-check|stonith_admin --history \S+",
     r"kafka-console-consumer\.sh( --(bootstrap-server|topic|partition|offset|max-messages) \S+)+",
     r"psql \S+ -Xl",
+    r"set -euf?|umask 077|export LC_ALL=C|sort( -u)? -o side-[ab]\.txt side-[ab]\.txt",
+    r"\$REDIS_CLI -u \S+ -e -n \S+ \$\{REDIS_READ:---scan\}",
 )
 _ALLOWED = re.compile("|".join([*(f"(?:{start})(?: .*)?" for start in _WITH_ANY_ARGUMENTS), *_EXACT]))
 
 _SQL_CLIENT = re.compile(
-    rf"(?:psql(?: -h)? \S+|\$MYSQL -h \S+ -P \S+(?: --vertical)?|cqlsh \S+)((?: -[XAt]*[ce] {_QUOTED})+)"
+    rf"(?:psql(?: -h)? \S+|\$MYSQL -h \S+ -P \S+(?: --(?:vertical|quick|default-character-set=\w+))*|cqlsh \S+)"
+    rf"((?: -[NXAt]*[ce] {_QUOTED})+)"
 )
 _SQL_CALLS = re.compile(
     r"age|coalesce|count|current_setting|left|max|min|mxid_age|now|pg_(control_\w+|current_wal_lsn|has_role|is_\w+"
@@ -92,6 +95,7 @@ def _only_reads(words: list[str]) -> bool:
 
 
 def _is_query(statement: str) -> bool:
+    statement = re.sub(r"^copy \((.*)\) to stdout$", r"\1", statement)
     return (
         statement.lstrip().startswith(("select ", "show ", "describe "))
         and not re.search(r"\b(into|update)\b|\\", statement)

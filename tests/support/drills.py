@@ -1,7 +1,9 @@
 """Drills: cause a fault on real servers, repair it with their own tools in the runbook's order, and check the outcome."""
 
+import html
 import itertools
 import json
+import os
 import re
 import subprocess
 import tempfile
@@ -43,9 +45,14 @@ class Application:
 
 
 class Drill(unittest.TestCase):
-    """A subclass sets the attributes below, and defines insert(server, number) and rows(server)."""
+    """A subclass sets the attributes below, and defines insert(server, number) and rows(server).
+
+    For hold_and_compare(), it also defines hold(server), undo_hold(server) and changes(server), which is a
+    value that every write to the server changes.
+    """
 
     system = title = ""
+    refusal = ""  # the error that a client of a held server gets
     port = 0
 
     def setUp(self):
@@ -57,7 +64,8 @@ class Drill(unittest.TestCase):
         self.addCleanup(self.lab, "down")
         self.settings = {}  # further keys of the configuration
         self.numbers, self.written, self.names = itertools.count(1), set(), {}
-        self.remaining_steps = " ".join(PAGES["QuorumwatchSplitBrain"].procedures()[self.title].split())
+        self.procedure = " ".join(PAGES["QuorumwatchSplitBrain"].procedures()[self.title].split())
+        self.remaining_steps = self.procedure
 
     def lab(self, *words):
         """An address stands for the server that has it."""
@@ -136,6 +144,61 @@ class Drill(unittest.TestCase):
             self.assertIn(phrase, self.remaining_steps)
             self.remaining_steps = self.remaining_steps.partition(phrase)[2]
 
+    def command(self, beginning):
+        """The first command in the procedure's prose that begins with this text."""
+        return re.search(f"`({re.escape(beginning)}[^`]*)`", self.procedure)[1]
+
+    def compare(self, variables):
+        """Pastes the served variables, an administrator's `variables` and the runbook's comparison into a shell."""
+        blocks = PAGES["QuorumwatchSplitBrain"].blocks
+        (text,) = (block.text for block in blocks if (block.kind, block.subsection) == ("compare", self.title))
+        page = self.open_runbook("SplitBrain", "_SIDE_A=")
+        self.assertIn(text, html.unescape(page))
+        setup = html.unescape(re.search(r'(?s)<p id="variables">.*?<code>(export.*?)</code></pre>', page)[1])
+        return subprocess.run(
+            ["sh", "-c", f"{setup}export {variables}\n{text}"],
+            cwd=self.work,
+            env={"PATH": os.environ["PATH"]},
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE,
+            check=False,
+        )
+
+    def differences(self, variables):
+        """The lines that the comparison lists under each server."""
+        done = self.compare(variables)
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        parts = re.split(r"(?m)^Only on ([0-9.]+).*\n", done.stdout)
+        return {server: set(lines.split()) for server, lines in zip(parts[1::2], parts[2::2], strict=True)}
+
+    def assert_held(self, server):
+        rows = self.rows(server)
+        self.assertRaisesRegex(AssertionError, self.refusal, self.write, server)
+        self.daemon.rounds(3)
+        self.assertRaisesRegex(AssertionError, self.refusal, self.write, server)
+        self.assertEqual(self.rows(server), rows)
+
+    def hold_and_compare(self, held, other, variables, unreadable):
+        """Holds one side, compares the sides, and undoes the hold. With `unreadable`, the comparison cannot read the data."""
+        rows = self.rows(held)
+        self.hold(held)
+        self.assert_held(held)
+        self.write(other)
+
+        before = self.changes(held), self.changes(other)
+        own = {held: rows - self.rows(other), other: self.rows(other) - rows}
+        self.assertTrue(all(own.values()))
+        self.assertEqual(self.differences(variables), {server: set(map(str, own[server])) for server in own})
+        failed = self.compare(f"{variables} {unreadable}")
+        self.assertNotEqual(failed.returncode, 0)
+        self.assertEqual(failed.stdout, "", "an error must not look like a side without data of its own")
+        self.assertEqual((self.changes(held), self.changes(other)), before)
+
+        self.undo_hold(held)
+        self.assertEqual(self.rows(held), rows)
+        until(lambda: self.write(held) or True, PATIENCE, "the server to accept writes", ignoring=AssertionError)
+
     def run_tool(self, *command):
         done = subprocess.run(command, cwd=self.work, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -179,4 +242,4 @@ class Drill(unittest.TestCase):
         until(
             lambda: not re.search("First step: .*(Stop|Copy|choose)", self.report()), PATIENCE, self.report, pause=0.5
         )
-        self.assertNotRegex(self.open_runbook("SplitBrain", "not active"), r"export \w+_OLD=")
+        self.assertNotRegex(self.open_runbook("SplitBrain", "not active"), r"export \w+_(DISCARD|OLD)=")

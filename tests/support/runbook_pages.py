@@ -28,11 +28,11 @@ class Block:
 
     @property
     def kind(self):
-        """look, fix, lab, untried, or what the page itself calls it."""
+        """look, fix, lab, untried, compare, or what the page itself calls it."""
         words = self.info.split()
         if words[:1] != ["sh"]:
             return self.info
-        return next((word for word in words[1:] if word in ("fix", "lab", "untried")), "look")
+        return next((word for word in words[1:] if word in ("fix", "lab", "untried", "compare")), "look")
 
     @property
     def drill(self):

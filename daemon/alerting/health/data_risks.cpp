@@ -33,8 +33,8 @@ std::string step_for_split(Survey& survey, std::string_view scope) {
       return fmt::format("Keep {}. Copy the data of {} before it becomes a replica.",
                          survey.with_host(label(keep[0], "member")), member);
     return fmt::format(
-        "Keep {}, which has all the data of {}. Stop writes to the other side, and copy its data "
-        "before it becomes a replica.",
+        "Keep {0}, which has all the data of {1}. Hold the writes on {1} as the runbook describes, and copy "
+        "its data before it becomes a replica.",
         survey.with_host(label(keep[0], "member")), member);
   }
   if (const auto unreachable = sides_in(survey, scope, {"unreachable"}); !unreachable.empty())
@@ -42,8 +42,8 @@ std::string step_for_split(Survey& survey, std::string_view scope) {
         "Find out whether {} is running and serving clients. Leave the other side in service, and copy the "
         "data before you reconnect the two.",
         survey.with_host(label(unreachable[0], "member")));
-  return "The evidence does not show which side to keep, so you must choose. Compare the sides in the "
-         "runbook before you stop or reconnect either side.";
+  return "The evidence does not show which side to keep, so you must choose. Until then, hold the writes on "
+         "one side as the runbook describes, and compare the sides. Do not stop or reconnect any server yet.";
 }
 
 /// Empty unless the order of both leaders is known.

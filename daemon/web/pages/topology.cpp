@@ -114,12 +114,14 @@ class Forest {
       return {.style = "tree new", .title = fmt::format("Keep this {}", leader)};
     if (root.advice == SplitAdvice::stop) {
       return {.style = "tree old",
-              .title = fmt::format("\xE2\x9C\x95 Give up this {}", leader),
-              .advice = "Stop the writes to this side, then copy its data."};
+              .title = fmt::format("\xE2\x9C\x95 Discard this {} after you copy its data", leader),
+              .advice = "First hold the writes on this side, as the runbook describes."};
     }
     return {.style = row.unfenced == 1.0 ? "tree rival split" : "tree rival",
             .title = fmt::format("? Competing {}", leader),
-            .advice = "The evidence does not show which side to keep, so you must choose."};
+            .advice =
+                "The evidence does not show which side to keep, so you must choose. Until then, hold "
+                "the writes on one side as the runbook describes."};
   }
 
   void write_branch(const ClusterMember& member) {

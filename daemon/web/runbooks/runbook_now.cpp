@@ -115,9 +115,12 @@ void write_runbook_leaders(status::Html& html, const probes::RunbookSubject& sub
     const auto line = html.in("p");
     for (const auto& side : sides) html.text(fmt::format("{} {}. ", side.member, side.evidence));
     const auto keep = std::ranges::find(sides, SplitAdvice::keep, &AdvisedSide::advice);
-    html.leaf("strong", keep != sides.end()
-                            ? fmt::format("Keep {}.", keep->member)
-                            : "The evidence does not show which side to keep, so you must choose.");
+    html.leaf(
+        "strong",
+        keep != sides.end()
+            ? fmt::format("Keep {}. That side is KEEP in the steps below, and the other side is DISCARD.",
+                          keep->member)
+            : "The evidence does not show which side to keep, so you must choose.");
   } else if (const auto leader = RunbookVariables::join(known.leader()); !leader.empty()) {
     html.leaf("p", fmt::format("The leader in the last probe round was {}.", leader));
   }

@@ -14,6 +14,7 @@
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/common/runbook_sides.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
@@ -441,8 +442,7 @@ void add_mysql_variables(RunbookVariables& variables) {
   add_s_client(variables, "mysql");
   if (!variables.uses("MYSQL")) return;
   variables.add("MYSQL_NODES", RunbookVariables::join_unbracketed(variables.addresses("members", 3306)));
-  variables.add("MYSQL_OLD", RunbookVariables::join_unbracketed(variables.side_to_discard()));
-  variables.add("MYSQL_NEW", RunbookVariables::join_unbracketed(variables.side_to_keep()));
+  add_side_variables(variables, "MYSQL", RunbookVariables::join_unbracketed);
   variables.add_user("MYSQL_USER", "username");
   variables.add_secret("MYSQL_PWD", "password_file");
 

@@ -22,6 +22,7 @@
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/failover_requirements.hpp"
+#include "probes/common/runbook_sides.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/read_check.hpp"
@@ -423,7 +424,7 @@ void add_postgres_variables(RunbookVariables& variables) {
       slot.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string_view::npos ? slot : "");
   const auto servers = variables.addresses("members", kPort);
   if (servers.empty() ||
-      !(variables.mentions("psql ") || variables.uses("PG_NODES") || variables.uses("PG_OLD")))
+      !(variables.mentions("psql ") || variables.uses("PG_NODES") || variables.uses("PG_DISCARD")))
     return;
   const bool one_port =
       std::ranges::all_of(servers, [&](const auto& one) { return one.port == servers.front().port; });
@@ -440,8 +441,7 @@ void add_postgres_variables(RunbookVariables& variables) {
   variables.add("PG_PRIMARY", fmt::format("host={}{} target_session_attrs=read-write",
                                           RunbookVariables::join_hosts(servers, ","), one_port ? "" : ports));
   variables.add("PG_STANDBY", hosts(variables.member(kPort)));
-  variables.add("PG_OLD", hosts(variables.side_to_discard()));
-  variables.add("PG_NEW", hosts(variables.side_to_keep()));
+  add_side_variables(variables, "PG", hosts);
   variables.add_for_tool("PGPORT", std::to_string(servers.front().port));
   if (!one_port) add_postgres_port_functions(variables);
   add_libpq_variables(variables);

@@ -16,6 +16,7 @@
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/check_reserve.hpp"
+#include "probes/common/runbook_sides.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
@@ -563,8 +564,7 @@ void add_redis_variables(RunbookVariables& variables) {
   variables.add("REDIS_NODES", RunbookVariables::join(nodes));
   variables.add("REDIS_MEMBER", RunbookVariables::join(variables.member(6379)));
   variables.add("REDIS_LEADER", RunbookVariables::join(variables.leader()));
-  variables.add("REDIS_OLD", RunbookVariables::join(variables.side_to_discard()));
-  variables.add("REDIS_NEW", RunbookVariables::join(variables.side_to_keep()));
+  add_side_variables(variables, "REDIS", [](const auto& side) { return RunbookVariables::join(side); });
   variables.add("SENTINELS", RunbookVariables::join(sentinels));
   variables.add("SENTINEL_MASTER", find_runbook_master_name(variables));
   add_redis_queue(variables);

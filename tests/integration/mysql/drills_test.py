@@ -20,9 +20,19 @@ def sql(server, statements):
 
 class MariaDB(drills.Drill):
     system, title, port = "mysql", "MySQL", 3306
+    refusal = "read.only"
 
     def insert(self, server, number):
-        sql(server, f"INSERT INTO lab.t VALUES ({number})")
+        self.run_tool("mariadb", "--no-defaults", "-h", server, "-ushop", "-e", f"INSERT INTO lab.t VALUES ({number})")
+
+    def changes(self, server):
+        return sql(server, "SELECT @@gtid_binlog_state")
+
+    def hold(self, server):
+        sql(server, self.command("SET GLOBAL read_only = ON"))
+
+    def undo_hold(self, server):
+        sql(server, self.command("SET GLOBAL read_only = OFF"))
 
     def rows(self, server):
         return set(map(int, sql(server, "SELECT id FROM lab.t").split()))
@@ -30,6 +40,7 @@ class MariaDB(drills.Drill):
     def start(self):
         servers = self.up("mysql", "--members", "2", "--durable")
         sql(servers[0], "CREATE TABLE lab.prices (price int) WITH SYSTEM VERSIONING; INSERT lab.prices VALUES (1)")
+        sql(servers[0], "CREATE USER shop; GRANT INSERT ON lab.t TO shop")
         self.write(servers[0])
         self.replicated(*servers)
         (self.home / "password").write_text("lab")
@@ -46,7 +57,11 @@ class MariaDB(drills.Drill):
         old, new = self.start()
         sql(new, "STOP REPLICA; SET GLOBAL read_only = OFF; UPDATE lab.prices SET price = 2")
         sql(old, "UPDATE lab.prices SET price = 3; UPDATE lab.prices SET price = 4")
-        application = self.diverge(old, new)
+        self.diverge(old, new).stop()
+        # The first hold is on the side that turns out to be KEEP.
+        self.hold_and_compare(new, old, "MYSQL_USER=lab MYSQL_PWD=lab TABLE=lab.t", "TABLE=lab.missing")
+        application = self.application(new)
+        self.hold(old)
 
         self.step("STOP REPLICA", "RESET REPLICA ALL", "SHUTDOWN")
         sql(new, "STOP REPLICA; RESET REPLICA ALL")

@@ -15,12 +15,13 @@ from support.waiting import PATIENCE, until
 
 # The wrappers in /usr/bin cost ten times the CPU of the clients.
 os.environ["PATH"] = max(glob.glob("/usr/lib/postgresql/*/bin")) + ":" + os.environ["PATH"]
+os.environ["PGPASSWORD"] = "of-the-shop"
 PATRONI = "4.1.5"
 
 
-def sql(server, text, database="shop"):
+def sql(server, text, database="shop", user="postgres"):
     done = subprocess.run(
-        ["psql", "-XAtq", "-h", server, "-U", "postgres", "-d", database, "-c", text],
+        ["psql", "-XAtq", "-h", server, "-U", user, "-d", database, "-c", text],
         capture_output=True,
         text=True,
         check=False,
@@ -31,9 +32,41 @@ def sql(server, text, database="shop"):
 
 class PostgresDrill(drills.Drill):
     system, title, port = "postgres", "PostgreSQL", 5432
+    refusal = "pg_hba.conf rejects connection"
 
     def insert(self, server, number):
-        sql(server, f"insert into orders values ({number})")
+        sql(server, f"insert into orders values ({number})", user="shop")
+
+    def changes(self, server):
+        return sql(server, "select txid_current_snapshot()")
+
+    def hold_lines(self):
+        return "".join(self.command(kind).replace("ROLES", "shop") + "\n" for kind in ("host all", "local all"))
+
+    def hold(self, server):
+        """A client has an open transaction when the hold begins."""
+        client = subprocess.Popen(
+            ["psql", "-Xq", "-h", server, "-U", "shop", "-c", "insert into orders values (0); select pg_sleep(3600)"],
+            stderr=subprocess.PIPE,
+            text=True,
+        )
+        self.enterContext(client)
+        self.addCleanup(client.kill)
+        sleeping = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
+        until(lambda: sql(server, sleeping) == "1", PATIENCE, "the client's transaction")
+
+        rules = Path(sql(server, self.command("SHOW hba_file")))
+        rules.write_text(self.hold_lines() + rules.read_text())
+        self.assertEqual(sql(server, self.command("SELECT * FROM pg_hba_file_rules")), "")
+        sql(server, self.command("SELECT pg_reload_conf"))
+        terminate = self.command("SELECT pg_terminate_backend").replace("ROLE", "shop")
+        until(lambda: not sql(server, terminate), PATIENCE, "the sessions to end")
+        self.assertIn("terminating connection", client.communicate(timeout=PATIENCE)[1])
+
+    def undo_hold(self, server):
+        rules = Path(sql(server, "SHOW hba_file"))
+        rules.write_text(rules.read_text().removeprefix(self.hold_lines()))
+        sql(server, self.command("SELECT pg_reload_conf"))
 
     def rows(self, server):
         return set(map(int, sql(server, "select * from orders").split()))
@@ -41,7 +74,8 @@ class PostgresDrill(drills.Drill):
     def open_shop(self, servers, username, *other_targets):
         (self.home / "lab").chmod(0o755)
         sql(servers[0], "create database shop", "postgres")
-        sql(servers[0], "create table orders (number int)")
+        sql(servers[0], "create role shop login password 'of-the-shop'")
+        sql(servers[0], "create table orders (number int); grant insert on orders to shop")
         self.write(servers[0])
         self.replicated(*servers)
         self.watch(servers, *other_targets, username=username)
@@ -67,7 +101,12 @@ class Manual(PostgresDrill):
         old, new = self.start(1, "--slots")
         data = Path(self.node(old)["data"])
         sql(new, "select pg_promote()")
-        application = self.diverge(old, new)
+        self.diverge(old, new).stop()
+        self.first_step("SplitBrain", "hold the writes on one side")
+        # The first hold is on the side that turns out to be KEEP.
+        self.hold_and_compare(new, old, "PGUSER=postgres PGDATABASE=shop TABLE=orders", "TABLE=missing")
+        application = self.application(new)
+        self.hold(old)
 
         self.step("pg_ctl stop -m fast", "pg_isready")
         self.lab("kill", old, "--in-order")
@@ -78,14 +117,16 @@ class Manual(PostgresDrill):
         self.run_tool("cp", "-a", data, "copy")
         saved = self.saved_rows()
 
-        self.step("aside", 'pg_basebackup -h "$PG_NEW" -D DIRECTORY -R')
+        self.step("aside", 'pg_basebackup -h "${PG_KEEP:?}" -D DIRECTORY -R')
         aside = data.rename(self.work / "aside")
         self.run_tool("pg_basebackup", "-h", new, "-D", data, "-R", "-c", "fast", "-U", "forks", "--no-sync")
         self.run_tool("chown", "-R", "postgres:", data)
 
-        self.step("configuration files", "application_name", "primary_slot_name")
+        self.step("configuration files", "without the two lines of the hold", "application_name", "primary_slot_name")
         settings = data / "postgresql.auto.conf"
         self.run_tool("cp", "-a", *(file for file in aside.glob("*.conf") if file.name != settings.name), data)
+        rules = data / "pg_hba.conf"
+        rules.write_text(rules.read_text().removeprefix(self.hold_lines()))
         sql(new, "select pg_create_physical_replication_slot('rebuilt', true)")
         named = settings.read_text().replace("primary_conninfo = '", "primary_conninfo = 'application_name=db1 ")
         settings.write_text(named + "primary_slot_name = 'rebuilt'\n")
@@ -96,6 +137,15 @@ class Manual(PostgresDrill):
         until(lambda: sql(new, standbys) == "db1|streaming", PATIENCE, lambda: sql(new, standbys))
         application.stop()
         self.assert_repaired(new, [old], saved, **drills.LOSS)
+
+    def test_what_is_not_detected_without_the_replication_attribute(self):
+        old, new = self.open_shop(self.up("postgres", "--standbys", "1", "--set", "autovacuum=off"), "monitor")
+        sql(new, "select pg_promote()")
+        self.diverge(old, new).stop()
+        self.first_step("SplitBrain", "you must choose")
+        self.daemon.expect_alert("SplitBrain", "No common history")
+        self.assertEqual(self.daemon.values("q_split_brain_diverged_bytes"), [])
+        self.assertEqual(self.daemon.alerts("DivergedWrites"), [])
 
     @unittest.skipUnless(os.environ.get("QW_DEEP"), "set QW_DEEP=1")
     def test_automatic_analyze_is_no_client_write(self):
@@ -141,7 +191,6 @@ class WithPatroni(PostgresDrill):
         self.config = Path(sql(servers[0], "show data_directory", "postgres")).with_name("patroni.yml")
         patroni = {"system": "patroni", "name": "patroni", "members": servers, "tls": {"ca_file": "lab/certs/ca.crt"}}
         patroni["lock"] = {"target": "etcd/store", "scope": lock}
-        self.step("With Patroni")
         return self.open_shop(
             servers, "postgres", patroni, {"system": "etcd", "name": "store", "members": store, "locks": [lock]}
         )
@@ -166,10 +215,28 @@ class WithPatroni(PostgresDrill):
             ignoring=AssertionError,
         )
 
+    def hold_leader(self, *servers):
+        """The holder of the lock stays the leader for longer than the lock's TTL, and both servers stay primaries."""
+        listing = self.patronictl("list", "-f", "tsv")
+        (leader,) = (server for server in servers if f"{server}\tLeader" in listing)
+        self.hold(leader)
+        self.daemon.rounds(22)
+        self.assert_held(leader)
+        self.assertIn(f"{leader}\tLeader\trunning", self.patronictl("list", "-f", "tsv"))
+        self.assertEqual([sql(server, "select pg_is_in_recovery()") for server in servers], ["f", "f"])
+        self.undo_hold(leader)
+        until(lambda: self.write(leader) or True, PATIENCE, "the server to accept writes", ignoring=AssertionError)
+
     def repair(self, old, new):
         application = self.diverge(old, new)
         self.daemon.expect_alert("SplitBrain", "holds the leader lock")
         data = sql(old, "show data_directory")
+        application.stop()
+        self.step("patronictl pause", "host all ROLES")
+        if "pause" not in self.patronictl("show-config"):
+            self.patronictl("pause")
+        self.hold_leader(old, new)
+        application = self.application(new)
 
         self.step("Stop Patroni", "Copy the files")
         self.lab("kill", old)
@@ -179,8 +246,7 @@ class WithPatroni(PostgresDrill):
 
         self.step("is the leader", "patronictl resume")
         until(lambda: f"{new}\tLeader" in self.patronictl("list", "-f", "tsv"), PATIENCE, "the lock", pause=2)
-        if "pause" in self.patronictl("show-config"):
-            self.patronictl("resume")
+        self.patronictl("resume")
 
         self.step("Start Patroni", "patronictl reinit")
         self.lab("start", old)
@@ -197,7 +263,6 @@ class WithPatroni(PostgresDrill):
 
     def test_giving_up_the_holder_of_the_lock(self):
         old, new = self.start()
-        self.step("patronictl pause")
         self.patronictl("pause", "--wait")
         sql(new, "select pg_promote()")
         self.repair(old, new)

@@ -32,6 +32,22 @@ def sentinel(server, *words):
 
 class RedisDrill(drills.Drill):
     system, title, port = "redis", "Redis", 6379
+    refusal = "NOREPLICAS"
+
+    def info(self, server, section, field):
+        return int(re.search(rf"{field}[:=](\d+)", redis(server, "INFO", section))[1])
+
+    def changes(self, server):
+        return self.info(server, "persistence", "rdb_changes_since_last_save")
+
+    def hold(self, server):
+        self.before_hold = redis(server, "CONFIG", "GET", "min-replicas-to-write")[1]
+        redis(server, *self.command("CONFIG SET min-replicas-to-write 99").split())
+        self.assertRaisesRegex(AssertionError, self.refusal, redis, server, *self.command("DEL").split())
+
+    def undo_hold(self, server):
+        redis(server, *self.command("CONFIG SET min-replicas-to-write VALUE").replace("VALUE", self.before_hold).split())
+        redis(server, "CONFIG", "REWRITE")
 
     def insert(self, server, number):
         redis(server, "SADD", "orders", number)
@@ -77,6 +93,7 @@ class RedisDrill(drills.Drill):
         )
 
     def repair(self, old, new, *replicas):
+        self.hold(old)
         self.step("CLIENT PAUSE 3600000 WRITE")
         redis(old, "CLIENT", "PAUSE", 3600000, "WRITE")
 
@@ -84,7 +101,7 @@ class RedisDrill(drills.Drill):
         self.run_tool("redis-cli", "-h", old, "--rdb", "redis-old.rdb")
         self.run_tool("redis-check-rdb", "redis-old.rdb")
 
-        self.step("On `$REDIS_NEW`, run `CONFIG REWRITE`")
+        self.step("On `$REDIS_KEEP`, run `CONFIG REWRITE`")
         redis(new, "CONFIG", "REWRITE")
 
         self.step("REPLICAOF HOST PORT", "CONFIG REWRITE")
@@ -92,9 +109,10 @@ class RedisDrill(drills.Drill):
             redis(server, "REPLICAOF", new, 6379)
             redis(server, "CONFIG", "REWRITE")
 
-        self.step("CLIENT UNPAUSE", "CLIENT KILL TYPE normal", "network")
+        self.step("CLIENT UNPAUSE", "CLIENT KILL TYPE normal", "undo its hold", "network")
         redis(old, "CLIENT", "UNPAUSE")
         redis(old, "CLIENT", "KILL", "TYPE", "normal")
+        self.undo_hold(old)
         self.lab("heal")
 
         self.step("master_link_status:up")
@@ -105,7 +123,12 @@ class Manual(RedisDrill):
     def test_split_brain(self):
         old, replica, new = self.start(2)
         redis(new, "REPLICAOF", "NO", "ONE")
-        application = self.diverge(old, new)
+        self.diverge(old, new).stop()
+        # The first hold is on the side that turns out to be KEEP.
+        self.hold_and_compare(new, old, f"REDIS_DB={DATABASE} REDIS_READ='smembers orders'", "REDIS_READ='get orders'")
+        redis(old, "SET", "stray", 1)
+        self.assertEqual(self.differences(f"REDIS_DB={DATABASE}"), {old: {"stray"}, new: set()})
+        application = self.application(new)
         self.repair(old, new, replica)
         application.stop()
         self.assert_repaired(new, [old, replica], self.saved_rows(), **drills.LOSS)
@@ -115,6 +138,7 @@ class Manual(RedisDrill):
             self.lab("kill", server)
             self.start_server(server)
             self.assertEqual(redis(server, "ROLE")[0], role)
+            self.assertEqual(redis(server, "CONFIG", "GET", "min-replicas-to-write")[1], "0")
 
     @deep
     def test_promotion_that_is_undone_without_the_runbook(self):
@@ -141,6 +165,23 @@ class WithSentinel(RedisDrill):
             ignoring=ask.NotReady,
         )
         until(lambda: new in sentinel(self.sentinels[0], "MASTER", "mymaster"), PATIENCE, "the failover to end")
+
+    def test_held_primary_keeps_responding_to_the_sentinel(self):
+        """A Sentinel sends PUBLISH and PING on one connection, so a hold that blocked PUBLISH would cause a failover."""
+        primary, replica = self.start_pair()
+        self.hold(primary)
+
+        def published():
+            return self.info(primary, "commandstats", "cmdstat_publish:calls")
+
+        before = published()
+        until(lambda: published() >= before + 3, PATIENCE, "the Sentinel's messages")
+        self.assert_held(primary)
+        state = sentinel(self.sentinels[0], "MASTER", "mymaster")
+        self.assertEqual([state[state.index(key) + 1] for key in ("ip", "flags")], [primary, "master"])
+        self.undo_hold(primary)
+        self.write(primary)
+        self.replicated(primary, replica)
 
     @deep
     def test_mistaken_promotion(self):

@@ -85,8 +85,9 @@ TEST_F(ClusterPage, ASplitBrainIsTwoTreesAndNamesTheSideToStop) {
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
   samples.add(kSideAdvice, 1, {{"member", "c:1"}, {"state", "keep"}, {"reason", "is busy"}});
   samples.add(kSideAdvice, 1, {{"member", "a:1"}, {"state", "stop"}, {"reason", "is idle"}});
-  EXPECT_THAT(text("topology"), ContainsRegex("Keep this primaryThis side is busy. .*c:1replicab:1.*Give "
-                                              "up this primaryThis side is idle. Stop the writes.*a:1$"));
+  EXPECT_THAT(text("topology"),
+              ContainsRegex("Keep this primaryThis side is busy. .*c:1replicab:1.*Discard "
+                            "this primary after you copy its dataThis side is idle. First hold.*a:1$"));
 }
 
 TEST_F(ClusterPage, ASplitBrainIsTheHeadingAboveTwoRedTrees) {

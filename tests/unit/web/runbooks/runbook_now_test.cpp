@@ -114,15 +114,34 @@ TEST_F(RunbookNowTest, SetsOnlyWhatThePageUses) {
 
 TEST_F(RunbookNowTest, UnsetsWhatAnEarlierAlertMayHaveSet) {
   configure("{system: postgres, name: p, username: u, members: [a, b]}");
-  EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n"));
+  const auto unsets = HasSubstr("unset PG_DISCARD\nunset PG_OLD\n");
+  EXPECT_THAT(setup("psql $PG_DISCARD").connection, unsets);
   observe({{&kRunbookOrder, "a:5432", 0}, {&kRunbookOrder, "b:5432", 0}});
-  EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n")) << "the order is unknown";
+  EXPECT_THAT(setup("psql $PG_DISCARD").connection, unsets) << "the order is unknown";
   observe({{&kRunbookOrder, "a:5432", 2}, {&kRunbookOrder, "b:5432", 1}});
-  EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n")) << "the order is no advice";
+  EXPECT_THAT(setup("psql $PG_DISCARD").connection, unsets) << "the order is no advice";
   observe({{&kRunbookSide, "a:5432", 1, "kept"}, {&kRunbookSide, "b:5432", 1, "rejoined"}});
-  EXPECT_THAT(setup("psql $PG_OLD").connection, HasSubstr("unset PG_OLD\n")) << "it is repaired";
+  EXPECT_THAT(setup("psql $PG_DISCARD").connection, unsets) << "it is repaired";
   observe({{&kRunbookSide, "a:5432", 1, "keep"}, {&kRunbookSide, "b:5432", 1, "stop"}});
-  EXPECT_EQ(shell(setup("psql $PG_OLD $PG_NEW"), "echo $PG_OLD $PG_NEW"), "b a\n");
+  EXPECT_EQ(shell(setup("psql $PG_DISCARD $PG_KEEP"), "echo $PG_DISCARD $PG_KEEP"), "b a\n");
+}
+
+TEST_F(RunbookNowTest, NamesTheSidesAndSetsTheReleasedAliases) {
+  const auto sides = [this](const std::string& system, std::string_view prefix) {
+    configure("{system: " + system + ", name: p, username: u, members: ['a:1', 'b:1']}");
+    const auto page =
+        fmt::format("psql $REDIS_CLI $MYSQL ${0}_SIDE_A ${0}_SIDE_B ${0}_KEEP ${0}_DISCARD", prefix);
+    return shell(
+        setup(page),
+        fmt::format("echo ${0}_SIDE_A ${0}_SIDE_B keep ${0}_KEEP ${0}_NEW discard ${0}_DISCARD ${0}_OLD",
+                    prefix));
+  };
+  observe({{&kRunbookSide, "b:1", 1, "undecided"}, {&kRunbookSide, "a:1", 1, "undecided"}});
+  EXPECT_EQ(sides("postgres", "PG"), "a b keep discard\n");
+  observe({{&kRunbookSide, "b:1", 1, "keep"}, {&kRunbookSide, "a:1", 1, "stop"}});
+  EXPECT_EQ(sides("postgres", "PG"), "a b keep b b discard a a\n");
+  EXPECT_EQ(sides("redis", "REDIS"), "a:1 b:1 keep b:1 b:1 discard a:1 a:1\n");
+  EXPECT_EQ(sides("mysql", "MYSQL"), "a:1 b:1 keep b:1 b:1 discard a:1 a:1\n");
 }
 
 TEST_F(RunbookNowTest, TheLoginReadsSecretsAndDoesNotShowThem) {
@@ -216,8 +235,9 @@ TEST_F(RunbookNowTest, ShowsOnlyTheSystemOfTheAlertAndItsFirstStep) {
               AllOf(HasSubstr("<h3>Redis</h3>"), Not(HasSubstr("<h3>etcd</h3>")), Not(HasSubstr("psql"))));
   EXPECT_THAT(html, HasSubstr("</h1>\n<p><strong>First step:</strong> Stop &lt;a&gt;.</p>"));
   EXPECT_THAT(html, HasSubstr("<a href=\"../target/redis/r\">open the status page</a>"));
-  EXPECT_THAT(html,
-              HasSubstr("uses them: <code>REDIS_NEW</code>, <code>REDIS_OLD</code>, <code>SENTINELS</code>"));
+  EXPECT_THAT(
+      html,
+      HasSubstr("uses them: <code>REDIS_DISCARD</code>, <code>REDIS_KEEP</code>, <code>REDIS_SIDE_A</code>"));
   EXPECT_TRUE(appear_in_order(html, "export REDIS_NODES", "<h2 id=\"first-commands\">"));
   EXPECT_THAT(page("QuorumwatchSplitBrain", "system=all"),
               AllOf(HasSubstr("<h3>etcd</h3>"), Not(HasSubstr("REDIS_NODES="))));
