@@ -46,7 +46,9 @@ class RedisDrill(drills.Drill):
         self.assertRaisesRegex(AssertionError, self.refusal, redis, server, *self.command("DEL").split())
 
     def undo_hold(self, server):
-        redis(server, *self.command("CONFIG SET min-replicas-to-write VALUE").replace("VALUE", self.before_hold).split())
+        redis(
+            server, *self.command("CONFIG SET min-replicas-to-write VALUE").replace("VALUE", self.before_hold).split()
+        )
         redis(server, "CONFIG", "REWRITE")
 
     def insert(self, server, number):
