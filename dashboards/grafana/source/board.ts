@@ -1,7 +1,8 @@
 // What all dashboards share: variables, annotations, links, and how rows are laid out.
 import * as dashboard from "@grafana/grafana-foundation-sdk/dashboard";
+import { ALERT_LABELS, FIRING, INCIDENTS } from "./alerts";
 import { type Panel, SOURCE, link } from "./panels";
-import { ALERT_LABELS, FIRING, INCIDENTS, SITE, happened } from "./query";
+import { SITE, happened } from "./query";
 
 const TAG = "quorumwatch";
 /** Where the daemon's status page and its runbooks are, unless the viewer says otherwise. */
@@ -101,10 +102,10 @@ function annotations(board: Board) {
     .textFormat("Cause: {{cause}}")
     .tagKeys("scope");
   const incidents = annotation("Incidents", "orange", INCIDENTS).titleFormat("Incident").textFormat("{{reason}}");
-  const alerts = annotation("Firing alerts", "red", FIRING)
+  const alerts = annotation("Firing alerts", "red", `label_join(${FIRING}, "alertname", "", "alertname", "code")`)
     .titleFormat("{{alertname}}")
     .textFormat("Severity: {{severity}}")
-    .tagKeys(ALERT_LABELS.filter((label) => label !== "alertname" && label !== "severity").join(","));
+    .tagKeys(ALERT_LABELS.filter((label) => !["alertname", "code", "severity"].includes(label)).join(","));
   return board.incidents ? [elections, incidents, alerts.enable(false)] : [elections, alerts];
 }
 

@@ -47,24 +47,3 @@ export function stateOf(family: string, label: string, states: string[], more: s
 export function daemons(family: string, more = ""): string {
   return `${family}{${SITE},instance=~"$instance"${more && ","}${more}}`;
 }
-
-/** What an alert is about, as far as it is about anything. */
-export const ALERT_LABELS = ["severity", "alertname", "system", "target", "scope", "member", "consumer_group", "topic"];
-
-/** The shipped alerts that fire. The daemon and Prometheus may both say so of one; "|": alerts about no target. */
-export const FIRING =
-  `max by (${ALERT_LABELS.join(", ")}) ` +
-  `(ALERTS{${SITE},alertname=~"Quorumwatch.*",alertstate="firing",system=~"$system|",target=~"$target|"})`;
-
-const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
-const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
-const alerts = (severity: string): string =>
-  of("ALERTS", `target!="",alertname=~"Quorumwatch.*",alertstate="firing",severity="${severity}"`);
-/** Threshold rules have no text in the verdict. A warning never hides a page. */
-const OTHER_ALERTS =
-  `(${alerts("critical")} unless on (system, target) ${of("quorumwatch_problem_info", 'severity="critical"')}) or ` +
-  `(${alerts("warning")} unless on (system, target) ${REPORTED})`;
-const OF_TARGETS = `label_join(${PROBLEMS} or label_join(${OTHER_ALERTS}, "text", "", "alertname"), "reason", " ", "severity", "system", "target")`;
-
-/** One series for each reported problem and each cause. The label `reason` is a sentence. */
-export const INCIDENTS = `count by (reason) (label_join(${OF_TARGETS}, "reason", ": ", "reason", "text") or ${of("quorumwatch_cause_info")})`;

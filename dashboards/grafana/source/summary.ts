@@ -1,15 +1,17 @@
 // The first screen of the overview and of the dashboard for one cluster.
+import { TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, labelled, problems } from "./alerts";
 import { NO_YES, type Panel, type Word, link, ranking, signal, verdict } from "./panels";
-import { CHOSEN, SITE, of, worst } from "./query";
+import { CHOSEN, of, worst } from "./query";
 import type { Find } from "./rules";
 
-const TARGET = "cluster, system, target";
-const STATES: Word[] = [[0, "healthy", "green"], [1, "unconfirmed", "yellow"], [2, "warning", "orange"], [3, "cause", "blue"], [4, "CRITICAL", "red"], [5, "CRITICAL", "red"]];
-const WITH_DAEMONS = `${SITE},system=~"$system|",target=~"$target|"`;
+const STATES: Word[] = [
+  [0, "healthy", "green"], [1, "unconfirmed", "yellow"], [2, "warning", "orange"], [3, "cause", "blue"], [3.5, "PROBLEM", "purple"],
+  [4, "CRITICAL", "red"], [5, "CRITICAL", "red"],
+];
 
-const alerts = (chosen: string, severity: string): string =>
-  `ALERTS{${chosen},alertname=~"Quorumwatch.*",alertstate="firing",severity="${severity}"}`;
-const problems = (chosen: string, severity: string): string => `quorumwatch_problem_info{${chosen},severity="${severity}"}`;
+/** Problems of unknown severity. Each may be a page, so they rank above the warnings. */
+const unlisted = (chosen: string): string =>
+  `group by (${TARGET}) (${UNLISTED_TARGETS}${chosen === WITH_DAEMONS ? ` or ${UNLISTED_DAEMONS}` : ""})`;
 
 /** One series for each text. Threshold rules have no text in the verdict, so the name of their alert stands in. */
 const reasons = (chosen: string, severity: string): string =>
@@ -20,6 +22,7 @@ const reasons = (chosen: string, severity: string): string =>
 const states = (chosen: string): string =>
   [
     `4 * group by (${TARGET}) (${problems(chosen, "critical")} or ${alerts(chosen, "critical")})`,
+    `3.5 * ${unlisted(chosen)}`,
     `2 * group by (${TARGET}) (${problems(chosen, "warning")} or ${alerts(chosen, "warning")})`,
     `max by (${TARGET}) (${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")})`,
   ].join(" or ");
@@ -29,10 +32,11 @@ const incidents = (chosen: string): string =>
   [
     `(5 * ${reasons(chosen, "critical")} and on (${TARGET}) ${of("quorumwatch_health", 'impact="data"')} == 2)`,
     `4 * ${reasons(chosen, "critical")}`,
+    `3.5 * ${labelled(`${unlisted(chosen)} unless on (${TARGET}) ${problems(chosen, "critical")}`, "text", UNLISTED_TEXT)}`,
     `3 * group by (cluster, text) (label_join(${of("quorumwatch_cause_info")}, "text", "", "reason"))`,
     `2 * ${reasons(chosen, "warning")}`,
     `2 * group by (${TARGET}, text) (${of("quorumwatch_problem_info")} and on (${TARGET}, code) ${of("quorumwatch_problem", 'target!=""')} == 2)`,
-    `on () label_replace(max(${states(chosen)}), "text", "No current alert.", "", "")`,
+    `on () ${labelled(`max(${states(chosen)})`, "text", "No current alert.")}`,
   ].join(" or ");
 
 /** `withDaemons` includes the alerts about hosts and daemons, which have no target. */
@@ -42,7 +46,7 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
     verdict(
       {
         title: "Health", width: 6,
-        is: "The worst state of the selection. An unconfirmed problem has not alerted yet.",
+        is: "The worst state of the selection. An unconfirmed problem has not alerted yet. PROBLEM means that the severity is unknown, because Prometheus lacks the ALERTS series.",
         absent: "the daemon is not scraped.",
         runbooks: [rule("DaemonNotScraped")],
       },

@@ -171,7 +171,7 @@ class Panels(unittest.TestCase):
 
     def test_the_alert_table_shows_labels_unchanged_and_links_to_the_runbook(self):
         panel = find("overview", "Firing alerts", "table")
-        self.assertEqual(self.shown(panel), [("no alerts firing", "")])
+        self.assertEqual(self.shown(panel), [("no alerts firing, or no data", "")])
         items = self.items(
             panel,
             series(1, severity="critical", alertname="QuorumwatchNoLeader", target="007"),

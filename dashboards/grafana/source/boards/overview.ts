@@ -1,6 +1,7 @@
+import { ALERT_LABELS, FIRING, FIRING_COUNT } from "../alerts";
 import type { Board } from "../board";
 import { NO_YES, bars, grid, lines, link, matrix, stat, states, table, verdict } from "../panels";
-import { ALERT_LABELS, CHOSEN, FIRING, SITE, happened, least, of, worst } from "../query";
+import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 import { clusters, summary } from "../summary";
 
@@ -105,11 +106,11 @@ export const overview = (rule: Find): Board => ({
         stat(
           {
             title: "Firing alerts", unit: "short", decimals: 0,
-            is: "Shipped alerts that are firing in the daemon or in Prometheus. An alert that fires in both counts once.",
+            is: "Shipped alerts that are firing in the daemon or in Prometheus. An alert that fires in both counts once. If Prometheus lacks the ALERTS series, this is an estimate from the daemons' own counts, which include all of their targets and rules.",
             absent: "the daemon is not scraped.",
             width: 8,
           },
-          [`count(${FIRING}) or 0 * max(quorumwatch_alerts{${SITE},state="firing"})`, "firing"],
+          [FIRING_COUNT, "firing"],
         ),
       ],
     },
@@ -119,12 +120,12 @@ export const overview = (rule: Find): Board => ({
         table(
           {
             title: "Firing alerts", unit: "none", height: 9,
-            is: "Each firing alert with its labels. The alert name links to its runbook.",
+            is: "Each firing alert with its labels. The alert name links to its runbook. If Prometheus lacks the ALERTS series, the table lists the problems that the daemon reports instead, and says that it may be incomplete.",
             absent: "no alert is firing, or the daemon is not scraped. The Firing alerts count above shows which.",
           },
           ALERT_LABELS, FIRING,
         )
-          .noValue("no alerts firing")
+          .noValue("no alerts firing, or no data")
           .overrideByName("alertname", [
             { id: "links", value: [link("Runbook", "${status_url:raw}/runbooks/${__value.raw}", "").targetBlank(true).build()] },
           ]),

@@ -5,7 +5,7 @@ const { framesOf } = require("./frames");
 const { data, fieldOptions, theme } = require("./library");
 
 const COLOR_NAMES = new Map(
-  ["red", "orange", "yellow", "green", "blue", "text", "transparent"].map((name) => [hex(theme.visualization.getColorByName(name)), name]),
+  ["red", "orange", "yellow", "green", "blue", "purple", "text", "transparent"].map((name) => [hex(theme.visualization.getColorByName(name)), name]),
 );
 
 function hex(color) {

@@ -1,0 +1,73 @@
+// Every query that reads ALERTS. Prometheus lacks that series if a daemon has `rules.scrape_labels` and Prometheus does not
+// evaluate the shipped rules, so each query falls back to the gauges that the daemon always exports.
+import { CHOSEN, SITE, of } from "./query";
+
+export const TARGET = "cluster, system, target";
+/** Like CHOSEN, but also matches the series about hosts and daemons, which have no target. */
+export const WITH_DAEMONS = `${SITE},system=~"$system|",target=~"$target|"`;
+const FIRES = 'alertstate="firing"';
+/** Prometheus evaluates the same rules a little later than the daemon, so a pending alert also shows that it has them. */
+const ACTIVE = 'alertstate=~"firing|pending"';
+
+export const labelled = (expression: string, label: string, value: string): string => `label_replace(${expression}, "${label}", "${value}", "", "")`;
+
+const shipped = (chosen: string, more: string): string => `ALERTS{${chosen},alertname=~"Quorumwatch.*",${more}}`;
+
+export const alerts = (chosen: string, severity: string): string => shipped(chosen, `${FIRES},severity="${severity}"`);
+export const problems = (chosen: string, severity: string): string => `quorumwatch_problem_info{${chosen},severity="${severity}"}`;
+
+/** Whether a daemon's alerts reach Prometheus does not depend on the selected targets. */
+const ALL_TARGETS = `${SITE},system=~".*",target=~".*"`;
+
+/** The number of firing alerts of each daemon that has no shipped alert in ALERTS. Most rules remove `instance` in Prometheus. */
+function withoutAlerts(state: string): string {
+  const matchers = `${state},alertname!="QuorumwatchDaemonNotScraped"`;
+  return (
+    `(quorumwatch_alerts{${SITE},state="firing"} > 0 unless on (cluster, job, instance) ${shipped(ALL_TARGETS, matchers)} ` +
+    `unless on (cluster, job) ${shipped(ALL_TARGETS, `${matchers},instance=""`)})`
+  );
+}
+
+/** The same, unless the daemon's count may come from the user's own rules. */
+const unlistedDaemons = (state: string): string => `(${withoutAlerts(state)} unless on (job, instance) ALERTS{${ALL_TARGETS},${state}})`;
+
+/** The series of `expression` whose alerts are missing from ALERTS. */
+const unlisted = (expression: string, state: string): string =>
+  `(${expression} and on (job, instance) ${withoutAlerts(state)} unless on (${TARGET}) ${shipped(CHOSEN, `${state},target!=""`)})`;
+
+const CONFIRMED = `${of("quorumwatch_health")} == 2`;
+/** Targets with a confirmed problem that may be a threshold alert of any severity. */
+export const UNLISTED_TARGETS = unlisted(CONFIRMED, ACTIVE);
+export const UNLISTED_DAEMONS = unlistedDaemons(ACTIVE);
+export const UNLISTED_TEXT = "Prometheus lacks the ALERTS series. See the status page of the daemon.";
+
+/** The labels that identify an alert. Only an alert that is missing from ALERTS has `code`, in place of its name. */
+export const ALERT_LABELS = ["severity", "alertname", "code", "system", "target", "scope", "member", "consumer_group", "topic"];
+
+const unnamed = (expression: string, text: string): string => labelled(labelled(expression, "severity", "unknown"), "code", text);
+const distinct = (expression: string): string => `group by (${ALERT_LABELS.join(", ")}) (${expression})`;
+
+/** An alert that fires in both the daemon and Prometheus appears once. */
+const IDENTIFIED =
+  `${distinct(`${shipped(WITH_DAEMONS, FIRES)} or ${unlisted(`quorumwatch_problem_info{${WITH_DAEMONS},severity!=""}`, FIRES)}`)} ` +
+  `or on (system, target) ${unnamed(`group by (system, target) (${unlisted(CONFIRMED, FIRES)})`, "confirmed problem")}`;
+
+/** One series for each firing alert, and one more if the list may be incomplete. */
+export const FIRING = `${IDENTIFIED} or ${unnamed(`group(${unlistedDaemons(FIRES)})`, UNLISTED_TEXT)}`;
+
+/** Daemons may share their targets, so their counts are not added. The result is 0 only if a daemon reports 0 or exports ALERTS. */
+export const FIRING_COUNT =
+  `max(count(${IDENTIFIED}) or ${unlistedDaemons(FIRES)} or 0 * quorumwatch_alerts{${SITE},state="firing"})`;
+
+const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
+const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
+const OF_TARGET = `${CHOSEN},target!=""`;
+/** Threshold rules have no text in the verdict. A warning never hides a page. */
+const OTHER_ALERTS =
+  `(${alerts(OF_TARGET, "critical")} unless on (system, target) ${problems(CHOSEN, "critical")}) or ` +
+  `(${alerts(OF_TARGET, "warning")} unless on (system, target) ${REPORTED})`;
+const UNLISTED = labelled(`${UNLISTED_TARGETS} unless on (system, target) ${problems(CHOSEN, "critical")}`, "text", UNLISTED_TEXT);
+const OF_TARGETS = `label_join(${PROBLEMS} or label_join(${OTHER_ALERTS}, "text", "", "alertname") or ${UNLISTED}, "reason", " ", "severity", "system", "target")`;
+
+/** One series for each reported problem and each cause. The label `reason` is a sentence. */
+export const INCIDENTS = `count by (reason) (label_join(${OF_TARGETS}, "reason", ": ", "reason", "text") or ${of("quorumwatch_cause_info")})`;
