@@ -123,6 +123,8 @@ def hold(prometheus, with_kafka, live):
     queries = [query for query in queries if not any(name in query.expression for name in ("_leader_isolated", "_leader_unfenced"))]
     # By default the demo has neither OpenSearch nor MongoDB.
     queries = [query for query in queries if not any(name in query.expression for name in ("quorumwatch_shards_", "quorumwatch_commits_hanging"))]
+    # The demo configures no thresholds. dashboards/alerts_test.py runs the queries for their lines.
+    queries = [query for query in queries if not query.legend.endswith(" threshold)")]
     if not with_kafka:
         queries = [query for query in queries if "_consumer_" not in query.expression and "_kafka_" not in query.expression]
     for place in NEEDS:

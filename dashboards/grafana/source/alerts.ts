@@ -13,8 +13,13 @@ export const labelled = (expression: string, label: string, value: string): stri
 
 const shipped = (chosen: string, more: string): string => `ALERTS{${chosen},alertname=~"Quorumwatch.*",${more}}`;
 
-export const alerts = (chosen: string, severity: string): string => shipped(chosen, `${FIRES},severity="${severity}"`);
-export const problems = (chosen: string, severity: string): string => `quorumwatch_problem_info{${chosen},severity="${severity}"}`;
+export const SEVERITIES = ["critical", "warning"] as const;
+export type Severity = (typeof SEVERITIES)[number];
+/** An override can set any severity. The daemon reads it in the same way (daemon/alerting/health/policy.cpp). */
+const MATCHERS = { critical: 'severity=~"critical|page"', warning: 'severity!~"critical|page|info|"' };
+
+export const alerts = (chosen: string, severity: Severity): string => shipped(chosen, `${FIRES},${MATCHERS[severity]}`);
+export const problems = (chosen: string, severity: Severity): string => `quorumwatch_problem_info{${chosen},${MATCHERS[severity]}}`;
 
 /** Whether a daemon's alerts reach Prometheus does not depend on the selected targets. */
 const ALL_TARGETS = `${SITE},system=~".*",target=~".*"`;

@@ -64,9 +64,9 @@ export function build(board: Board): dashboard.Dashboard {
   return numbered(builder.build());
 }
 
-/** Ids must differ within a dashboard, and be the same each time. */
+/** Links to a panel use its id. A panel that is added between others sets an id from 100 up, so that theirs do not change. */
 function numbered(board: dashboard.Dashboard): dashboard.Dashboard {
-  (board.panels ?? []).forEach((panel, index) => (panel.id = index + 1));
+  (board.panels ?? []).filter((panel) => !panel.id).forEach((panel, index) => (panel.id = index + 1));
   return board;
 }
 

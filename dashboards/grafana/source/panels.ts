@@ -30,12 +30,12 @@ export interface About {
   /** Of 24. */
   width?: number;
   height?: number;
-  /** The alerts whose thresholds the panel shows and whose runbooks it links. */
+  /** The alerts whose thresholds the panel shows and whose runbooks it links. For a threshold that the user can change, see judged.ts. */
   alerts?: Rule[];
   /** The panel counts the cases of this alert: any number above 0 has the alert's colour. Its runbook is linked. */
   counts?: Rule;
-  /** From this value up to the first alert's threshold, the colour is yellow. */
-  notable?: number;
+  /** Whether a value below the first threshold has no colour, instead of green. */
+  neutral?: boolean;
   /** Whose runbooks it links besides, though they fire by something else than this panel's number. */
   runbooks?: Rule[];
   /** The name of the dashboard that shows more. */
@@ -86,10 +86,12 @@ export function verdict(about: About, words: Word[], ...queries: Query[]): StatB
   return stat(about, ...queries).mappings([...mappings(words), missing("text")]);
 }
 
-/** A signal that is never negative. If it is absent although all selected targets are healthy, it is not monitored. */
-export function signal(about: About, [expression, legend]: Query, words: Word[] = []): StatBuilder {
-  const healthy = `max(${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")}) == 0`;
-  return verdict(about, [...words, [-1, "not monitored", "text"]], [`${expression} or (${healthy}) - 1`, legend]).noValue(UNKNOWN);
+/** -1 while all selected targets are healthy. A signal is never negative, and if it is absent then, it is not monitored. */
+export const NOT_MONITORED = `(max(${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")}) == 0) - 1`;
+
+/** Adds the words of a signal to a panel whose query falls back to NOT_MONITORED. */
+export function asSignal(panel: StatBuilder, words: Word[] = []): StatBuilder {
+  return panel.mappings([...mappings([...words, [-1, "not monitored", "text"]]), missing("text")]).noValue(UNKNOWN);
 }
 
 /** Lines over time. A gap is what was not known. */
@@ -171,11 +173,11 @@ export function ranking(about: About, words: Word[], columns: string[], expressi
   return panel;
 }
 
-/** A cell for each pair of two labels. Without alerts, the colour only compares the cells, so it must not suggest good or bad. */
+/** A cell for each pair of two labels. The colour only compares the cells, so it must not suggest good or bad. */
 export function matrix(about: About, row: string, column: string, expression: string): TableBuilder {
   return dressed(new TableBuilder(), about)
     .targets([query(expression, "", 0).instant().format(PromQueryFormat.Table)])
-    .colorScheme(scheme(about.alerts?.length ? dashboard.FieldColorModeId.Thresholds : dashboard.FieldColorModeId.ContinuousBlues))
+    .colorScheme(scheme(dashboard.FieldColorModeId.ContinuousBlues))
     .mappings([missing("transparent")])
     .noValue(UNKNOWN)
     .withOverride(LABEL_COLUMNS)
@@ -207,7 +209,7 @@ export function heatmap(about: About, expression: string): heat.PanelBuilder {
 function dressed<P extends Panel>(panel: P, about: About): P {
   const { alerts = [], runbooks = [], counts } = about;
   const steps = counts ? countThresholds(counts) : thresholds(alerts);
-  if (about.notable !== undefined) steps.splice(1, 0, { value: about.notable, color: "yellow" });
+  if (about.neutral) steps[0].color = "text";
   panel
     .title(about.title)
     .description(`${about.is}\n\nAbsent: ${about.absent}`)
@@ -216,7 +218,7 @@ function dressed<P extends Panel>(panel: P, about: About): P {
     .height(about.height ?? 8)
     .noValue(EMPTY)
     .thresholds(new dashboard.ThresholdsConfigBuilder().mode(dashboard.ThresholdsMode.Absolute).steps(steps))
-    .links([...(about.more ? [drillDown(about.more)] : []), ...[...alerts, ...(counts ? [counts] : []), ...runbooks].map(runbook)]);
+    .links([...(about.more ? [drillDown(about.more)] : []), ...[...new Set([...alerts, ...(counts ? [counts] : []), ...runbooks])].map(runbook)]);
   if (about.unit !== undefined) panel.unit(about.unit);
   if (about.decimals !== undefined) panel.decimals(about.decimals);
   return panel;
@@ -246,6 +248,10 @@ function scheme(mode: dashboard.FieldColorModeId): dashboard.FieldColorBuilder {
 
 function fixed(color: string): dashboard.FieldColorBuilder {
   return scheme(dashboard.FieldColorModeId.Fixed).fixedColor(color);
+}
+
+export function fixedColour(color: string): dashboard.DynamicConfigValue {
+  return { id: "color", value: fixed(color).build() };
 }
 
 function legend() {

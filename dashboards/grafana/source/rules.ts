@@ -1,4 +1,4 @@
-// Thresholds and runbooks come from the shipped alert rules, so that a panel turns red where its alert fires and nowhere else.
+// Runbooks, severities and fixed thresholds come from the shipped alert rules. judged.ts has the thresholds that the user can change.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Threshold } from "@grafana/grafana-foundation-sdk/dashboard";
@@ -14,11 +14,11 @@ export interface Rule {
 /** Returns the rule with this name, and throws if there is none. */
 export type Find = (name: string) => Rule;
 
-const SEVERITY_COLOURS: Record<string, string> = { critical: "red", warning: "orange", info: "blue" };
+export const SEVERITY_COLOURS: Record<string, string> = { critical: "red", warning: "orange", info: "blue" };
 const GRAVITY = ["blue", "orange", "red"];
 /** Limits that are in the verdict or in a recording rule. The measurement behind any other verdict is bad above 0. */
 const LIMITS: Record<string, string> = {
-  UnplannedElections: "> 2.5", NoLeader: "> 45", QuorumLost: "< 0", TargetDown: "== 0", MemberNotServing: "== 0", ReplicationLinkDown: "== 0",
+  QuorumLost: "< 0", TargetDown: "== 0", MemberNotServing: "== 0", ReplicationLinkDown: "== 0",
   SplitBrain: "== 1", ClusterIdentitySplit: "== 1", IsolatedLeader: "== 1", ClusterReset: "== 1", MemberDiverged: "== 1",
 };
 

@@ -1,6 +1,7 @@
 // The first screen of the overview and of the dashboard for one cluster.
-import { TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, labelled, problems } from "./alerts";
-import { NO_YES, type Panel, type Word, link, ranking, signal, verdict } from "./panels";
+import { type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, labelled, problems } from "./alerts";
+import { CONSUMER_ALERTS, judgedSignal } from "./judged";
+import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, link, ranking, stat, verdict } from "./panels";
 import { CHOSEN, of, worst } from "./query";
 import type { Find } from "./rules";
 
@@ -14,7 +15,7 @@ const unlisted = (chosen: string): string =>
   `group by (${TARGET}) (${UNLISTED_TARGETS}${chosen === WITH_DAEMONS ? ` or ${UNLISTED_DAEMONS}` : ""})`;
 
 /** One series for each text. Threshold rules have no text in the verdict, so the name of their alert stands in. */
-const reasons = (chosen: string, severity: string): string =>
+const reasons = (chosen: string, severity: Severity): string =>
   `group by (${TARGET}, text) (${problems(chosen, severity)} or ` +
   `label_join(${alerts(chosen, severity)} unless on (${TARGET}) ${problems(chosen, severity)}, "text", "", "alertname"))`;
 
@@ -53,58 +54,57 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
       STATES,
       [`max(${states(chosen)})`, "health"],
     ).noValue("unknown"),
-    signal(
+    asSignal(stat(
       {
         title: "Split brain",
         is: "Whether any target has two confirmed simultaneous leaders that both accept writes, or members from different clusters. Two leadership claims alone do not count. Unknown while a member that may be a leader does not respond.",
         absent: "no selected target has elections, or none is reachable.",
         width: 3, alerts: [rule("SplitBrain")], runbooks: [rule("ClusterIdentitySplit"), rule("MembersOfAnotherCluster")], more: "split-brain",
       },
-      [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")})`, "split brain"],
-      [...NO_YES, [0.5, "unknown", "orange"]],
-    ),
-    signal(
+      [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")}) or ${NOT_MONITORED}`, "split brain"],
+    ), [...NO_YES, [0.5, "unknown", "orange"]]),
+    judgedSignal(
       {
         title: "Unplanned elections", unit: "short", decimals: 0,
         is: "Unplanned and failed elections of the worst target in the last 15 minutes. Counted from epoch differences, so none are missed between probes.",
         absent: "no selected target has elections, or the daemon has just started.",
-        width: 3, alerts: [rule("UnplannedElections")], more: "leader-elections",
+        width: 3, judges: [rule("UnplannedElections"), rule("ElectionStorm")], more: "leader-elections",
       },
       [`max(sum by (instance, system, target, scope) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
     ),
-    signal(
+    judgedSignal(
       {
         title: "Max replication lag", unit: "s",
         is: "Time since the leader passed the position of its slowest replica.",
         absent: "no selected target has replicas, or no leader has been probed yet.",
-        width: 3, alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
+        width: 3, judges: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
       },
       [`max(${of("quorumwatch_replication_lag_seconds")})`, "lag"],
     ),
-    signal(
+    judgedSignal(
       {
         title: "Max consumer lag", unit: "s",
         is: "Age of the oldest unconsumed message of any consumer group.",
         absent: "no selected target has consumers, or none has committed anything yet.",
-        width: 3, alerts: [rule("ConsumerLagging")], more: "consumer-lag",
+        width: 3, judges: CONSUMER_ALERTS.map(rule), more: "consumer-lag",
       },
       [`max(${of("quorumwatch_consumer_lag_seconds")})`, "lag"],
     ),
-    signal(
+    judgedSignal(
       {
         title: "Skewed clocks", unit: "short", decimals: 0,
         is: "Members whose clock offset is confirmed to exceed their system's tolerance. Unverified clocks are not included.",
         absent: "no selected target reports its time.",
-        width: 3, alerts: [rule("ClockSkewed")], more: "clock-skew",
+        width: 3, counts: rule("ClockSkewed"), judges: [rule("ClockSkewed"), rule("ClocksApart")], more: "clock-skew",
       },
       [`sum(${worst(of("quorumwatch_clock_state", 'state="proved_skewed"'), "member")})`, "clocks"],
     ),
-    signal(
+    judgedSignal(
       {
         title: "Max round-trip time", unit: "s",
         is: "99th percentile round-trip time to the slowest member, by the fastest method.",
         absent: "no round-trip time is measured.",
-        width: 3, more: "round-trip",
+        width: 3, judges: [rule("RoundTripSlow")], more: "round-trip",
       },
       [`max(min by (instance, member) (${of("quorumwatch_rtt_p99_seconds")}))`, "round trip"],
     ),

@@ -29,8 +29,8 @@ def daemon(firing, instance="a:10979", **levels):
     return samples
 
 
-def alert(name, severity, state="firing", **labels):
-    return sample("ALERTS", 1, alertname=f"Quorumwatch{name}", severity=severity, alertstate=state, **labels)
+def alert(name, severity, alertstate="firing", **labels):
+    return sample("ALERTS", 1, alertname=f"Quorumwatch{name}", severity=severity, alertstate=alertstate, **labels)
 
 
 def problem(code, severity, text, **labels):
@@ -60,6 +60,99 @@ SCENARIOS = {
     "Prometheus is later": [
         *daemon(1, degraded=2),
         alert("ConsumerLagging", "warning", "pending", instance="", **BILLING),
+    ],
+}
+
+
+def lag(seconds, critical=None, **labels):
+    labels = {**BILLING, **labels}
+    samples = [sample("quorumwatch_consumer_lag_seconds", seconds, **labels)]
+    if critical:
+        samples.append(sample("quorumwatch_threshold_consumer_lag_critical_seconds", critical, **labels))
+    return samples
+
+
+REPLICA = {**MAIN, "member": "b:6379"}
+# An alert, the measurement that it judges, their labels, and the numbers that must have the alert's colour.
+JUDGED = [
+    (
+        "ConsumerLagLong",
+        "consumer_lag_seconds",
+        BILLING,
+        ["overview/Max consumer lag", "cluster/Max consumer lag", "consumer-lag/Oldest unconsumed message"],
+    ),
+    ("ConsumerStopped", "consumer_lag_seconds", BILLING, ["overview/Max consumer lag"]),
+    ("RetentionOvertakes", "consumer_retention_seconds", BILLING, ["consumer-lag/Retention headroom"]),
+    (
+        "ReplicationLag",
+        "replication_lag_seconds",
+        REPLICA,
+        ["overview/Max replication lag", "replication-lag/Max replication lag"],
+    ),
+    (
+        "NoLeader",
+        "leader_absent_seconds",
+        MAIN,
+        ["overview/Longest without a leader", "leader-elections/Time without a leader"],
+    ),
+    ("SplitBrain", "leaders", MAIN, ["leader-elections/Leaders"]),
+    ("HeavyPacketLoss", "rtt_loss_ratio", REPLICA, ["round-trip/Max packet loss"]),
+    ("RoundTripSlow", "rtt_p99_seconds", REPLICA, ["overview/Max round-trip time"]),
+    ("ClocksApart", "clock_state", {**MAIN, "state": "proved_skewed"}, ["overview/Skewed clocks"]),
+]
+# An override can give an alert any severity.
+COLOURS = {"critical": "red", "page": "red", "warning": "orange", "ticket": "orange", "info": "text"}
+SCENARIOS |= {
+    f"{name} as {severity}": [*daemon(1), sample(f"quorumwatch_{metric}", 0, **labels), alert(name, severity, **labels)]
+    for name, metric, labels, _ in JUDGED
+    for severity in COLOURS
+}
+# A graph, its measurement and threshold gauge, their labels, and the colour of the threshold's line.
+GRAPHS = [
+    ("cluster/Consumer lag", "consumer_lag_seconds", "consumer_lag_seconds", BILLING, "orange"),
+    ("cluster/Replication lag", "replication_lag_seconds", "replication_lag_seconds", REPLICA, "orange"),
+    ("consumer-lag/Lag in seconds", "consumer_lag_seconds", "consumer_lag_critical_seconds", BILLING, "red"),
+    (
+        "consumer-lag/Retention headroom by topic",
+        "consumer_retention_seconds",
+        "retention_margin_seconds",
+        BILLING,
+        "red",
+    ),
+    ("replication-lag/Lag in seconds", "replication_lag_seconds", "replication_lag_critical_seconds", REPLICA, "red"),
+    (
+        "replication-lag/WAL retained by replication slots",
+        "postgres_slot_retained_bytes",
+        "slot_retained_bytes",
+        REPLICA,
+        "orange",
+    ),
+    ("locks/Leader without progress", "leader_stalled_seconds", "leader_stalled_seconds", REPLICA, "red"),
+    ("databases/Stale reads at ONE", "cassandra_stale_seconds", "stale_reads_seconds", REPLICA, "orange"),
+]
+SCENARIOS |= {
+    graph: [sample(f"quorumwatch_{metric}", 40, **labels), sample(f"quorumwatch_threshold_{gauge}", 50, **labels)]
+    for graph, metric, gauge, labels, _ in GRAPHS
+}
+SCENARIOS |= {
+    "short lag pages": [
+        *daemon(1, outage=2),
+        *lag(12, critical=10),
+        *lag(7200, critical=float("inf"), consumer_group="nightly"),
+        alert("ConsumerLagLong", "critical", **BILLING),
+        alert("ConsumerLagging", "warning", **BILLING),
+    ],
+    "short lag pages without ALERTS": [*daemon(1, outage=2), *lag(12, critical=10)],
+    "short lag is pending": [
+        *daemon(0, outage=1),
+        *lag(12, critical=10),
+        alert("ConsumerLagLong", "critical", "pending", **BILLING),
+    ],
+    "no leader without ALERTS": [
+        *daemon(1, outage=2),
+        sample("quorumwatch_leader_absent_seconds", 12, **MAIN),
+        sample("quorumwatch_leaders", 0, **MAIN),
+        *problem("no_leader", "critical", "No primary.", **MAIN),
     ],
 }
 
@@ -143,8 +236,49 @@ class MissingAlerts(unittest.TestCase):
     def test_every_query_that_reads_alerts_has_a_fallback(self):
         for name, board in SHOWN.boards.items():
             for query in dashboards.queries(name, board):
-                if "ALERTS{" in query.expression:
+                # A number that only takes its colour from ALERTS has no colour without them.
+                if "ALERTS{" in query.expression and "{{severity}}" not in query.legend:
                     self.assertIn("quorumwatch_alerts{", query.expression, str(query))
+
+
+class Colours(unittest.TestCase):
+    def test_a_number_has_the_colour_of_its_alert(self):
+        for name, _, _, panels in JUDGED:
+            for panel in panels:
+                for severity, colour in COLOURS.items():
+                    with self.subTest(name, panel=panel, severity=severity):
+                        shown = SHOWN.stat(f"{name} as {severity}", *panel.split("/"))
+                        self.assertEqual([one for _, one in shown], [colour])
+
+    def test_each_group_has_its_own_colour(self):
+        panel = ("short lag pages", "consumer-lag", "Oldest unconsumed message")
+        self.assertEqual(SHOWN.stat(*panel), [("12 s", "red"), ("2 hours", "text")])
+        self.assertEqual(SHOWN.stat(*panel, consumer_group="nightly"), [("2 hours", "text")])
+
+    def test_without_alerts_the_colour_comes_from_the_threshold_or_the_verdict(self):
+        self.assertEqual(
+            SHOWN.stat("short lag pages without ALERTS", "overview", "Max consumer lag"), [("12 s", "red")]
+        )
+        self.assertEqual(
+            SHOWN.stat("no leader without ALERTS", "overview", "Longest without a leader"), [("12 s", "red")]
+        )
+
+    def test_a_signal_without_a_firing_alert_has_no_colour(self):
+        for scenario, text in {"short lag is pending": "12 s", "healthy": "not monitored", "split": "unknown"}.items():
+            with self.subTest(scenario):
+                self.assertEqual(SHOWN.stat(scenario, "overview", "Max consumer lag"), [(text, "text")])
+
+    def test_a_graph_shows_the_configured_threshold(self):
+        for graph, *_, colour in GRAPHS:
+            with self.subTest(graph):
+                value, threshold = SHOWN.items(graph, *graph.split("/"), "timeseries")
+                self.assertEqual((value.text[:2], threshold.text[:2], threshold.color), ("40", "50", colour))
+
+    def test_a_disabled_threshold_has_no_line(self):
+        lines = SHOWN.items("short lag pages", "cluster", "Consumer lag", "timeseries")
+        self.assertCountEqual(
+            [line.name for line in lines], ["billing jobs", "nightly jobs", "billing jobs (critical threshold)"]
+        )
 
 
 if __name__ == "__main__":

@@ -95,9 +95,8 @@ class Panels(unittest.TestCase):
             ("overview", "Split brain", 0, ("no", "green")),
             ("overview", "Split brain", 0.5, ("unknown", "orange")),
             ("overview", "Split brain", 1, ("YES", "red")),
-            ("overview", "Max replication lag", 0.25, ("250 ms", "green")),
-            ("overview", "Max replication lag", 90, ("1.50 mins", "orange")),
-            ("overview", "Max replication lag", 7200, ("2 hours", "red")),
+            ("overview", "Max replication lag", 0.25, ("250 ms", "text")),
+            ("overview", "Max replication lag", 7200, ("2 hours", "text")),
             ("overview", "Unreachable targets", 0, ("0", "green")),
             ("overview", "Unreachable targets", 2, ("2", "red")),
             ("leader-elections", "Failures tolerated", -1, ("-1", "red")),
@@ -164,10 +163,10 @@ class Panels(unittest.TestCase):
 
     def test_the_colour_of_packet_loss_does_not_depend_on_other_links(self):
         panel = find("round-trip", "Packet loss", "table")
-        self.assertEqual(
-            [self.cells(panel, series(value, member="a", instance="x"))["a / x"] for value in (0, 0.1, 0.5)],
-            [("0%", "green"), ("10%", "yellow"), ("50%", "red")],
-        )
+        link = series(0.1, member="a", instance="x")
+        cells = [self.cells(panel, link, series(other, member="b", instance="x")) for other in (0, 0.5)]
+        self.assertEqual(cells[0]["a / x"], cells[1]["a / x"])
+        self.assertEqual(len({cells[0]["a / x"][1], cells[0]["b / x"][1], cells[1]["b / x"][1]}), 3)
 
     def test_the_alert_table_shows_labels_unchanged_and_links_to_the_runbook(self):
         panel = find("overview", "Firing alerts", "table")

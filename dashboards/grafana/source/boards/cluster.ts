@@ -1,4 +1,5 @@
 import type { Board } from "../board";
+import { linesWithThresholds } from "../judged";
 import { lines, states } from "../panels";
 import { least, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -49,23 +50,23 @@ export const cluster = (rule: Find): Board => ({
     {
       title: "Lag and limits",
       panels: [
-        lines(
+        linesWithThresholds(
           {
             title: "Replication lag", unit: "s", width: 8, more: "replication-lag",
             is: "Time since the leader passed the position of each replica.",
             absent: "the target has no replicas, or no leader has been probed yet.",
-            alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
+            judges: [rule("ReplicationLag"), rule("ReplicationLagLong")],
           },
-          [worst(of("quorumwatch_replication_lag_seconds"), "member"), "{{scope}} {{member}}"],
+          ["member"], "{{scope}} {{member}}",
         ),
-        lines(
+        linesWithThresholds(
           {
             title: "Consumer lag", unit: "s", width: 8, more: "consumer-lag",
             is: "Age of the oldest unconsumed message of each consumer group or queue.",
             absent: "the target has no consumers, or is unreachable.",
-            alerts: [rule("ConsumerLagging")],
+            judges: [rule("ConsumerLagging"), rule("ConsumerLagLong")],
           },
-          [worst(of("quorumwatch_consumer_lag_seconds"), "consumer_group", "topic"), "{{consumer_group}} {{topic}}"],
+          ["consumer_group", "topic"], "{{consumer_group}} {{topic}}",
         ),
         lines(
           {

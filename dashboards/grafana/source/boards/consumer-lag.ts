@@ -1,4 +1,5 @@
 import { type Board, choice } from "../board";
+import { CONSUMER_ALERTS, judged, linesWithThresholds } from "../judged";
 import { type Word, bars, lines, stat, states } from "../panels";
 import { happened, happenedInAll, least, of, stateOf, worst } from "../query";
 import type { Find } from "../rules";
@@ -23,13 +24,14 @@ export const consumerLag = (rule: Find): Board => ({
     {
       title: "Current state",
       panels: [
-        stat(
+        judged(
           {
             title: "Oldest unconsumed message", unit: "s", width: 6,
             is: "Age of the group's oldest unconsumed message, across all topics and partitions. If the age is unknown, this is a lower bound.",
             absent: "the group has not committed anything yet.",
-            alerts: [rule("ConsumerLagging")], runbooks: [rule("ConsumerLagLong")],
+            judges: CONSUMER_ALERTS.map(rule), matchers: HERE,
           },
+          ["system", "target", "consumer_group"],
           [worst(of("quorumwatch_consumer_lag_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
         ),
         stat(
@@ -40,13 +42,14 @@ export const consumerLag = (rule: Find): Board => ({
           },
           [`sum by (system, target, consumer_group) (${worst(of("quorumwatch_consumer_lag_messages", HERE), ...BY)})`, "{{consumer_group}}"],
         ),
-        stat(
+        judged(
           {
             title: "Retention headroom", unit: "s", width: 6,
             is: "Time until retention may delete messages that the group has not consumed.",
             absent: "retention will never delete them, or the size limit is not close.",
-            alerts: [rule("RetentionOvertakes")],
+            judges: [rule("RetentionOvertakes")], matchers: HERE,
           },
+          ["system", "target", "consumer_group"],
           [least(of("quorumwatch_consumer_retention_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
         ).noValue("never"),
         stat(
@@ -54,7 +57,7 @@ export const consumerLag = (rule: Find): Board => ({
             title: "Lost messages (at least)", unit: "short", decimals: 0, width: 6,
             is: "Messages that were deleted before the group consumed them, over the dashboard's time range.",
             absent: "the daemon was not scraped, or there are no groups.",
-            alerts: [rule("MessagesLost")],
+            counts: rule("MessagesLost"),
           },
           [happenedInAll("quorumwatch_consumer_lost_messages_total", HERE, ...BY), "{{consumer_group}} {{topic}}"],
         ),
@@ -73,14 +76,14 @@ export const consumerLag = (rule: Find): Board => ({
           STATUS_WORDS,
           [stateOf("quorumwatch_consumer_status", "status", STATUSES.map(([name]) => name), HERE, ...BY), GROUP],
         ),
-        lines(
+        linesWithThresholds(
           {
             title: "Lag in seconds", unit: "s", height: 9,
             is: "Age of the oldest unconsumed message in the worst partition. The lag keeps growing while the partition leader is unreachable. If the age is unknown, this is a lower bound.",
             absent: "the group has not committed anything yet.",
-            alerts: [rule("ConsumerLagging")],
+            judges: [rule("ConsumerLagging"), rule("ConsumerLagLong")], matchers: HERE,
           },
-          [worst(of("quorumwatch_consumer_lag_seconds", HERE), ...BY), GROUP],
+          BY, GROUP,
         ),
         lines(
           {
@@ -106,7 +109,7 @@ export const consumerLag = (rule: Find): Board => ({
             title: "Worst partitions", unit: "s",
             is: "Age of the oldest unconsumed message in individual partitions: the worst few per group and topic, and all unhealthy ones. A single lagging partition indicates a poison message or a hot key.",
             absent: "the partition is healthy and not among the worst few.",
-            alerts: [rule("ConsumerLagging")],
+            runbooks: [rule("ConsumerLagging")],
           },
           [worst(of("quorumwatch_consumer_partition_lag_seconds", HERE), ...BY, "partition"), `${GROUP} {{partition}}`],
         ),
@@ -132,14 +135,14 @@ export const consumerLag = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_consumer_catch_up_seconds", HERE), ...BY), GROUP],
         ),
-        lines(
+        linesWithThresholds(
           {
             title: "Retention headroom by topic", unit: "s",
             is: "Time until retention may delete messages that the group has not consumed. The alert fires only while there is a backlog.",
             absent: "retention will never delete them, or the size limit is not close.",
-            alerts: [rule("RetentionOvertakes")],
+            judges: [rule("RetentionOvertakes")], matchers: HERE,
           },
-          [least(of("quorumwatch_consumer_retention_seconds", HERE), ...BY), GROUP],
+          BY, GROUP,
         ),
         bars(
           {
@@ -169,7 +172,7 @@ export const consumerLag = (rule: Find): Board => ({
             title: "Unhealthy partitions", unit: "short",
             is: "Partitions that have no live leader, that reject writes with acks=all, or that are under-replicated, and shards without a primary.",
             absent: "the target is neither Kafka nor Elasticsearch, or is unreachable.",
-            alerts: [rule("PartitionsLeaderless"), rule("PartitionsUnderMinIsr"), rule("PartitionsUnderReplicated")],
+            runbooks: [rule("PartitionsLeaderless"), rule("PartitionsUnderMinIsr"), rule("PartitionsUnderReplicated")],
           },
           [worst(of("quorumwatch_kafka_partitions_leaderless")), "{{target}} leaderless"],
           [worst(of("quorumwatch_shards_leaderless")), "{{target}} shards without a primary"],

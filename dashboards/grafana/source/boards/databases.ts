@@ -1,4 +1,5 @@
 import type { Board } from "../board";
+import { linesWithThresholds } from "../judged";
 import { lines } from "../panels";
 import { least, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -96,14 +97,14 @@ export const databases = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_cassandra_schema_odd"), "member"), "{{target}} {{member}}"],
         ),
-        lines(
+        linesWithThresholds(
           {
             title: "Stale reads at ONE", unit: "s",
             is: "Age of the oldest write that a read through this node does not return.",
             absent: "there is no Cassandra target, or staleness is not configured.",
-            alerts: [rule("StaleReads")],
+            judges: [rule("StaleReads")],
           },
-          [worst(of("quorumwatch_cassandra_stale_seconds"), "member"), "{{target}} {{member}}"],
+          ["member"], "{{target}} {{member}}",
         ),
       ],
     },

@@ -1,4 +1,5 @@
 import { type Board, choice } from "../board";
+import { judged } from "../judged";
 import { type Word, bars, lines, stat, states, table } from "../panels";
 import { happened, happenedInAll, least, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -15,22 +16,24 @@ export const leaderElections = (rule: Find): Board => ({
     {
       title: "Current state",
       panels: [
-        stat(
+        judged(
           {
             title: "Leaders", unit: "short", width: 6,
             is: "Members of each target that are confirmed to be leader at the same instant. A healthy target has 1.",
             absent: "it is unknown whether there is a leader.",
-            runbooks: [rule("NoLeader")],
+            judges: [rule("NoLeader"), rule("SplitBrain"), rule("StaleLeader")],
           },
+          ["system", "target", "scope"],
           [worst(of("quorumwatch_leaders")), TARGET],
         ),
-        stat(
+        judged(
           {
             title: "Time without a leader", unit: "s", width: 6,
-            is: "Time since a leader was last known, from its own claim or from a majority following it. The colour uses the default threshold, and the alert uses each scope's own.",
+            is: "Time since a leader was last known, from its own claim or from a majority following it.",
             absent: "the target is unreachable.",
-            alerts: [rule("NoLeader")], runbooks: [rule("SlotsUnserved"), rule("ShardWithoutReplica")],
+            judges: [rule("NoLeader")], runbooks: [rule("SlotsUnserved"), rule("ShardWithoutReplica")],
           },
+          ["system", "target", "scope"],
           [worst(of("quorumwatch_leader_absent_seconds")), TARGET],
         ),
         stat(

@@ -1,4 +1,5 @@
 import type { Board } from "../board";
+import { linesWithThresholds } from "../judged";
 import { lines, table } from "../panels";
 import { happened, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -33,14 +34,14 @@ export const locks = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_leader_without_lock"), "member"), MEMBER],
         ),
-        lines(
+        linesWithThresholds(
           {
             title: "Leader without progress", unit: "s",
             is: "How long the leader's progress value has been unchanged.",
             absent: "no application has a progress value configured, or there is no leader.",
-            alerts: [rule("LeaderStalled")],
+            judges: [rule("LeaderStalled")],
           },
-          [worst(of("quorumwatch_leader_stalled_seconds"), "member"), MEMBER],
+          ["member"], MEMBER,
         ),
         lines(
           {

@@ -1,5 +1,6 @@
 import { ALERT_LABELS, FIRING, FIRING_COUNT } from "../alerts";
 import type { Board } from "../board";
+import { judged } from "../judged";
 import { NO_YES, bars, grid, lines, link, matrix, stat, states, table, verdict } from "../panels";
 import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -41,7 +42,7 @@ export const overview = (rule: Find): Board => ({
         grid(
           {
             title: "Verdict", width: 24,
-            is: "The daemon's verdict on each target (row) for each impact (column): an outage, a risk to data, a blind monitor or a degradation. A waiting problem has not alerted yet. Threshold rules, such as those for lag, do not count.",
+            is: "The daemon's verdict on each target (row) for each impact (column): an outage, a risk to data, a blind monitor or a degradation. A waiting problem has not alerted yet. The shipped threshold alerts count if the daemon evaluates them.",
             absent: "the target cannot be probed, so this impact is unknown.",
             runbooks: ["TargetDown", "NoLeader", "SplitBrain"].map(rule),
           },
@@ -85,13 +86,14 @@ export const overview = (rule: Find): Board => ({
     {
       title: "Current state",
       panels: [
-        stat(
+        judged(
           {
             title: "Longest without a leader", unit: "s",
             is: "The longest time that any target has currently been without a leader. 0 while all targets have one.",
             absent: "no selected target has elections, or none is reachable.",
-            width: 8, alerts: [rule("NoLeader")], more: "leader-elections",
+            width: 8, judges: [rule("NoLeader")], more: "leader-elections",
           },
+          [],
           [`max(${of("quorumwatch_leader_absent_seconds")})`, "without a leader"],
         ),
         stat(

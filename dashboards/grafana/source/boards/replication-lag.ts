@@ -1,4 +1,5 @@
 import { type Board, choice } from "../board";
+import { judged, linesWithThresholds } from "../judged";
 import { type Word, lines, stat, states } from "../panels";
 import { least, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -17,13 +18,14 @@ export const replicationLag = (rule: Find): Board => ({
     {
       title: "Current state",
       panels: [
-        stat(
+        judged(
           {
             title: "Max replication lag", unit: "s", width: 8,
             is: "Time since the leader passed the position of each target's slowest replica. 0 while nothing is written.",
             absent: "the target has no replicas, or its leader has not been probed yet.",
-            alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
+            judges: [rule("ReplicationLag"), rule("ReplicationLagLong")], matchers: HERE,
           },
+          ["system", "target", "scope"],
           [worst(of("quorumwatch_replication_lag_seconds", HERE)), "{{system}} {{target}} {{scope}}"],
         ),
         stat(
@@ -48,14 +50,14 @@ export const replicationLag = (rule: Find): Board => ({
     {
       title: "Lag by replica",
       panels: [
-        lines(
+        linesWithThresholds(
           {
             title: "Lag in seconds", unit: "s", height: 9,
             is: "Time since the leader passed the replica's position, from the daemon's own history of positions. It uses no remote clock, and keeps growing while the replica is disconnected or the leader is unreachable.",
             absent: "the member is not a replica, or its leader has not been probed yet.",
-            alerts: [rule("ReplicationLag"), rule("ReplicationLagLong")],
+            judges: [rule("ReplicationLag"), rule("ReplicationLagLong")], matchers: HERE,
           },
-          [worst(of("quorumwatch_replication_lag_seconds", HERE), "member"), MEMBER],
+          ["member"], MEMBER,
         ),
         states(
           {
@@ -88,14 +90,14 @@ export const replicationLag = (rule: Find): Board => ({
     {
       title: "PostgreSQL",
       panels: [
-        lines(
+        linesWithThresholds(
           {
             title: "WAL retained by replication slots", unit: "bytes",
             is: "WAL that the server retains for each slot. The alert covers inactive slots, which retain WAL until the disk is full.",
             absent: "there are no slots, or the monitoring role cannot see them.",
-            alerts: [rule("SlotHoldsLog")], runbooks: [rule("SlotLost")],
+            judges: [rule("SlotHoldsLog")], matchers: HERE, runbooks: [rule("SlotLost")],
           },
-          [worst(of("quorumwatch_postgres_slot_retained_bytes", HERE), "member", "slot"), `${SERVER} {{slot}}`],
+          ["member", "slot"], `${SERVER} {{slot}}`,
         ),
         states(
           {

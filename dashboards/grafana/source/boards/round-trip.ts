@@ -1,4 +1,5 @@
 import { type Board, choice } from "../board";
+import { judged } from "../judged";
 import { type Word, bars, heatmap, lines, matrix, states } from "../panels";
 import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
@@ -25,7 +26,7 @@ export const roundTrip = (rule: Find): Board => ({
       panels: [
         matrix(
           {
-            title: "Round-trip time matrix (p99)", unit: "s", height: 9,
+            title: "Round-trip time matrix (p99)", unit: "s", width: 10, height: 9,
             is: "99th percentile round-trip time over the last 5 minutes, from each daemon (column) to each member (row), by the fastest selected method. A slow row or column indicates a host, and a single slow cell indicates a network path.",
             absent: "that daemon does not measure this member.",
           },
@@ -34,14 +35,24 @@ export const roundTrip = (rule: Find): Board => ({
         ),
         matrix(
           {
-            title: "Packet loss", unit: "percentunit", height: 9,
-            is: "Share of packets in the last minute that got no reply, from each daemon (column) to each member (row). A cell is yellow from 1%, and red from the threshold of the alert for heavy loss.",
+            title: "Packet loss", unit: "percentunit", width: 10, height: 9,
+            is: "Share of packets in the last minute that got no reply, from each daemon (column) to each member (row). The shade of blue shows the loss on a scale from 0 to 100%.",
             absent: "that daemon sends no probe packets to this member.",
-            notable: 0.01, alerts: [rule("HeavyPacketLoss")], runbooks: [rule("PacketLoss")],
+            runbooks: [rule("HeavyPacketLoss"), rule("PacketLoss")],
           },
           "member", "instance",
           `max by (instance, member) (quorumwatch_rtt_loss_ratio{${CHOSEN},${HERE}})`,
-        ),
+        ).min(0).max(1),
+        judged(
+          {
+            title: "Max packet loss", unit: "percentunit", height: 9,
+            is: "The highest share of packets in the last minute that got no reply, on any selected path.",
+            absent: "no daemon sends probe packets to a selected member.",
+            judges: [rule("HeavyPacketLoss"), rule("PacketLoss")], matchers: 'member=~"$member"',
+          },
+          [],
+          [`max(${of("quorumwatch_rtt_loss_ratio", HERE)})`, "loss"],
+        ).id(100),
       ],
     },
     {
@@ -92,7 +103,7 @@ export const roundTrip = (rule: Find): Board => ({
             title: "Packet loss", unit: "percentunit",
             is: "Share of packets in the last minute that got no reply, by direction if the member reports it. The alert also requires at least 100 packets.",
             absent: "the method sends no probe packets, or sent none in the last minute.",
-            alerts: [rule("HeavyPacketLoss")],
+            runbooks: [rule("HeavyPacketLoss")],
           },
           [eachWay(of("quorumwatch_rtt_loss_direction_ratio", HERE), "direction"), `${WAY} {{direction}}`],
         ),
@@ -101,7 +112,7 @@ export const roundTrip = (rule: Find): Board => ({
             title: "Confirmed packet loss",
             is: "Whether a statistical test over counted packets has confirmed a loss of about 1% or more, by direction. Unconfirmed loss may still exist.",
             absent: "the method sends no probe packets.",
-            alerts: [rule("PacketLoss")],
+            runbooks: [rule("PacketLoss")],
           },
           LOST,
           [eachWay(of("quorumwatch_rtt_loss_confirmed", HERE), "direction"), `${WAY} {{direction}}`],

@@ -16,12 +16,15 @@ function option(id, process = data.identityOverrideProcessor, shouldApply = () =
 const fieldOptions = new data.FieldConfigOptionsRegistry(() => [
   option("unit", data.stringOverrideProcessor),
   option("decimals", data.numberOverrideProcessor, (field) => field.type === data.FieldType.number),
+  option("min", data.numberOverrideProcessor),
+  option("max", data.numberOverrideProcessor),
   option("noValue", data.stringOverrideProcessor),
   option("links", data.dataLinksOverrideProcessor),
   option("mappings", data.valueMappingsOverrideProcessor),
   option("thresholds", data.thresholdsOverrideProcessor),
   option("color"),
   option("custom.cellOptions"),
+  option("custom.lineStyle"),
   option("custom.width"),
 ]);
 
