@@ -78,7 +78,8 @@ class Metric:
 
 # What Prometheus itself adds to every series.
 SCRAPED = {"job", "instance", "cluster"}
-ALERTS = {"alertname", "alertstate", "severity", "system", "target", "scope", "member", "consumer_group", "topic"}
+ALERTS = {"alertname", "alertstate", "severity", "system", "target", "scope", "member", "consumer_group", "topic",
+          "slot", "backend", "name", "resource", "map", "host", "peer"}
 
 
 def metrics():

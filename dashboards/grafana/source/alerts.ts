@@ -64,15 +64,22 @@ export const FIRING = `${IDENTIFIED} or ${unnamed(`group(${unlistedDaemons(FIRES
 export const FIRING_COUNT =
   `max(count(${IDENTIFIED}) or ${unlistedDaemons(FIRES)} or 0 * quorumwatch_alerts{${SITE},state="firing"})`;
 
+/** The labels that name the part of a target that an alert is about. */
+const SUBJECT = ["scope", "member", "consumer_group", "topic", "slot", "backend", "name", "resource", "map", "host", "peer"];
+
+/** The alerts that none of `described` is about. Threshold rules have no text in the verdict, so their name and subject stand in. */
+export function otherAlerts(chosen: string, severity: Severity, described: string): string {
+  const others = `${alerts(chosen, severity)} unless on (${TARGET}, ${SUBJECT.join(", ")}) ${described}`;
+  return `label_join(${others}, "text", " ", "alertname", ${SUBJECT.map((label) => `"${label}"`).join(", ")})`;
+}
+
 const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
 const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
 const OF_TARGET = `${CHOSEN},target!=""`;
-/** Threshold rules have no text in the verdict. A warning never hides a page. */
-const OTHER_ALERTS =
-  `(${alerts(OF_TARGET, "critical")} unless on (system, target) ${problems(CHOSEN, "critical")}) or ` +
-  `(${alerts(OF_TARGET, "warning")} unless on (system, target) ${REPORTED})`;
+/** A warning never hides a page. */
+const OTHER_ALERTS = `${otherAlerts(OF_TARGET, "critical", problems(CHOSEN, "critical"))} or ${otherAlerts(OF_TARGET, "warning", REPORTED)}`;
 const UNLISTED = labelled(`${UNLISTED_TARGETS} unless on (system, target) ${problems(CHOSEN, "critical")}`, "text", UNLISTED_TEXT);
-const OF_TARGETS = `label_join(${PROBLEMS} or label_join(${OTHER_ALERTS}, "text", "", "alertname") or ${UNLISTED}, "reason", " ", "severity", "system", "target")`;
+const OF_TARGETS = `label_join(${PROBLEMS} or ${OTHER_ALERTS} or ${UNLISTED}, "reason", " ", "severity", "system", "target")`;
 
 /** One series for each reported problem and each cause. The label `reason` is a sentence. */
 export const INCIDENTS = `count by (reason) (label_join(${OF_TARGETS}, "reason", ": ", "reason", "text") or ${of("quorumwatch_cause_info")})`;

@@ -1,5 +1,5 @@
 // The first screen of the overview and of the dashboard for one cluster.
-import { type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, labelled, problems } from "./alerts";
+import { type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, labelled, otherAlerts, problems } from "./alerts";
 import { CONSUMER_ALERTS, judgedSignal } from "./judged";
 import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, link, ranking, stat, verdict } from "./panels";
 import { CHOSEN, of, worst } from "./query";
@@ -14,10 +14,9 @@ const STATES: Word[] = [
 const unlisted = (chosen: string): string =>
   `group by (${TARGET}) (${UNLISTED_TARGETS}${chosen === WITH_DAEMONS ? ` or ${UNLISTED_DAEMONS}` : ""})`;
 
-/** One series for each text. Threshold rules have no text in the verdict, so the name of their alert stands in. */
+/** One series for each text. */
 const reasons = (chosen: string, severity: Severity): string =>
-  `group by (${TARGET}, text) (${problems(chosen, severity)} or ` +
-  `label_join(${alerts(chosen, severity)} unless on (${TARGET}) ${problems(chosen, severity)}, "text", "", "alertname"))`;
+  `group by (${TARGET}, text) (${problems(chosen, severity)} or ${otherAlerts(chosen, severity, problems(chosen, severity))})`;
 
 /** The place in STATES of each target. */
 const states = (chosen: string): string =>

@@ -157,6 +157,24 @@ SCENARIOS |= {
 }
 
 
+def claims(*values):
+    return [
+        sample("quorumwatch_leader_claim", value, member=f"m{number}", **MAIN) for number, value in enumerate(values)
+    ]
+
+
+SCENARIOS |= {
+    "two pages": [*SPLIT, alert("SplitBrain", "critical", **MAIN), alert("ConsumerLagLong", "critical", **BILLING)],
+    "lagging replica": [*daemon(1, degraded=2), alert("ReplicationLag", "warning", **REPLICA)],
+    "one leader": [*daemon(0), *claims(1, 0), sample("quorumwatch_leaders", 1, **MAIN)],
+    "election": [*daemon(0, outage=1), *claims(0, 0), sample("quorumwatch_leaders", 0, **MAIN)],
+    "leader not probed": [*daemon(0), *claims(0, 0)],
+    "transfer": [*daemon(0), *claims(1, 1)],
+    "two leaders": [*SPLIT, *claims(1, 1), sample("quorumwatch_split_brain", 1, kind="unfenced", **MAIN)],
+    "unreachable": [sample("quorumwatch_probe_success", 0, **MAIN)],
+}
+
+
 def setUpModule():
     global SHOWN
     server = prometheus.Server("prometheus")
@@ -279,6 +297,32 @@ class Colours(unittest.TestCase):
         self.assertCountEqual(
             [line.name for line in lines], ["billing jobs", "nightly jobs", "billing jobs (critical threshold)"]
         )
+
+
+class Lists(unittest.TestCase):
+    def test_an_incident_names_its_group_or_member(self):
+        for scenario, texts in {
+            "two pages": ["Two primaries.", "QuorumwatchConsumerLagLong billing jobs"],
+            "lagging replica": ["QuorumwatchReplicationLag b:6379"],
+        }.items():
+            with self.subTest(scenario):
+                rows = SHOWN.rows(scenario, "overview", "Current incidents")
+                self.assertCountEqual([row.partition(" redis main ")[2] for row in rows], texts)
+                marks = SHOWN.items(scenario, "overview", "Incidents", "annotation")
+                self.assertCountEqual([" ".join(mark.text.partition(": ")[2].split()) for mark in marks], texts)
+
+    def test_a_cluster_stays_in_the_list_of_leaders(self):
+        for scenario, rows in {
+            "one leader": ["leader redis main m0"],
+            "election": ["no leader redis main"],
+            "no leader without ALERTS": ["NO LEADER redis main"],
+            "leader not probed": ["unknown redis main"],
+            "unreachable": ["unknown redis main"],
+            "transfer": ["several redis main m0", "several redis main m1"],
+            "two leaders": ["SPLIT BRAIN redis main m0", "SPLIT BRAIN redis main m1"],
+        }.items():
+            with self.subTest(scenario):
+                self.assertCountEqual(SHOWN.rows(scenario, "overview", "Leaders"), rows)
 
 
 if __name__ == "__main__":

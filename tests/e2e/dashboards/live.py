@@ -19,7 +19,7 @@ EXPECTED = {
         ("overview", "Unreachable targets", "unreachable", "0", "green"),
         ("overview", "Hosts by target", ".* / etcd control-plane", "ok", "green"),
         ("overview", "Read and write checks", "etcd control-plane .* read", "ok", "green"),
-        ("overview", "Leaders", "redis / target", "sessions", ""),
+        ("overview", "Leaders", "0 / target", "sessions", ""),
         ("leader-elections", "Leadership claims", "control-plane .*", "leader", "green"),
         ("leader-elections", "Leadership claims", "control-plane .*", "no", GREY),
         ("leader-elections", "Sentinel failover readiness", "sessions .*", "ready", "green"),

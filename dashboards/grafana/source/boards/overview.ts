@@ -1,7 +1,7 @@
-import { ALERT_LABELS, FIRING, FIRING_COUNT } from "../alerts";
+import { ALERT_LABELS, FIRING, FIRING_COUNT, TARGET } from "../alerts";
 import type { Board } from "../board";
 import { judged } from "../judged";
-import { NO_YES, bars, grid, lines, link, matrix, stat, states, table, verdict } from "../panels";
+import { NO_YES, type Word, bars, grid, lines, link, matrix, ranking, stat, states, table, verdict } from "../panels";
 import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 import { clusters, summary } from "../summary";
@@ -28,6 +28,24 @@ const HOST_STATES = [
 const STOP_RISK =
   `max by (host) (${of("quorumwatch_stop_risk")} or (${of("quorumwatch_member_up", 'host!=""')} * 0 + 1 ` +
   `and on (instance, system, target) ${of("quorumwatch_probe_success")} == 0))`;
+
+const SCOPE = `${TARGET}, scope`;
+const CLAIMS = `group by (${SCOPE}, member) (${of("quorumwatch_leader_claim")} == 1)`;
+const LEADERLESS = `group by (${SCOPE}) (${of("quorumwatch_leaders")} == 0 unless on (${SCOPE}) ${CLAIMS})`;
+const LEADER_WORDS: Word[] = [
+  [0, "leader", "green"], [1, "unknown", "transparent"], [2, "several", "yellow"], [3, "no leader", "yellow"], [4, "NO LEADER", "red"], [5, "SPLIT BRAIN", "red"],
+];
+
+/** A row shows the first state that applies. An unreachable target is listed because it may have elections. */
+const LEADERS = [
+  `(5 * ${CLAIMS} and on (${SCOPE}) ${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} == 1)`,
+  `(2 * ${CLAIMS} and on (${SCOPE}) count by (${SCOPE}) (${CLAIMS}) > 1)`,
+  `0 * ${CLAIMS}`,
+  `(4 * ${LEADERLESS} and on (${TARGET}) ${of("quorumwatch_health", 'impact="outage"')} == 2)`,
+  `3 * ${LEADERLESS}`,
+  `on (${SCOPE}) group by (${SCOPE}) (${of("quorumwatch_leader_claim")} or ${of("quorumwatch_leaders")} or ${of("quorumwatch_leader_absent_seconds")})`,
+  `on (${TARGET}) 1 + (max by (${TARGET}) (${of("quorumwatch_probe_success")}) == 0)`,
+];
 
 export const overview = (rule: Find): Board => ({
   name: "overview",
@@ -131,14 +149,13 @@ export const overview = (rule: Find): Board => ({
           .overrideByName("alertname", [
             { id: "links", value: [link("Runbook", "${status_url:raw}/runbooks/${__value.raw}", "").targetBlank(true).build()] },
           ]),
-        table(
+        ranking(
           {
-            title: "Leaders", unit: "none", height: 9,
-            is: "The member of each target that reports that it is the leader. Two rows for one target are two claims, and the Split brain panel shows whether both are confirmed. The target name links to its status page.",
-            absent: "the target has no leader, has no elections, or is unreachable.",
+            title: "Leaders", height: 9,
+            is: "The members that report that they are the leader, and the targets that have none, with the worst first. A missing leader is red once the target has a confirmed outage. Several claims also occur during a leadership transfer, and are red if a split brain is confirmed. The target name links to its status page.",
+            absent: "the target has no elections, or the daemon is not scraped.",
           },
-          ["system", "target", "scope", "member"],
-          `${worst(of("quorumwatch_leader_claim"), "member")} == 1`,
+          LEADER_WORDS, ["cluster", "system", "target", "scope", "member"], LEADERS.join(" or "),
         ).overrideByName("target", [
           { id: "links", value: [link("Status page", "${status_url:raw}/target/${__data.fields.system:percentencode}/${__data.fields.target:percentencode}", "").targetBlank(true).build()] },
         ]),
