@@ -120,11 +120,13 @@ def hold(prometheus, with_kafka, live):
         del boards[name]  # By default the demo has none of these.
     queries = [query for name, board in boards.items() for query in dashboards.queries(name, board)]
     # The demo's daemon reaches every member. tests/integration/multi_host/every_node_test.py runs these queries.
-    queries = [query for query in queries if not any(name in query.expression for name in ("_leader_isolated", "_leader_unfenced"))]
+    queries = [query for query in queries if not any(name in query.expression for name in ("_leader_isolated{", "_leader_unfenced{"))]
     # By default the demo has neither OpenSearch nor MongoDB.
-    queries = [query for query in queries if not any(name in query.expression for name in ("quorumwatch_shards_", "quorumwatch_commits_hanging"))]
+    queries = [query for query in queries if not any(name in query.expression for name in ("quorumwatch_shards_leaderless{", "quorumwatch_commits_hanging{"))]
     # The demo configures no thresholds. dashboards/alerts_test.py runs the queries for their lines.
     queries = [query for query in queries if not query.legend.endswith(" threshold)")]
+    # These links appear only for the systems that have them. dashboards/live.py checks one.
+    queries = [query for query in queries if "panel 'Details'" not in query.place]
     if not with_kafka:
         queries = [query for query in queries if "_consumer_" not in query.expression and "_kafka_" not in query.expression]
     for place in NEEDS:

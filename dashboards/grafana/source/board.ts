@@ -1,6 +1,7 @@
 // What all dashboards share: variables, annotations, links, and how rows are laid out.
 import * as dashboard from "@grafana/grafana-foundation-sdk/dashboard";
 import { ALERT_LABELS, FIRING, INCIDENTS } from "./alerts";
+import { applicability } from "./coverage";
 import { type Panel, SOURCE, link } from "./panels";
 import { SITE, happened } from "./query";
 
@@ -24,6 +25,8 @@ export interface Board {
   incidents?: boolean;
   /** Whether exactly one system and one target are selected. */
   oneTarget?: boolean;
+  /** Whether the dashboard applies to every system. The others say at the top whether they apply to the selection. */
+  universal?: boolean;
   rows: Row[];
 }
 
@@ -57,6 +60,7 @@ export function build(board: Board): dashboard.Dashboard {
     .links(links())
     .variables([...variables(board), ...(board.variables ?? []), statusUrl()])
     .annotations(annotations(board));
+  if (!board.universal) builder.withPanel(applicability(board.rows.flatMap((row) => row.panels)));
   for (const row of board.rows) {
     builder.withRow(new dashboard.RowBuilder(row.title));
     for (const panel of row.panels) builder.withPanel(panel);

@@ -270,8 +270,13 @@ function runbook(rule: Rule): dashboard.DashboardLinkBuilder {
   return link(`Runbook: ${rule.name}`, `\${status_url:raw}/runbooks/${rule.name}`, rule.summary).targetBlank(true);
 }
 
+/** Keeps the time range and the selection. */
+export function dashboardUrl(uid: string): string {
+  return `/d/${uid}?\${__url_time_range}&\${__all_variables}`;
+}
+
 function drillDown(name: string): dashboard.DashboardLinkBuilder {
-  return link("Details", `/d/quorumwatch-${name}?\${__url_time_range}&\${__all_variables}`, "");
+  return link("Details", dashboardUrl(`quorumwatch-${name}`), "");
 }
 
 /** A link out of a panel or of a dashboard. */

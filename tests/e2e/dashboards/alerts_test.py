@@ -171,6 +171,10 @@ SCENARIOS |= {
     "leader not probed": [*daemon(0), *claims(0, 0)],
     "transfer": [*daemon(0), *claims(1, 1)],
     "two leaders": [*SPLIT, *claims(1, 1), sample("quorumwatch_split_brain", 1, kind="unfenced", **MAIN)],
+    "kafka": [
+        sample(f"quorumwatch_{metric}", 1, system="kafka", target="events")
+        for metric in ("probe_success", "kafka_broker_up", "consumer_status", "consumer_lag_seconds")
+    ],
     "unreachable": [sample("quorumwatch_probe_success", 0, **MAIN)],
 }
 
@@ -323,6 +327,26 @@ class Lists(unittest.TestCase):
         }.items():
             with self.subTest(scenario):
                 self.assertCountEqual(SHOWN.rows(scenario, "overview", "Leaders"), rows)
+
+
+class Navigation(unittest.TestCase):
+    def test_the_cluster_dashboard_links_to_what_its_system_has(self):
+        links = {item.name: item.links for item in SHOWN.items("kafka", "cluster", "Details", "stat")}
+        (brokers,) = (one for one in dashboards.panels(SHOWN.boards["consumer-lag"]) if one["title"] == "Brokers")
+        url = "/d/quorumwatch-consumer-lag?${__url_time_range}&${__all_variables}"
+        self.assertEqual(links, {"Consumer lag": [url], "Kafka brokers": [f"{url}&viewPanel={brokers['id']}"]})
+
+    def test_a_dashboard_says_at_the_top_whether_it_applies(self):
+        def answer(scenario, board):
+            ((text, _),) = SHOWN.stat(scenario, board, "Applies to the selection")
+            return text.partition(".")[0]
+
+        for board in SHOWN.boards.keys() - {"overview", "cluster", "self"}:
+            with self.subTest(board):
+                first = SHOWN.boards[board]["panels"][0]
+                self.assertEqual((first["title"], first["gridPos"]["y"]), ("Applies to the selection", 0))
+                self.assertEqual(answer("kafka", board), "Yes" if board == "consumer-lag" else "No")
+                self.assertEqual(answer("unreachable", board), "Unknown")
 
 
 if __name__ == "__main__":

@@ -27,6 +27,8 @@ EXPECTED = {
         ("replication-lag", "Replication link", "sessions .*", "up", "green"),
         ("clock-skew", "Clock state", "time .*", "in sync", "green"),
         ("self", "Members", "etcd control-plane .*", "up", "green"),
+        ("cluster", "Details", "Replication lag", "1", "text"),
+        ("replication-lag", "Applies to the selection", "applies", "Yes", "text"),
         ("self", "Configuration", "quorumwatch", "loaded", "green"),
     ],
     "etcd-alarm": [("leader-elections", "etcd alarms", "control-plane / alarm", "NOSPACE", "")],

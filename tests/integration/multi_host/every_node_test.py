@@ -70,7 +70,7 @@ class EveryNode(Watching):
         panels = [
             query.filled({})
             for query in dashboards.queries("split-brain", dashboards.load()["split-brain"])
-            if "_leader_isolated" in query.expression or "_leader_unfenced" in query.expression
+            if "_leader_isolated{" in query.expression or "_leader_unfenced{" in query.expression
         ]
         self.assertEqual(len(panels), 2)
         for query in panels:

@@ -1,18 +1,31 @@
+import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
 import type { Board } from "../board";
+import { type Destination, destinations } from "../coverage";
 import { linesWithThresholds } from "../judged";
 import { lines, states } from "../panels";
 import { least, of, worst } from "../query";
 import type { Find } from "../rules";
 import { summary } from "../summary";
 
-export const cluster = (rule: Find): Board => ({
+/** Every dashboard with details, and the panels of single systems that their titles do not suggest. */
+function everyDestination(details: Map<string, Dashboard>): Destination[] {
+  return [
+    { title: "Kafka brokers", board: details.get("consumer-lag")!, panel: "Brokers" },
+    { title: "Partitions and shards", board: details.get("consumer-lag")!, panel: "Unhealthy partitions" },
+    { title: "Alarms", board: details.get("leader-elections")!, panel: "etcd alarms" },
+    ...[...details.values()].map((board) => ({ title: board.title!.replace("quorumwatch / ", ""), board })),
+  ];
+}
+
+export const cluster = (rule: Find, details: Map<string, Dashboard>): Board => ({
   name: "cluster",
   title: "Cluster",
   question: "Is this cluster healthy, and which member is at fault?",
   incidents: true,
   oneTarget: true,
+  universal: true,
   rows: [
-    { title: "$system $target", panels: summary(rule, false, 24) },
+    { title: "$system $target", panels: [...summary(rule, false, 18), destinations(6, everyDestination(details))] },
     {
       title: "Members",
       panels: [

@@ -1,5 +1,6 @@
 // Every dashboard, in the order of the design.
-import type { Board } from "../board";
+import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
+import { type Board, build } from "../board";
 import type { Find, Rule } from "../rules";
 import { clockSkew } from "./clock-skew";
 import { cluster } from "./cluster";
@@ -15,11 +16,16 @@ import { roundTrip } from "./round-trip";
 import { self } from "./self";
 import { splitBrain } from "./split-brain";
 
-export function boards(rules: Map<string, Rule>): Board[] {
+/** Each dashboard by its name. */
+export function boards(rules: Map<string, Rule>): Map<string, Dashboard> {
   const find: Find = (name) => {
     const rule = rules.get(`Quorumwatch${name}`);
     if (!rule) throw new Error(`no rule is called Quorumwatch${name}`);
     return rule;
   };
-  return [overview, cluster, leaderElections, splitBrain, locks, queues, databases, infrastructure, replicationLag, consumerLag, roundTrip, clockSkew, self].map((board) => board(find));
+  const built = (board: Board): [string, Dashboard] => [board.name, build(board)];
+  const details = new Map(
+    [leaderElections, splitBrain, locks, queues, databases, infrastructure, replicationLag, consumerLag, roundTrip, clockSkew].map((board) => built(board(find))),
+  );
+  return new Map([built(overview(find)), built(cluster(find, details)), ...details, built(self(find))]);
 }

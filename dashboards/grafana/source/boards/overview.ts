@@ -52,6 +52,7 @@ export const overview = (rule: Find): Board => ({
   title: "Overview",
   question: "Is anything wrong, and which dashboard has the details?",
   incidents: true,
+  universal: true,
   rows: [
     { title: "Summary", panels: [...summary(rule, true, 16), clusters(8)] },
     {

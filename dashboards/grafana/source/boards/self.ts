@@ -17,6 +17,7 @@ export const self = (rule: Find): Board => ({
   name: "self",
   title: "Self-monitoring",
   question: "Does the daemon probe every target on time, and are its alerts delivered?",
+  universal: true,
   variables: [choice("instance", "Daemon", `quorumwatch_build_info{${SITE}}`)],
   rows: [
     {

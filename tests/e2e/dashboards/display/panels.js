@@ -26,7 +26,7 @@ function eachSeries(frames, show) {
 
 function stat(frames, { fieldConfig, options }) {
   const values = data.getFieldDisplayValues({ data: frames, fieldConfig, reduceOptions: options.reduceOptions, theme, replaceVariables: (text) => text });
-  return values.map(({ display }) => item(display.title ?? "", display));
+  return values.map(({ display, getLinks }) => item(display.title ?? "", display, getLinks?.().map((link) => link.href)));
 }
 
 /** Each distinct state of each row. */
