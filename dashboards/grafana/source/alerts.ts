@@ -1,48 +1,43 @@
 // Every query that reads ALERTS. Prometheus lacks that series if a daemon has `rules.scrape_labels` and Prometheus does not
 // evaluate the shipped rules, so each query falls back to the gauges that the daemon always exports.
-import { CHOSEN, SITE, of } from "./query";
+// The daemon can be the data source, and accepts 64 regular expressions in a query. The right side of a join therefore omits the variables.
+import { CHOSEN, SITE, labelled, of } from "./query";
 
 export const TARGET = "cluster, system, target";
 /** Like CHOSEN, but also matches the series about hosts and daemons, which have no target. */
 export const WITH_DAEMONS = `${SITE},system=~"$system|",target=~"$target|"`;
+const SHIPPED = 'alertname=~"Quorumwatch.*"';
 const FIRES = 'alertstate="firing"';
 /** Prometheus evaluates the same rules a little later than the daemon, so a pending alert also shows that it has them. */
-const ACTIVE = 'alertstate=~"firing|pending"';
-
-export const labelled = (expression: string, label: string, value: string): string => `label_replace(${expression}, "${label}", "${value}", "", "")`;
-
-const shipped = (chosen: string, more: string): string => `ALERTS{${chosen},alertname=~"Quorumwatch.*",${more}}`;
+const ACTIVE = 'alertstate!=""';
 
 export const SEVERITIES = ["critical", "warning"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 /** An override can set any severity. The daemon reads it in the same way (daemon/alerting/health/policy.cpp). */
 const MATCHERS = { critical: 'severity=~"critical|page"', warning: 'severity!~"critical|page|info|"' };
 
-export const alerts = (chosen: string, severity: Severity): string => shipped(chosen, `${FIRES},${MATCHERS[severity]}`);
-export const problems = (chosen: string, severity: Severity): string => `quorumwatch_problem_info{${chosen},${MATCHERS[severity]}}`;
-
-/** Whether a daemon's alerts reach Prometheus does not depend on the selected targets. */
-const ALL_TARGETS = `${SITE},system=~".*",target=~".*"`;
+export const alerts = (chosen: string, severity: Severity, names = SHIPPED): string => `ALERTS{${chosen},${names},${FIRES},${MATCHERS[severity]}}`;
+export const problems = (chosen: string, severity: Severity): string => `quorumwatch_problem_info{${chosen}${chosen && ","}${MATCHERS[severity]}}`;
 
 /** The number of firing alerts of each daemon that has no shipped alert in ALERTS. Most rules remove `instance` in Prometheus. */
 function withoutAlerts(state: string): string {
-  const matchers = `${state},alertname!="QuorumwatchDaemonNotScraped"`;
+  const matchers = `${SHIPPED},alertname!="QuorumwatchDaemonNotScraped",${state}`;
   return (
-    `(quorumwatch_alerts{${SITE},state="firing"} > 0 unless on (cluster, job, instance) ${shipped(ALL_TARGETS, matchers)} ` +
-    `unless on (cluster, job) ${shipped(ALL_TARGETS, `${matchers},instance=""`)})`
+    `(quorumwatch_alerts{${SITE},state="firing"} > 0 unless on (cluster, job, instance) ALERTS{${matchers}} ` +
+    `unless on (cluster, job) ALERTS{${matchers},instance=""})`
   );
 }
 
 /** The same, unless the daemon's count may come from the user's own rules. */
-const unlistedDaemons = (state: string): string => `(${withoutAlerts(state)} unless on (job, instance) ALERTS{${ALL_TARGETS},${state}})`;
+const unlistedDaemons = (state: string): string => `(${withoutAlerts(state)} unless on (job, instance) ALERTS{${SITE},${state}})`;
 
 /** The series of `expression` whose alerts are missing from ALERTS. */
-const unlisted = (expression: string, state: string): string =>
-  `(${expression} and on (job, instance) ${withoutAlerts(state)} unless on (${TARGET}) ${shipped(CHOSEN, `${state},target!=""`)})`;
+export const unlisted = (expression: string, state = ACTIVE): string =>
+  `(${expression} and on (job, instance) ${withoutAlerts(state)} unless on (job, ${TARGET}) ALERTS{${SHIPPED},${state},target!=""})`;
 
 const CONFIRMED = `${of("quorumwatch_health")} == 2`;
 /** Targets with a confirmed problem that may be a threshold alert of any severity. */
-export const UNLISTED_TARGETS = unlisted(CONFIRMED, ACTIVE);
+export const UNLISTED_TARGETS = unlisted(CONFIRMED);
 export const UNLISTED_DAEMONS = unlistedDaemons(ACTIVE);
 export const UNLISTED_TEXT = "Prometheus lacks the ALERTS series. See the status page of the daemon.";
 
@@ -54,7 +49,7 @@ const distinct = (expression: string): string => `group by (${ALERT_LABELS.join(
 
 /** An alert that fires in both the daemon and Prometheus appears once. */
 const IDENTIFIED =
-  `${distinct(`${shipped(WITH_DAEMONS, FIRES)} or ${unlisted(`quorumwatch_problem_info{${WITH_DAEMONS},severity!=""}`, FIRES)}`)} ` +
+  `${distinct(`ALERTS{${WITH_DAEMONS},${SHIPPED},${FIRES}} or ${unlisted(`quorumwatch_problem_info{${WITH_DAEMONS},severity!=""}`, FIRES)}`)} ` +
   `or on (system, target) ${unnamed(`group by (system, target) (${unlisted(CONFIRMED, FIRES)})`, "confirmed problem")}`;
 
 /** One series for each firing alert, and one more if the list may be incomplete. */
@@ -69,7 +64,7 @@ const SUBJECT = ["scope", "member", "consumer_group", "topic", "slot", "backend"
 
 /** The alerts that none of `described` is about. Threshold rules have no text in the verdict, so their name and subject stand in. */
 export function otherAlerts(chosen: string, severity: Severity, described: string): string {
-  const others = `${alerts(chosen, severity)} unless on (${TARGET}, ${SUBJECT.join(", ")}) ${described}`;
+  const others = `${alerts(chosen, severity)} unless on (job, ${TARGET}, ${SUBJECT.join(", ")}) ${described}`;
   return `label_join(${others}, "text", " ", "alertname", ${SUBJECT.map((label) => `"${label}"`).join(", ")})`;
 }
 
@@ -77,8 +72,8 @@ const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
 const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
 const OF_TARGET = `${CHOSEN},target!=""`;
 /** A warning never hides a page. */
-const OTHER_ALERTS = `${otherAlerts(OF_TARGET, "critical", problems(CHOSEN, "critical"))} or ${otherAlerts(OF_TARGET, "warning", REPORTED)}`;
-const UNLISTED = labelled(`${UNLISTED_TARGETS} unless on (system, target) ${problems(CHOSEN, "critical")}`, "text", UNLISTED_TEXT);
+const OTHER_ALERTS = `${otherAlerts(OF_TARGET, "critical", problems("", "critical"))} or ${otherAlerts(OF_TARGET, "warning", REPORTED)}`;
+const UNLISTED = labelled(`${UNLISTED_TARGETS} unless on (${TARGET}) ${problems("", "critical")}`, "text", UNLISTED_TEXT);
 const OF_TARGETS = `label_join(${PROBLEMS} or ${OTHER_ALERTS} or ${UNLISTED}, "reason", " ", "severity", "system", "target")`;
 
 /** One series for each reported problem and each cause. The label `reason` is a sentence. */

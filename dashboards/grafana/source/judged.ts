@@ -1,8 +1,8 @@
 // Panels for measurements whose threshold the user can change. A dashboard cannot know that threshold when it is generated,
 // so a number takes its colour from the firing alert, and a graph reads the threshold from its gauge.
-import { SEVERITIES, type Severity, UNLISTED_TARGETS, alerts, labelled, problems } from "./alerts";
+import { SEVERITIES, type Severity, TARGET, alerts, problems, unlisted } from "./alerts";
 import { type About, NOT_MONITORED, type Query, asSignal, fixedColour, lines, stat } from "./panels";
-import { CHOSEN, least, of, worst } from "./query";
+import { CHOSEN, labelled, least, of, worst } from "./query";
 import { type Rule, SEVERITY_COLOURS } from "./rules";
 
 interface Threshold {
@@ -43,13 +43,13 @@ export interface Judged extends About {
 /** The series that show that one of the panel's alerts fires with this severity. */
 function evidence({ judges, matchers = "" }: Judged, severity: Severity): string {
   const chosen = `${CHOSEN}${matchers && ","}${matchers}`;
-  const terms = [alerts(`${chosen},alertname=~"${judges.map((rule) => rule.name).join("|")}"`, severity)];
+  const terms = [alerts(chosen, severity, `alertname=~"${judges.map((rule) => rule.name).join("|")}"`)];
   for (const rule of judges) {
     const threshold = THRESHOLDS[rule.name];
     if (CODES[rule.name]) terms.push(problems(`${chosen},code=~"${CODES[rule.name]}"`, severity));
     if (threshold && rule.severity === severity) {
       const exceeded = `${of(threshold.measurement, matchers)} ${threshold.below ? "<" : ">"} ${of(threshold.gauge, matchers)}`;
-      terms.push(`(${exceeded} and on (cluster, system, target) ${UNLISTED_TARGETS})`);
+      terms.push(`(${exceeded} and on (${TARGET}) ${unlisted("quorumwatch_health == 2")})`);
     }
   }
   return `(${terms.join(" or ")})`;

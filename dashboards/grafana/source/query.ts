@@ -11,6 +11,11 @@ export function of(family: string, more = ""): string {
   return `${family}{${CHOSEN}${more && ","}${more}}`;
 }
 
+/** Sets a label to a constant. */
+export function labelled(expression: string, label: string, value: string): string {
+  return `label_replace(${expression}, "${label}", "${value}", "", "")`;
+}
+
 /** Shards, partitions and locks stay apart, in the families that have them. */
 function apart(expression: string, by: string[]): string {
   const scoped = /quorumwatch_(leader|split_brain(?!_diverged_transactions)|quorum_|replication_|lock_(?!canary))/.test(expression);
@@ -39,8 +44,8 @@ export function happenedInAll(family: string, more: string, ...by: string[]): st
 
 /** The place in `states` of the state that has 1, for a family with a series for each state. */
 export function stateOf(family: string, label: string, states: string[], more: string, ...by: string[]): string {
-  const terms = states.map((state, index) => `${index} * (${of(family, `${label}="${state}",${more}`)} == 1)`);
-  return worst(terms.join(" or "), ...by);
+  const places = states.map((state, index) => labelled(`vector(${index})`, label, state));
+  return worst(`(${of(family, more)} == 1) * on (${label}) group_left () (${places.join(" or ")})`, ...by);
 }
 
 /** Of the daemons themselves, which have no system and no target. */

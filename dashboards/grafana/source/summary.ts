@@ -1,8 +1,8 @@
 // The first screen of the overview and of the dashboard for one cluster.
-import { type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, labelled, otherAlerts, problems } from "./alerts";
+import { type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, otherAlerts, problems } from "./alerts";
 import { CONSUMER_ALERTS, judgedSignal } from "./judged";
 import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, link, ranking, stat, verdict } from "./panels";
-import { CHOSEN, of, worst } from "./query";
+import { CHOSEN, labelled, of, worst } from "./query";
 import type { Find } from "./rules";
 
 const STATES: Word[] = [
@@ -16,7 +16,9 @@ const unlisted = (chosen: string): string =>
 
 /** One series for each text. */
 const reasons = (chosen: string, severity: Severity): string =>
-  `group by (${TARGET}, text) (${problems(chosen, severity)} or ${otherAlerts(chosen, severity, problems(chosen, severity))})`;
+  `group by (${TARGET}, text) (${problems(chosen, severity)} or ${otherAlerts(chosen, severity, problems("", severity))})`;
+
+const LEVELS = `${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")}`;
 
 /** The place in STATES of each target. */
 const states = (chosen: string): string =>
@@ -24,19 +26,21 @@ const states = (chosen: string): string =>
     `4 * group by (${TARGET}) (${problems(chosen, "critical")} or ${alerts(chosen, "critical")})`,
     `3.5 * ${unlisted(chosen)}`,
     `2 * group by (${TARGET}) (${problems(chosen, "warning")} or ${alerts(chosen, "warning")})`,
-    `max by (${TARGET}) (${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")})`,
+    `max by (${TARGET}) (${LEVELS})`,
   ].join(" or ");
 
 /** Targets whose data is at risk come first. */
+const PAGE_RANKS =
+  `5 * group by (${TARGET}) (quorumwatch_health{impact="data"} == 2) or 4 * group by (${TARGET}) (quorumwatch_problem_info or ALERTS)`;
+
 const incidents = (chosen: string): string =>
   [
-    `(5 * ${reasons(chosen, "critical")} and on (${TARGET}) ${of("quorumwatch_health", 'impact="data"')} == 2)`,
-    `4 * ${reasons(chosen, "critical")}`,
-    `3.5 * ${labelled(`${unlisted(chosen)} unless on (${TARGET}) ${problems(chosen, "critical")}`, "text", UNLISTED_TEXT)}`,
+    `${reasons(chosen, "critical")} * on (${TARGET}) group_left () (${PAGE_RANKS})`,
+    `3.5 * ${labelled(`${unlisted(chosen)} unless on (${TARGET}) ${problems("", "critical")}`, "text", UNLISTED_TEXT)}`,
     `3 * group by (cluster, text) (label_join(${of("quorumwatch_cause_info")}, "text", "", "reason"))`,
     `2 * ${reasons(chosen, "warning")}`,
     `2 * group by (${TARGET}, text) (${of("quorumwatch_problem_info")} and on (${TARGET}, code) ${of("quorumwatch_problem", 'target!=""')} == 2)`,
-    `on () ${labelled(`max(${states(chosen)})`, "text", "No current alert.")}`,
+    `on () ${labelled(`max(${LEVELS})`, "text", "No current alert.")}`,
   ].join(" or ");
 
 /** `withDaemons` includes the alerts about hosts and daemons, which have no target. */

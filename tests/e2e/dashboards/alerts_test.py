@@ -171,6 +171,16 @@ SCENARIOS |= {
     "leader not probed": [*daemon(0), *claims(0, 0)],
     "transfer": [*daemon(0), *claims(1, 1)],
     "two leaders": [*SPLIT, *claims(1, 1), sample("quorumwatch_split_brain", 1, kind="unfenced", **MAIN)],
+    "stalled": [
+        sample("quorumwatch_consumer_status", int(status == "stalled"), status=status, **BILLING)
+        for status in ("ok", "stalled", "stopped")
+    ],
+    "data and outage": [
+        *SPLIT,
+        alert("SplitBrain", "critical", **MAIN),
+        alert("LeaderStalled", "critical", **OTHER),
+        alert("NotificationsFail", "critical"),
+    ],
     "kafka": [
         sample(f"quorumwatch_{metric}", 1, system="kafka", target="events")
         for metric in ("probe_success", "kafka_broker_up", "consumer_status", "consumer_lag_seconds")
@@ -314,6 +324,17 @@ class Lists(unittest.TestCase):
                 self.assertCountEqual([row.partition(" redis main ")[2] for row in rows], texts)
                 marks = SHOWN.items(scenario, "overview", "Incidents", "annotation")
                 self.assertCountEqual([" ".join(mark.text.partition(": ")[2].split()) for mark in marks], texts)
+
+    def test_a_risk_to_data_comes_before_the_other_pages(self):
+        first, *others = SHOWN.rows("data and outage", "overview", "Current incidents")
+        self.assertEqual(first, "CRITICAL redis main Two primaries.")
+        self.assertCountEqual(
+            others, ["CRITICAL etcd other QuorumwatchLeaderStalled", "CRITICAL QuorumwatchNotificationsFail"]
+        )
+
+    def test_a_timeline_shows_the_current_status(self):
+        items = SHOWN.items("stalled", "consumer-lag", "Status", "state-timeline")
+        self.assertEqual([item[:3] for item in items], [("main billing jobs", "stalled", "orange")])
 
     def test_a_cluster_stays_in_the_list_of_leaders(self):
         for scenario, rows in {
