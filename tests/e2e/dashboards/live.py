@@ -58,7 +58,7 @@ EXPECTED = {
     "link-loss": [("round-trip", "Confirmed packet loss", ".* to 10.63.0.2 .*", "LOSS", "orange")],
     "clock-step": [
         ("clock-skew", "Clock state", "time .*", "SKEWED", "red"),
-        ("overview", "Skewed clocks", "clocks", r"[1-9]\d*", "red"),
+        ("overview", "Skewed clocks", r"clocks( \(critical\))?", r"[1-9]\d*", "red"),
         ("overview", "Hosts by target", ".* / clocks time", "CLOCK SKEWED", "red"),
         ("overview", "Current incidents", ".*", "The clock of host .* ahead.*", ""),
     ],
