@@ -124,18 +124,19 @@ class WebConfig(unittest.TestCase):
         _, refused = self.stream("first-password")
         self.assertTrue(refused.startswith(b"HTTP/1.1 401 "), refused)
 
-    def explain(self, **environment):
+    def explain(self, code=1, **environment):
         """What `quorumwatch explain` says against it."""
         done = subprocess.run([DAEMON, "explain", "Anything"], env={"HOME": self.folder, **environment}, capture_output=True, text=True,
                               timeout=20, check=False)
-        self.assertEqual(done.returncode, 1, done)
+        self.assertEqual(done.returncode, code, done)
         return done.stderr
 
     def test_explain_finds_login_and_authority_where_curl_does(self):
         address = f"127.0.0.1:{self.port}"
         self.assertIn(f"export QUORUMWATCH_URL=https://{address}", self.explain(QUORUMWATCH_URL=f"http://{address}"))
-        self.assertIn("certificate", self.explain(QUORUMWATCH_URL=f"https://{address}"))
+        self.assertIn("set CURL_CA_BUNDLE to", self.explain(QUORUMWATCH_URL=f"https://{address}"))
         trusting = {"QUORUMWATCH_URL": f"https://{address}", "CURL_CA_BUNDLE": self.path("cert.pem")}
+        self.assertIn("needs both QUORUMWATCH_CERT and QUORUMWATCH_KEY", self.explain(2, **trusting, QUORUMWATCH_CERT=self.path("cert.pem")))
         self.assertIn("authentication required; add this line to ~/.netrc: machine 127.0.0.1 login", self.explain(**trusting))
         for password, answer in (("wrong", "rejected the credentials in ~/.netrc"), ("first-password", "no rule defines an alert")):
             with open(self.path(".netrc"), "w") as out:

@@ -20,6 +20,24 @@ namespace {
 constexpr std::string_view kThisMachine = "127.0.0.1:10979";
 constexpr std::size_t kMaxNetrcBytes = 1U << 20U;
 
+/// The network layer names the keys of a target in its advice. A command has variables instead.
+constexpr std::pair<std::string_view, std::string_view> kVariableForKey[] = {
+    {"set ca_file to the issuing CA", "set CURL_CA_BUNDLE to the certificate file of the issuing CA"},
+    {"set server_name to a name in the certificate", "use a name from the certificate in QUORUMWATCH_URL"},
+    {" under 'tls'", ""},
+    {"cert_file and key_file", "QUORUMWATCH_CERT and QUORUMWATCH_KEY"},
+    {"set cert_file", "set QUORUMWATCH_CERT"},
+    {"(cert_file)", "(QUORUMWATCH_CERT)"},
+    {"set 'tls'", "use https:// in QUORUMWATCH_URL"},
+    {"remove 'tls'", "use http:// in QUORUMWATCH_URL"}};
+
+std::string with_variables_for_keys(std::string advice) {
+  for (const auto& [key, variable] : kVariableForKey) {
+    if (const auto at = advice.find(key); at != std::string::npos) advice.replace(at, key.size(), variable);
+  }
+  return advice;
+}
+
 std::string from_environment(const char* name) {
   const char* value = std::getenv(name);
   return value ? value : "";
@@ -77,10 +95,11 @@ std::string describe_failed_request(const notify::HttpEndpoint& daemon, const Re
       fmt::format(". If the daemon uses TLS, run: export QUORUMWATCH_URL=https://{}", daemon.url.to.print());
   if (!reply) {
     const auto& error = reply.error();
+    const auto message = with_variables_for_keys(error.message());
     if (error.kind() == ErrorKind::refused)
-      return error.message() + ". Start the daemon, or set QUORUMWATCH_URL to its address";
+      return message + ". Start the daemon, or set QUORUMWATCH_URL to its address";
     const bool may_use_tls = error.code() == codes::kEndOfStream || error.kind() == ErrorKind::protocol;
-    return daemon.url.tls() || !may_use_tls ? error.message() : error.message() + try_tls;
+    return daemon.url.tls() || !may_use_tls ? message : message + try_tls;
   }
   // A TLS port responds with this status to a plain HTTP request.
   if (reply->status == 400 && !daemon.url.tls()) return "the daemon returned HTTP 400" + try_tls;
@@ -99,7 +118,7 @@ std::expected<DaemonResponse, int> query_daemon(const Flags& flags, const std::s
                                                 const std::set<unsigned>& statuses) {
   const auto daemon = find_daemon(address_of(flags.listen.front()));
   if (!daemon) {
-    err << "quorumwatch: " << daemon.error().message() << '\n';
+    err << "quorumwatch: " << with_variables_for_keys(daemon.error().message()) << '\n';
     return std::unexpected(kBadUsage);
   }
 

@@ -79,6 +79,9 @@ URL of the daemon that
 query, and the client certificate and key to present. The username and password are read from
 .IR ~/.netrc .
 .TP
+.B CURL_CA_BUNDLE
+PEM file of the CAs with which those commands verify the daemon's certificate. Defaults to the system's CAs.
+.TP
 .B QUORUMWATCH_NODE
 Name of this machine, for a daemon in a container. It becomes the
 .B host
