@@ -126,14 +126,14 @@ tests:
           - exp_labels: {severity: critical, job: quorumwatch, env: x}
             exp_annotations:
               summary: "Prometheus cannot scrape any daemon that probes clusters."
-              description: "For 5 minutes, Prometheus has not scraped any daemon of the job quorumwatch that probes this site's clusters. The state of the clusters is unknown to Prometheus."
-              first_step: "Read the scrape error on the Targets page of Prometheus, and check whether the daemons are running."
+              description: "For 5 minutes, Prometheus has not scraped any daemon of the job quorumwatch that probes this site's clusters. The state of the clusters is unknown to Prometheus. The runbook link needs a running daemon. The package has a copy in /usr/share/doc/quorumwatch/dashboards/runbooks."
+              first_step: "Check whether the daemons are running, with `systemctl status quorumwatch` or `kubectl get pods`. If they are down, read their logs and start them, because no outage pages until then. If they are running, read the scrape error on the Targets page of Prometheus."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped"
           - exp_labels: {severity: warning, job: quorumwatch, env: x, instance: a}
             exp_annotations:
               summary: "Prometheus cannot scrape a daemon."
               description: "Scrapes of the daemon at a have failed for 5 minutes."
-              first_step: "Read the scrape error on the Targets page of Prometheus, and check whether the daemon is running."
+              first_step: "Check whether the daemon is running, with `systemctl status quorumwatch` or `kubectl get pods`. If it is down, read its log and start it. If it is running, read the scrape error on the Targets page of Prometheus."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped"
   - name: a rollout, a removed node and another job raise nothing
     interval: 30s

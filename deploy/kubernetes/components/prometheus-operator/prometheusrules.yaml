@@ -2691,6 +2691,7 @@ spec:
 
         # A site whose daemons have all left service discovery pages for an hour, because Pods that cannot be scheduled look the same.
         # A daemon that has never been scraped counts if it is a replica of the chart, or if no daemon of its site is scraped.
+        # A dead daemon cannot serve the runbook, so `first_step` must be enough to act on.
         - alert: QuorumwatchDaemonNotScraped
           expr: >-
             group without (daemon, instance, node, pod) (last_over_time(quorumwatch:daemon:probes_clusters[1h]) == 1
@@ -2704,8 +2705,10 @@ spec:
             description: >-
               For 5 minutes, Prometheus has not scraped any daemon of the job {{ $labels.job }} that probes this site's clusters.
               The state of the clusters is unknown to Prometheus.
+              The runbook link needs a running daemon. The package has a copy in /usr/share/doc/quorumwatch/dashboards/runbooks.
             first_step: >-
-              Read the scrape error on the Targets page of Prometheus, and check whether the daemons are running.
+              Check whether the daemons are running, with `systemctl status quorumwatch` or `kubectl get pods`. If they are down, read their logs
+              and start them, because no outage pages until then. If they are running, read the scrape error on the Targets page of Prometheus.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped
 
         # 5 minutes outlast a restart or a reboot. A replaced Pod or a removed node has no `up` series.
@@ -2718,7 +2721,8 @@ spec:
             description: >-
               Scrapes of the daemon {{ with $labels.daemon }}{{ . }} {{ end }}at {{ $labels.instance }} have failed for 5 minutes.
             first_step: >-
-              Read the scrape error on the Targets page of Prometheus, and check whether the daemon is running.
+              Check whether the daemon is running, with `systemctl status quorumwatch` or `kubectl get pods`. If it is down, read its log
+              and start it. If it is running, read the scrape error on the Targets page of Prometheus.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped
 ---
 apiVersion: monitoring.coreos.com/v1
