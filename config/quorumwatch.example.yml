@@ -108,13 +108,12 @@ rules:
   overrides:
     QuorumwatchReplicationLag: {for: 5m, labels: {team: database}}
     QuorumwatchClockUnproved: {enabled: false}
-    # Network faults only warn, because a cluster that they harm raises its own critical alert.
+    # Optional: network faults only warn, because a cluster that they harm raises its own critical alert.
     QuorumwatchHostPartitioned: {labels: {severity: warning}}
     QuorumwatchLinkFault: {labels: {severity: warning}}
     QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
-  # The labels that Prometheus adds when it scrapes this daemon, so that Alertmanager deduplicates their alerts. `env:NAME` reads
-  # an environment variable.
-  scrape_labels: {job: quorumwatch, instance: "10.0.0.9:10979"}
+  # The base of the links in notifications. The daemon listens only on 127.0.0.1 until you set --web.listen-address (docs/production.md).
+  external_url: https://monitor-a.example:10979
   # Resolve alerts whose target is unreachable, as Prometheus does. By default they stay active, marked as unknown.
   # no_data: resolve
 
@@ -129,10 +128,10 @@ alerting:
   # QuorumwatchWatchdog always fires, so its absence shows that alerting is broken. Route it to a dead man's switch,
   # never to a pager. false disables it.
   watchdog: true
-  # Give each daemon its own value of `daemon`, so that none can resolve the alerts of another. For deduplication, Prometheus must
-  # add that label when it scrapes this daemon, and have the others as its external_labels.
-  external_labels: {cluster: example, daemon: monitor-1}
-  # Send no alerts while this Prometheus evaluates the same rules.
+  # `cluster` names the site. Give each daemon its own value of `daemon`, so that none can resolve the alerts of another.
+  # Use the same labels in the scrape job of Prometheus.
+  external_labels: {cluster: prod, daemon: a}
+  # Send no alerts while this Prometheus evaluates the same rules. Also add `sender: daemon` to the labels above.
   # mode: shadow
   # prometheus: {url: "http://10.0.8.1:9090"}
 

@@ -13,6 +13,7 @@ import time
 import urllib.parse
 import urllib.request
 
+from support import example_rules
 from support.paths import DAEMON, LAB, ROOT
 from support.waiting import until
 
@@ -77,22 +78,44 @@ def behaves(prometheus, shown):
     elections = f"sum(quorumwatch_leader_elections_total{etcd})"
     before = until(lambda: number(value(prometheus, elections)), 60, "an election counter")[0]
     assert value(prometheus, f"max(quorumwatch_split_brain{sessions}) or vector(0)") == 0, "a split brain before anything broke"
+    example_is_quiet(prometheus, "FrequentLeaderElections", system="etcd")
 
     said = output([os.path.join(DEMO, "break"), "etcd-partition"])
     assert "curl -s http" in said, said
     until(lambda: value(prometheus, elections) > before, 60, "the partition's election to be counted")
     until(lambda: value(prometheus, "quorumwatch_leaders" + etcd) == 1, 60, "one leader on the larger side")
+    example_is_quiet(prometheus, "TwoWritableLeaders")
     assert "reaches its peers again" in output([os.path.join(DEMO, "heal")])
 
     said = output([os.path.join(DEMO, "break"), "redis-split"])
     assert "20 writes" in said, said
     until(lambda: value(prometheus, f'quorumwatch_split_brain{{system="redis",kind="unfenced"}}') == 1, 60,
           "the split brain to be reported")
+    example_alerts(prometheus, "TwoWritableLeaders", system="redis")
     both_page("redis", prometheus, shown)
     output([os.path.join(DEMO, "heal"), "redis-split"])
     until(lambda: value(prometheus, "quorumwatch_leaders" + sessions) == 1, 60, "one primary after the healing")
     postgres_behaves(prometheus)
     assert "nothing was broken" in output([os.path.join(DEMO, "heal")])
+    output([os.path.join(DEMO, "break"), "etcd-flap"])
+    example_alerts(prometheus, "FrequentLeaderElections", system="etcd")
+
+
+def example_alerts(prometheus, alert, **labels):
+    """The example rule of docs/signals.md finds the fault. Its unit test covers the `for` period."""
+    example_rules.check_on_fault(alert, lambda expression: series(prometheus, expression),
+                                 lambda condition, what: until(condition, 90, what, pause=0.5, ignoring=OSError), **labels)
+
+
+def example_is_quiet(prometheus, alert, **labels):
+    def found():
+        return [one for one in series(prometheus, example_rules.rules()[alert]["expr"]) if labels.items() <= one.items()]
+
+    until(lambda: not found(), 60, lambda: f"{alert} to be quiet, but it finds {found()}", pause=0.5, ignoring=OSError)
+
+
+def series(prometheus, expression):
+    return [one["metric"] for one in get(f"{prometheus}/api/v1/query?query={urllib.parse.quote(expression)}")["data"]["result"]]
 
 
 def both_page(system, prometheus, shown):
@@ -162,9 +185,11 @@ def postgres_behaves(prometheus):
             "replication_lag_seconds") < 1
 
     until(is_healthy, 60, "PostgreSQL to be healthy")
+    example_is_quiet(prometheus, "ReplicaBehind", system="postgres")
     output([os.path.join(DEMO, "break"), "postgres-lag"])
     until(lambda: (of("replication_lag_seconds") or 0) > 2, 60, "the paused standby's lag")
     assert of("replication_link_up") == 1, "the link of a standby that only replays nothing"
+    example_alerts(prometheus, "ReplicaBehind", system="postgres")
     assert "resumed WAL replay" in output([os.path.join(DEMO, "heal"), "postgres-lag"])
     until(is_healthy, 60, "the standby to catch up")
 
@@ -195,10 +220,12 @@ def kafka_behaves(prometheus, shown):
         return status("shipping", "ok") and status("ledger", "ok")
 
     until(both_ok, 60, "the consumers to be well")
+    example_is_quiet(prometheus, "ConsumerBehind", consumer_group="shipping")
     output([os.path.join(DEMO, "break"), "kafka-stall"])
     output([os.path.join(DEMO, "break"), "kafka-open-transaction"])
     until(lambda: status("shipping", "stalled"), 60, "the stalled consumer to be reported")
     until(lambda: status("ledger", "blocked"), 60, "the open transaction to be reported")
+    example_alerts(prometheus, "ConsumerBehind", consumer_group="shipping")
     healed = output([os.path.join(DEMO, "heal")])
     assert "kafka-stall is undone" in healed and "kafka-open-transaction is undone" in healed, healed
     until(both_ok, 60, "the consumers to be well again")
@@ -214,9 +241,11 @@ def mesh_behaves(prometheus):
         return 0 < of("rtt_seconds") < 0.01 and of("rtt_peer_held_seconds") < 0.005
 
     until(is_well, 60, "the mesh to be well")
+    example_is_quiet(prometheus, "SlowNetwork", member="10.63.0.2")
     output([os.path.join(DEMO, "break"), "link-asymmetric"])
     until(lambda: of("rtt_seconds") > 0.03 and of("clock_bound_seconds") > 0.015, 60, "the long way, and a clock that is less sure")
     assert of("clock_state", ',state="proved_skewed"') == 0, "a wrong clock because of a long way"
+    example_alerts(prometheus, "SlowNetwork", member="10.63.0.2")
     output([os.path.join(DEMO, "break"), "link-loss"])
     until(lambda: of("rtt_loss_confirmed", ',direction="forward"') == 1, 60, "the loss, by its direction")
     assert "are restored" in output([os.path.join(DEMO, "heal"), "link-loss"])
@@ -237,8 +266,10 @@ def clocks_behave(prometheus):
 
     until(lambda: value(prometheus, 'count(quorumwatch_clock_offset_seconds{system="clocks",source="ntp"})') == 3 and widest() < 0.01, 60,
           "three clocks that agree")
+    example_is_quiet(prometheus, "ClockOffset")
     output([os.path.join(DEMO, "break"), "clock-skew"])
     until(lambda: abs(widest() - 0.75) < 0.01, 60, "the clock that is 0.75 s ahead")
+    example_alerts(prometheus, "ClockOffset", target="time")
     before = steps()
     output([os.path.join(DEMO, "break"), "clock-step"])
     until(lambda: widest() > 29 and steps() > before, 60, "the clock that was set")

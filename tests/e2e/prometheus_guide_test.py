@@ -1,5 +1,7 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
-"""docs/prometheus.md with a real Alertmanager and Prometheus. tests/deep/senders runs it with real faults and the printed intervals."""
+"""The route and the shadow mode of docs/production.md, with a real Alertmanager and Prometheus.
+
+tests/deep/senders runs both senders with real faults and the printed intervals."""
 
 import json
 import re
@@ -13,7 +15,7 @@ from support import dashboards
 from support.daemon import LocalDaemon
 from support.paths import DAEMON
 from support.ports import free_port
-from support.prometheus_guide import Alertmanagers, get_json, printed
+from support.prometheus_guide import Alertmanagers, daemon_settings, get_json
 from support.waiting import PATIENCE, until
 
 
@@ -26,33 +28,37 @@ class Guide(unittest.TestCase):
     def output(self, *command):
         return subprocess.check_output(command, cwd=self.folder, text=True, timeout=PATIENCE)
 
-    def configure(self, text, **changes):
-        config = yaml.safe_load(text.replace("10.0.1.1:6379", "127.0.0.1:1"))
-        (self.folder / "quorumwatch.yml").write_text(json.dumps(config | {"alertmanagers": self.site.urls} | changes))
+    def configure(self, config):
+        (self.folder / "quorumwatch.yml").write_text(json.dumps(config | {"alertmanagers": self.site.urls}))
 
     def start_daemon(self):
         daemon = LocalDaemon(self.folder, self.folder / "quorumwatch.yml")
         self.addCleanup(daemon.stop)
         return daemon
 
-    def test_the_route_takes_only_our_alerts_and_delivers_the_test_alert(self):
+    def test_the_route_takes_only_our_alerts_and_keeps_the_team_routes(self):
         for labels, receiver in {
             "alertname=KubeAPIDown severity=critical": "yours",
             "alertname=Watchdog severity=none": "yours",
-            "alertname=QuorumwatchWatchdog severity=none": "quorumwatch-watchdog",
+            "alertname=QuorumwatchWatchdog severity=none": "quorumwatch-dead-mans-switch",
             "alertname=QuorumwatchReplicationLag severity=warning": "quorumwatch-tickets",
+            "alertname=QuorumwatchNoLeader severity=critical target=orders": "quorumwatch-pager",
+            "alertname=QuorumwatchNoLeader severity=critical target=orders team=other": "quorumwatch-pager",
+            "alertname=QuorumwatchNoLeader severity=critical target=orders team=payments": "payments-pager",
+            "alertname=QuorumwatchReplicationLag severity=warning target=orders team=payments": "payments-tickets",
+            "alertname=QuorumwatchDiskFault severity=critical host=db-1 team=payments": "payments-pager",
+            "alertname=OrdersFail severity=critical team=payments": "payments-pager",
+            "alertname=OrdersSlow severity=warning team=payments": "payments-tickets",
         }.items():
             chosen = self.output(
                 "amtool", "config", "routes", "test", "--config.file=alertmanager.yml", *labels.split()
             )
             self.assertEqual(chosen.strip(), receiver, labels)
-        self.configure(printed("quorumwatch.yml"))
-        self.output(DAEMON, "test-alert", "sessions", "--config.file=quorumwatch.yml", "--severity=critical")
-        until(lambda: self.site.pages("prod redis sessions"), PATIENCE, "the test alert")
 
     def test_a_shadow_daemon_pages_until_prometheus_scrapes_it(self):
         address = f"127.0.0.1:{free_port()}"
-        self.configure(printed("shadow.yml").replace("10.0.8.1:9090", address))
+        down = {"system": "redis", "name": "sessions", "members": ["127.0.0.1:1"]}
+        self.configure(daemon_settings(address) | {"targets": [down]})
         (self.folder / "rules.yml").write_text(self.output(DAEMON, "rules", "--config.file=quorumwatch.yml"))
         alertmanagers = [url.removeprefix("http://") for url in self.site.urls]
         config = {
@@ -99,7 +105,9 @@ class Guide(unittest.TestCase):
         names = [*{rule["record"] for rule in shipped if "record" in rule}, *own, "team:own"]
         rules = [{"record": name, "expr": "vector(1)"} for name in names]
         (self.folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "recorded", "rules": rules}]}))
-        self.configure("targets: []", rules={"files": ["rules.yml"], "interval": "1s", "scrape_labels": {"job": "a"}})
+        self.configure(
+            {"targets": [], "rules": {"files": ["rules.yml"], "interval": "1s", "scrape_labels": {"job": "a"}}}
+        )
         daemon = self.start_daemon()
         until(lambda: daemon.metric("team:own"), PATIENCE, "the user's own series")
         self.assertCountEqual(re.findall(r"(?m)^quorumwatch:[\w:]+", daemon.get("/metrics")), own)

@@ -1,4 +1,4 @@
-"""An existing Alertmanager installation to which docs/prometheus.md is applied as printed, with local addresses."""
+"""An existing Alertmanager installation to which docs/production.md is applied as printed, with local addresses."""
 
 import contextlib
 import json
@@ -16,10 +16,21 @@ from support.ports import free_port
 from support.receivers import Receivers
 from support.waiting import PATIENCE, until
 
+GUIDE = f"{ROOT}/docs/production.md"
+
 
 def printed(name):
-    (block,) = (block for block in blocks.of(f"{ROOT}/docs/prometheus.md") if block.info == f"yaml {name}")
+    (block,) = (block for block in blocks.of(GUIDE) if block.info == f"yaml {name}")
     return block.text
+
+
+def daemon_settings(prometheus=None):
+    """The guide's settings without its targets. With the address of a Prometheus, the daemon is in shadow mode."""
+    config = yaml.safe_load(printed("quorumwatch.yml"))
+    del config["targets"], config["hosts"]
+    if prometheus:
+        config |= yaml.safe_load(printed("shadow.yml").replace("10.0.8.1:9090", prometheus))
+    return config
 
 
 def get_json(url):
@@ -41,18 +52,17 @@ class Alertmanagers(contextlib.ExitStack):
         self.callback(program.stop)
         return program
 
-    def start(self, count):
+    def start(self, count, listen=None):
         hooks = f"http://{self.receivers.http}"
         config = yaml.safe_load(printed("alertmanager.yml").replace("https://hooks.example", hooks))
         config["global"] = {"pagerduty_url": f"{hooks}/pagerduty"}
         config["route"] |= {"group_by": ["namespace"], "group_wait": "30s", "group_interval": "5m"}
         config["route"]["routes"].append({"matchers": ["severity=critical"], "receiver": "yours"})
-        config["receivers"][0]["webhook_configs"] = [{"url": f"{hooks}/yours"}]
         (self.folder / "alertmanager.yml").write_text(json.dumps(config))
         shutil.copy(Path(ROOT, "deploy/quorumwatch.tmpl"), self.folder)
         peers = [f"127.0.0.1:{free_port()}" for _ in range(count)] if count > 1 else []
         for number, own in enumerate(peers or [""]):
-            address = f"127.0.0.1:{free_port()}"
+            address = listen or f"127.0.0.1:{free_port()}"
             self.urls.append(f"http://{address}")
             self.run(
                 f"alertmanager-{number}",

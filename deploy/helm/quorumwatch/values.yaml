@@ -207,7 +207,7 @@ podMonitor:
 prometheusRule:
   enabled: false
   # Recommended: the daemons send their alerts, and Prometheus only reports daemons that it cannot scrape. If this is false, Prometheus
-  # sends all alerts, so set config.alerting.mode to shadow (docs/prometheus.md).
+  # sends all alerts, so set config.alerting.mode to shadow (docs/production.md).
   scrapesOnly: false
   labels: {}
   # Defaults to the release namespace.
