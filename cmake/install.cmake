@@ -25,9 +25,12 @@ foreach(directory docs docs/systems dashboards/runbooks)
   file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${directory}/*.md)
   install(FILES ${pages} DESTINATION ${CMAKE_INSTALL_DOCDIR}/${directory} COMPONENT common)
 endforeach()
+file(GLOB pictures CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/images/*.png)
+install(FILES ${pictures} DESTINATION ${CMAKE_INSTALL_DOCDIR}/docs/images COMPONENT common)
 install(FILES SECURITY.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT common)
 install(FILES LICENSE CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT local)
 install(FILES config/quorumwatch.example.yml deploy/alertmanager.yml deploy/quorumwatch.tmpl
+              dashboards/examples/six-signals.rules.yml dashboards/examples/six-signals.test.yml
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT common)
 file(GLOB drop_ins CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/deploy/systemd/drop-ins/*.conf)
 install(FILES ${drop_ins} DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/drop-ins COMPONENT common)
