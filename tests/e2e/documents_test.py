@@ -24,6 +24,15 @@ def documents():
                 yield path
 
 
+def prose(path):
+    return re.sub(r"(?ms)^```.*?^```", "", read(path))
+
+
+def anchors(path):
+    """Of the headings, as GitHub makes them."""
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.*)", prose(path))}
+
+
 class Documents(unittest.TestCase):
     def setUp(self):
         self.runner = Runner()
@@ -43,11 +52,22 @@ class Documents(unittest.TestCase):
     def test_links_lead_somewhere(self):
         for path in documents():
             # Runbooks have a lint of their own.
-            text = re.sub(r"(?ms)^```.*?^```", "", read(path))
+            text = prose(path)
             for target in re.findall(r"\]\(([^)#\s]+)[^)]*\)", text) + re.findall(r'<img src="([^"]+)"', text):
                 if "://" not in target:
                     with self.subTest(path, link=target):
                         self.assertTrue(os.path.exists(os.path.join(ROOT, os.path.dirname(path), target)))
+
+    def test_anchors_exist(self):
+        for path in documents():
+            for page, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", prose(path)):
+                with self.subTest(path, link=f"{page}#{anchor}"):
+                    self.assertIn(anchor, anchors(os.path.join(os.path.dirname(path), page) if page else path))
+
+    def test_released_links_keep_working(self):
+        for page, *released in map(str.split, read("tests/e2e/docs/released_anchors.txt").splitlines()):
+            with self.subTest(page):
+                self.assertEqual(set(released) - anchors(f"docs/{page}"), set())
 
     def test_caps_are_those_of_the_code(self):
         """Each line of caps.tsv has a row of the page, a file, and what stands there."""
