@@ -72,9 +72,13 @@ targets:
     # Added to the target's series and alerts, for routing in Alertmanager.
     labels: {team: payments}
     thresholds: {consumer_lag: 30s, consumer_lag_critical: 2m}
-    # Overrides by consumer group. The first match applies.
+    # Overrides by consumer group. Only the first matching entry applies.
     consumers:
-      - {match: "orders-nightly-.*", thresholds: {consumer_lag: 6h}, consumer_window: 26h, labels: {team: data}}
+      - match: "orders-nightly-.*"
+        # `never` confirms that the lag of these groups does not page.
+        thresholds: {consumer_lag: 6h, consumer_lag_critical: never}
+        consumer_window: 26h
+        labels: {team: data}
     # Excluded groups are not queried.
     groups: {include: ["orders-.*"], exclude: []}
     # tls: {ca_file: kafka-ca.crt}

@@ -4,9 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <limits>
 #include <map>
 
 #include "config/problems.hpp"
+#include "config/reader.hpp"
+#include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/consumers.hpp"
 
@@ -29,10 +32,45 @@ constexpr std::string_view kMetricLabels[] = {
     "state",        "status",       "system",         "target",    "topic",      "version",
     "what",         "window"};
 
+/// The scalar that is written for a key, or an empty text. The reference has none.
+std::string_view written_scalar(const Fields& fields, std::string_view key) {
+  const auto* const reader = dynamic_cast<const Reader*>(&fields);
+  if (reader == nullptr || reader->node() == nullptr) return {};
+  const auto& entries = reader->node()->entries;
+  const auto found = std::ranges::find(entries, key, &Entry::key);
+  return found == entries.end() ? std::string_view() : found->value->text;
+}
+
+bool is_lag_threshold(Threshold which, Threshold LagThresholds::* severity) {
+  return std::ranges::count(kLagThresholds, which, severity) > 0;
+}
+
+/// Why a value is wrong, where the general message about durations would mislead. Otherwise empty.
+std::string threshold_problem(const ThresholdSpec& spec, std::string_view written) {
+  const bool is_critical = is_lag_threshold(spec.threshold, &LagThresholds::critical);
+  if (lower_case(written) == kNeverThreshold && !is_critical)
+    return fmt::format("only a critical lag threshold can be 'never'; disable {} in rules.overrides instead",
+                       spec.alert);
+  const bool is_lag = is_critical || is_lag_threshold(spec.threshold, &LagThresholds::warning);
+  if (!is_lag || parse_uint64(written).value_or(0) == 0) return {};
+  return fmt::format(
+      "expected a duration with a unit, such as 30s or 5m, got {}; lag is a time, not a number of {}",
+      quote(written), spec.per_consumer ? "messages" : "bytes or log entries");
+}
+
 std::optional<double> threshold_field(Fields& fields, const ThresholdSpec& spec) {
   const auto doc = spec.fallback
                        ? fmt::format("{} Default: `{}`.", spec.doc, print_threshold(spec, *spec.fallback))
                        : std::string(spec.doc);
+  const auto written = written_scalar(fields, spec.key);
+  const auto problem = threshold_problem(spec, written);
+  if (!problem.empty() || lower_case(written) == kNeverThreshold) {
+    std::string word;
+    fields.optional(spec.key, &word, doc);
+    fields.check(spec.key, problem.empty(), problem);
+    return problem.empty() ? std::optional(std::numeric_limits<double>::infinity()) : std::nullopt;
+  }
+
   std::optional<double> value;
   if (spec.is_duration) {
     std::optional<Nanoseconds> duration;
@@ -151,7 +189,8 @@ ConsumerTuning consumer_fields(Fields& fields) {
 }  // namespace
 
 Thresholds default_threshold_fields(Fields& fields) {
-  return threshold_fields(fields, "Alert thresholds for all targets.", false).over({});
+  return threshold_fields(fields, "Alert thresholds for all targets.", false)
+      .over({}, ThresholdLevel::defaults);
 }
 
 Tuning tuning_fields(Fields& fields, const Thresholds& defaults) {
@@ -160,11 +199,13 @@ Tuning tuning_fields(Fields& fields, const Thresholds& defaults) {
       fields,
       "Labels added to every series and alert of the target, such as `team`. Names that quorumwatch "
       "or Prometheus use are rejected.");
-  out.thresholds = threshold_fields(fields, "Overrides `defaults.thresholds`.", false).over(defaults);
-  fields.list("consumers",
-              "Settings for consumer groups or queues. The first matching entry applies. An entry with a lag "
-              "threshold or `consumer_window` takes precedence over `parked`.",
-              [&](Fields& entry) { out.consumers.push_back(consumer_fields(entry)); });
+  out.thresholds = threshold_fields(fields, "Overrides `defaults.thresholds`.", false)
+                       .over(defaults, ThresholdLevel::target);
+  fields.list(
+      "consumers",
+      "Settings for consumer groups or queues. Only the first matching entry applies. An entry with a lag "
+      "threshold or `consumer_window` takes precedence over `parked`.",
+      [&](Fields& entry) { out.consumers.push_back(consumer_fields(entry)); });
   fields.check("consumers", out.consumers.size() <= kMaxConsumerEntries,
                fmt::format("has more than {} entries", kMaxConsumerEntries));
   return out;

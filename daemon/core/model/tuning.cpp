@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <utility>
 
@@ -23,6 +24,7 @@ constexpr MetricFamily threshold_family(std::string_view name, std::string_view 
 constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
     {.threshold = Threshold::replication_lag,
      .key = "replication_lag",
+     .alert = "QuorumwatchReplicationLag",
      .doc = "Replication lag above which QuorumwatchReplicationLag warns.",
      .metric = metric::kReplicationLagSeconds,
      .family =
@@ -31,7 +33,9 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .fallback = 30},
     {.threshold = Threshold::replication_lag_critical,
      .key = "replication_lag_critical",
-     .doc = "Replication lag above which QuorumwatchReplicationLagLong pages.",
+     .alert = "QuorumwatchReplicationLagLong",
+     .doc = "Replication lag above which QuorumwatchReplicationLagLong pages, or `never`. A higher "
+            "`replication_lag` at a more specific level also switches the page off, with a warning.",
      .metric = metric::kReplicationLagSeconds,
      .family = threshold_family(
          metric::kThresholdReplicationLagCriticalSeconds,
@@ -40,6 +44,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .fallback = 600},
     {.threshold = Threshold::consumer_lag,
      .key = "consumer_lag",
+     .alert = "QuorumwatchConsumerLagging",
      .doc = "Consumer lag above which QuorumwatchConsumerLagging warns.",
      .metric = metric::kConsumerLagSeconds,
      .family = threshold_family(metric::kThresholdConsumerLagSeconds,
@@ -49,7 +54,10 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .per_consumer = true},
     {.threshold = Threshold::consumer_lag_critical,
      .key = "consumer_lag_critical",
-     .doc = "Consumer lag above which QuorumwatchConsumerLagLong pages. If not set, lag alone never pages.",
+     .alert = "QuorumwatchConsumerLagLong",
+     .doc = "Consumer lag above which QuorumwatchConsumerLagLong pages, or `never`, which is the default. A "
+            "higher "
+            "`consumer_lag` at a more specific level also switches the page off, with a warning.",
      .metric = metric::kConsumerLagSeconds,
      .family =
          threshold_family(metric::kThresholdConsumerLagCriticalSeconds,
@@ -59,6 +67,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .per_consumer = true},
     {.threshold = Threshold::retention_margin,
      .key = "retention_margin",
+     .alert = "QuorumwatchRetentionOvertakes",
      .doc = "QuorumwatchRetentionOvertakes pages if retention may delete unconsumed messages within this "
             "time.",
      .metric = metric::kConsumerRetentionSeconds,
@@ -70,6 +79,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .per_consumer = true},
     {.threshold = Threshold::rebalances,
      .key = "rebalances",
+     .alert = "QuorumwatchRebalanceStorm",
      .doc = "Rebalances of a consumer group in 15 minutes above which QuorumwatchRebalanceStorm warns.",
      .metric = metric::kConsumerRebalancesTotal,
      .family = threshold_family(metric::kThresholdRebalances,
@@ -80,6 +90,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .per_consumer = true},
     {.threshold = Threshold::no_leader,
      .key = "no_leader",
+     .alert = "QuorumwatchNoLeader",
      .doc = "Time without a leader after which QuorumwatchNoLeader pages. If not set, it is derived from "
             "the system's failover time.",
      .metric = metric::kLeaderAbsentLimitSeconds,
@@ -87,6 +98,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .fallback = std::nullopt},
     {.threshold = Threshold::leader_stalled,
      .key = "leader_stalled",
+     .alert = "QuorumwatchLeaderStalled",
      .doc = "Time without progress of an application's leader after which QuorumwatchLeaderStalled pages.",
      .metric = metric::kLeaderStalledSeconds,
      .family = threshold_family(
@@ -96,6 +108,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .fallback = 300},
     {.threshold = Threshold::slot_retained_bytes,
      .key = "slot_retained_bytes",
+     .alert = "QuorumwatchSlotHoldsLog",
      .doc = "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
             "warns. Accepts units, as in `50GiB`. Unless this is set, a slot also warns if it stops "
             "advancing, and is inactive or retains 1 GiB.",
@@ -108,6 +121,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .is_duration = false},
     {.threshold = Threshold::stale_reads,
      .key = "stale_reads",
+     .alert = "QuorumwatchStaleReads",
      .doc = "Staleness of Cassandra reads at consistency level ONE above which QuorumwatchStaleReads warns.",
      .metric = metric::kCassandraStaleSeconds,
      .family = threshold_family(metric::kThresholdStaleReadsSeconds,
@@ -135,6 +149,7 @@ const ThresholdSpec& spec_of(Threshold threshold) {
 }
 
 std::string print_threshold(const ThresholdSpec& spec, double value) {
+  if (std::isinf(value)) return std::string(kNeverThreshold);
   if (!spec.is_duration) return fmt::format("{:.0f}", value);
   return format_duration(std::chrono::round<std::chrono::milliseconds>(std::chrono::duration<double>(value)));
 }
@@ -143,7 +158,7 @@ double Thresholds::effective(Threshold which) const {
   return (*this)[which].value_or(spec_of(which).fallback.value_or(kNoThreshold));
 }
 
-Thresholds Thresholds::over(const Thresholds& parent) const {
+Thresholds Thresholds::over(const Thresholds& parent, ThresholdLevel level) const {
   Thresholds out = parent;
   for (std::size_t i = 0; i < kLagThresholds.size(); ++i) {
     const auto [warning, critical] = kLagThresholds[i];
@@ -154,9 +169,24 @@ Thresholds Thresholds::over(const Thresholds& parent) const {
     out[critical] = kNoThreshold;
   }
   for (std::size_t i = 0; i < kThresholds; ++i) {
-    if (values_[i]) out.values_[i] = values_[i];
+    if (!values_[i]) continue;
+    out.values_[i] = values_[i];
+    out.levels_[i] = level;
   }
   return out;
+}
+
+std::optional<double> Thresholds::switched_off(Threshold critical) const {
+  for (std::size_t i = 0; i < kLagThresholds.size(); ++i) {
+    if (kLagThresholds[i].critical == critical) return disabled_[i];
+  }
+  return std::nullopt;
+}
+
+bool ConsumerTuning::matches(std::string_view group, std::string_view topic_name) const {
+  const auto name = group.empty() ? topic_name : group;
+  return !name.empty() && (!match || match->matches(name)) &&
+         (!topic || (!topic_name.empty() && topic->matches(topic_name)));
 }
 
 bool ConsumerTuning::expects_consumers() const {
@@ -164,18 +194,14 @@ bool ConsumerTuning::expects_consumers() const {
 }
 
 const ConsumerTuning* Tuning::find(std::string_view group, std::string_view topic) const {
-  const auto name = group.empty() ? topic : group;
-  if (name.empty()) return nullptr;
-  const auto found = std::ranges::find_if(consumers, [&](const ConsumerTuning& entry) {
-    return (!entry.match || entry.match->matches(name)) &&
-           (!entry.topic || (!topic.empty() && entry.topic->matches(topic)));
-  });
+  const auto found = std::ranges::find_if(
+      consumers, [&](const ConsumerTuning& entry) { return entry.matches(group, topic); });
   return found == consumers.end() ? nullptr : &*found;
 }
 
 Thresholds Tuning::thresholds_of(std::string_view group, std::string_view topic) const {
   const auto* entry = find(group, topic);
-  return entry != nullptr ? entry->thresholds.over(thresholds) : thresholds;
+  return entry != nullptr ? entry->thresholds.over(thresholds, ThresholdLevel::consumer) : thresholds;
 }
 
 void Tuning::add_labels(const MetricFamily& family, Labels& to) const {

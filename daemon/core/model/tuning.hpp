@@ -35,7 +35,8 @@ inline constexpr std::size_t kThresholds = 10;
 
 struct ThresholdSpec {
   Threshold threshold;
-  std::string_view key;  ///< in the configuration
+  std::string_view key;    ///< in the configuration
+  std::string_view alert;  ///< the shipped alert that uses it
   std::string_view doc;
   /// The metric that the threshold applies to. Each of its series gets a threshold series with equal labels.
   std::string_view metric;
@@ -48,7 +49,9 @@ struct ThresholdSpec {
 /// In the order of the enum.
 std::span<const ThresholdSpec> threshold_specs();
 const ThresholdSpec& spec_of(Threshold threshold);
-/// As it is written in the configuration. The value must be finite.
+/// The value of a critical lag threshold that switches its page off.
+inline constexpr std::string_view kNeverThreshold = "never";
+/// As it is written in the configuration.
 std::string print_threshold(const ThresholdSpec& spec, double value);
 
 struct LagThresholds {
@@ -57,6 +60,9 @@ struct LagThresholds {
 inline constexpr std::array<LagThresholds, 2> kLagThresholds{
     {{Threshold::replication_lag, Threshold::replication_lag_critical},
      {Threshold::consumer_lag, Threshold::consumer_lag_critical}}};
+
+/// Where a threshold is set, from the least to the most specific place.
+enum class ThresholdLevel : std::uint8_t { built_in, defaults, target, consumer };
 
 /// The thresholds that are set. The others have their defaults.
 class Thresholds {
@@ -68,13 +74,18 @@ class Thresholds {
   bool empty() const { return *this == Thresholds(); }
   /// The value that is set, or the default. Infinite if there is neither.
   double effective(Threshold which) const;
-  /// These thresholds on top of `parent`. A warning threshold above the inherited critical one makes the
-  /// critical one infinite, because lag that is declared acceptable must not page.
-  Thresholds over(const Thresholds& parent) const;
+  /// These thresholds, which are set at `level`, on top of `parent`. A warning threshold above the inherited
+  /// critical one makes the critical one infinite, because lag that is declared acceptable must not page.
+  Thresholds over(const Thresholds& parent, ThresholdLevel level) const;
+  /// As it was passed to over().
+  ThresholdLevel level_of(Threshold which) const { return levels_[static_cast<std::size_t>(which)]; }
+  /// The inherited value of a critical threshold that over() made infinite.
+  std::optional<double> switched_off(Threshold critical) const;
   bool operator==(const Thresholds&) const = default;
 
  private:
   std::array<std::optional<double>, kThresholds> values_;
+  std::array<ThresholdLevel, kThresholds> levels_{};
   /// Critical thresholds that over() made infinite. They apply again below a lower warning threshold.
   std::array<std::optional<double>, kLagThresholds.size()> disabled_;
 };
@@ -89,6 +100,8 @@ struct ConsumerTuning {
   std::optional<QueueUse> purpose = std::nullopt;
   bool holds_messages = false;  ///< consumers keep scheduled messages unacknowledged until they are due
 
+  /// `topic_name` is empty for a series about the whole group.
+  bool matches(std::string_view group, std::string_view topic_name) const;
   /// Whether the entry expects the queue to be consumed, even if its name matches `parked`.
   bool expects_consumers() const;
 };

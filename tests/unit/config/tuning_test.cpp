@@ -61,6 +61,29 @@ TEST(Tuning, AcceptedLagDoesNotPageByAnInheritedThreshold) {
   EXPECT_EQ(strict.common.tuning->thresholds.effective(replication_lag_critical), 600);
 }
 
+TEST(Tuning, NeverSwitchesOffAPageForEveryLowerLevel) {
+  const auto target = tuned_lake(
+      "thresholds: {replication_lag: 5s, consumer_lag: 1m, consumer_lag_critical: Never}, consumers: ["
+      "{match: a, thresholds: {consumer_lag: 1s}}, {match: b, thresholds: {consumer_lag_critical: 2m}}]",
+      "defaults: {thresholds: {replication_lag_critical: never, consumer_lag_critical: 5m}}");
+  const auto& tuning = *target.common.tuning;
+  EXPECT_TRUE(std::isinf(tuning.thresholds.effective(replication_lag_critical)));
+  EXPECT_TRUE(std::isinf(tuning.thresholds_of("a", "t").effective(consumer_lag_critical)));
+  EXPECT_EQ(tuning.thresholds_of("b", "t")[consumer_lag_critical], 120);
+}
+
+TEST(Tuning, WrongThresholdsGetAFittingHint) {
+  for (const auto& [written, hint] :
+       {std::pair("consumer_lag: 10000", "got '10000'; lag is a time, not a number of messages"),
+        std::pair("consumer_lag: never", "disable QuorumwatchConsumerLagging in rules.overrides"),
+        std::pair("no_leader: never", "disable QuorumwatchNoLeader in rules.overrides"),
+        std::pair("no_leader: 30", "such as 30s")}) {
+    const auto problems = load_lake(std::string("thresholds: {") + written + "}").problems;
+    ASSERT_EQ(problems.size(), 1U) << written;
+    EXPECT_THAT(problems.front().text, testing::HasSubstr(hint));
+  }
+}
+
 TEST(Tuning, AChangeKeepsTheTargetRunning) {
   EXPECT_EQ(tuned_lake("labels: {a: b}, thresholds: {no_leader: 1m}, consumers: [{match: x}]",
                        "defaults: {thresholds: {consumer_lag: 5m}}")
