@@ -41,8 +41,13 @@ std::string yaml_entry(const ConsumerTuning& entry) {
   std::vector<std::string> keys, labels;
   if (entry.match) keys.push_back("match: " + yaml_string(entry.match->text()));
   if (entry.topic) keys.push_back("topic: " + yaml_string(entry.topic->text()));
-  keys.push_back(yaml_thresholds(entry.thresholds));
+  auto thresholds = entry.thresholds;
+  // An entry with `topic` cannot have it. The user's own entry still applies to the whole group.
+  if (entry.topic) thresholds[Threshold::rebalances].reset();
+  keys.push_back(yaml_thresholds(thresholds));
   if (entry.window) keys.push_back("consumer_window: " + format_duration(*entry.window));
+  if (entry.purpose) keys.push_back(fmt::format("purpose: {}", purpose_name(*entry.purpose)));
+  if (entry.holds_messages) keys.emplace_back("holds_messages: true");
   for (const auto& [name, value] : entry.labels) labels.push_back(name + ": " + yaml_string(value));
   if (!labels.empty()) keys.push_back(fmt::format("labels: {{{}}}", fmt::join(labels, ", ")));
   return fmt::format("{{{}}}", fmt::join(keys, ", "));

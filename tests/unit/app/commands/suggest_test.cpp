@@ -86,6 +86,16 @@ TEST(Suggest, SilencesRecurringLagAndKeepsTheIncident) {
   EXPECT_THAT(suggestions_for(recording, pasted), HasSubstr("No suggestions"));
 }
 
+TEST(Suggest, ANewEntryKeepsTheSettingsOfTheEntryThatItShadows) {
+  const auto recording =
+      record_lags(170, no_lag, [](int minute) { return minute % 40 >= 30 && minute < 160 ? 900 : 0; });
+  const auto text = suggestions_for(recording,
+                                    "    consumers: [{match: send, purpose: work, thresholds: "
+                                    "{consumer_lag_critical: never, rebalances: 5}}]\n");
+  EXPECT_THAT(text,
+              HasSubstr("thresholds: {consumer_lag: 20m, consumer_lag_critical: never}, purpose: work}"));
+}
+
 TEST(Suggest, KeepsACriticalThresholdAboveTheWarning) {
   const auto text =
       suggestions_for(record_lags(65, [](int minute) { return minute % 20 >= 16 ? 550 : 0; }, no_lag));
