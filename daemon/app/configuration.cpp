@@ -144,6 +144,8 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     log::info("no rules are loaded, so no alert can fire", {{"cure", "set rules.builtin: true"}});
   for (const auto& warning : rule_warnings(next.config, next.rules))
     log::warning("problem with the loaded rules", {{"reason", warning.print()}});
+  for (const auto& warning : next.warnings)
+    log::warning("a setting may not have the intended effect", {{"reason", warning.print()}});
   for (const auto& pattern : next.config.unmatched_target_files)
     log::warning("a pattern in target_files matches no file", {{"pattern", pattern}});
 

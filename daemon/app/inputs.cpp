@@ -6,6 +6,7 @@
 #include "config/document.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/app/default_config.hpp"
+#include "daemon/app/settings/warnings.hpp"
 #include "daemon/targets/target_plan.hpp"
 
 namespace qw {
@@ -41,6 +42,7 @@ Inputs read_inputs(const std::string& config_file, const std::string& web_config
     out.web = std::move(loaded.config);
     add(loaded.problems);
   }
+  if (out.problems.empty()) out.warnings = setting_warnings(out.config, out.rules);
   return out;
 }
 

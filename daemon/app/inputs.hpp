@@ -14,7 +14,8 @@ struct Inputs {
   std::vector<rules::RuleGroup> rules;
   std::vector<std::string> idle_rules;  ///< entries of rules.files that load nothing
   config::WebConfig web;
-  std::vector<config::Problem> problems;  ///< of all files; the rest is usable only when this is empty
+  std::vector<config::Problem> problems;       ///< of all files; the rest is usable only when this is empty
+  std::vector<config::Problem> warnings = {};  ///< of setting_warnings()
 };
 
 /// Blocks. Without a configuration file this host is monitored; without a web configuration there are no

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "daemon/core/model/effective_thresholds.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
 
@@ -81,7 +82,7 @@ TEST(ThresholdsOfSystems, MatchTheirSignals) {
           std::pair("consumer_lag", Threshold::consumer_lag)}) {
       EXPECT_EQ(threshold_applies(threshold, system), text.str().contains(fmt::format("\n{} = ", signal)))
           << system << ": " << signal
-          << " in system.toml differs from daemon/app/commands/check_warnings.cpp";
+          << " in system.toml differs from daemon/core/model/effective_thresholds.cpp";
     }
   }
 }
