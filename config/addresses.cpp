@@ -73,7 +73,8 @@ bool names_service(std::string_view name) {
 void source_fields(Fields& fields, AddressSources& sources) {
   fields.optional("files", &sources.files,
                   "Files in the format of Prometheus' `file_sd_configs`, with the extension .json, .yml or "
-                  ".yaml. Their `targets` are the members; their `labels` are ignored. The last path segment "
+                  ".yaml. Their `targets` are the members; their `labels` are ignored, so all groups form "
+                  "one target. The last path segment "
                   "may contain one `*`. The files are checked every 5s.");
   fields.optional(
       "dns", &sources.dns,

@@ -37,7 +37,11 @@ WatchedTargets::WatchedTargets(Parts parts)
                     [this](const config::TargetConfig& target) {
                       return check_target(target, parts_.net, parts_.clock);
                     },
-                .on_bug = parts_.on_bug}),
+                .on_bug = parts_.on_bug,
+                .warn =
+                    [](const std::string& text) {
+                      log::warning("a members file may mix several clusters", {{"reason", text}});
+                    }}),
       placement_(
           {.executor = parts_.executor,
            .clock = parts_.clock,

@@ -81,10 +81,18 @@ void suggest_explain(const config::Config& config) {
          "symptom.\n";
 }
 
+void print_warnings(std::vector<config::Problem> warnings) {
+  for (auto& warning : warnings) {
+    warning.text = "warning: " + warning.text;
+    std::cerr << warning.print() << '\n';
+  }
+}
+
 /// Checks the discovery files. A missing file may appear later, but an invalid one is a problem.
 bool check_members(const config::Config& config) {
   const auto checked = members::check_files(config);
   for (const auto& problem : checked.problems) std::cerr << problem << '\n';
+  print_warnings(checked.warnings);
   for (const auto& note : checked.notes) std::cout << note << '\n';
   return checked.problems.empty();
 }
@@ -141,12 +149,8 @@ int check_command(const Flags& flags) {
 
   for (const auto& warning : config::web_warnings(inputs.web))
     std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);
-  auto warnings = rule_warnings(inputs.config, inputs.rules);
-  std::ranges::move(lost_alert_warnings(inputs), std::back_inserter(warnings));
-  for (auto& warning : warnings) {
-    warning.text = "warning: " + warning.text;
-    std::cerr << warning.print() << '\n';
-  }
+  print_warnings(rule_warnings(inputs.config, inputs.rules));
+  print_warnings(lost_alert_warnings(inputs));
   note_unchecked(inputs.config);
   print_watchdog_note(inputs.config.alerting);
   suggest_explain(inputs.config);

@@ -63,10 +63,12 @@ FoundTargets find_members(config::Config config, std::span<const std::string> re
     err << fmt::format("quorumwatch: {} {}: service discovery is incomplete: {}\n", change.id.system,
                        change.id.name, change.text);
   };
-  members::Watch watch({.clock = clock, .resolver = resolver, .pool = pool, .disk = pool},
-                       {.changed = {}, .news = report, .check = [&](const config::TargetConfig& target) {
-                          return check_target(target, net, clock);
-                        }});
+  members::Watch watch(
+      {.clock = clock, .resolver = resolver, .pool = pool, .disk = pool},
+      {.changed = {},
+       .news = report,
+       .check = [&](const config::TargetConfig& target) { return check_target(target, net, clock); },
+       .warn = [&err](const std::string& text) { err << "quorumwatch: warning: " << text << '\n'; }});
   async::TaskGroup tasks(io.get_executor(), [&err](std::string_view task, const std::string& what) {
     err << fmt::format("quorumwatch: {}: {}\n", task, what);
   });

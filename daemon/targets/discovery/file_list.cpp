@@ -12,7 +12,6 @@
 
 #include "config/files.hpp"
 #include "daemon/core/base/typed_text.hpp"
-#include "daemon/targets/discovery/sd_file.hpp"
 
 namespace qw::members {
 namespace {
@@ -63,6 +62,13 @@ Matches expand(const std::string& pattern) {
   return out;
 }
 
+/// The name of a label that differs between two groups. Empty if there is none.
+std::string differing_label(const SdGroup& one, const SdGroup& other) {
+  const auto [left, right] = std::ranges::mismatch(one.labels, other.labels);
+  if (left == one.labels.end()) return right == other.labels.end() ? "" : right->first;
+  return right == other.labels.end() ? left->first : std::min(left->first, right->first);
+}
+
 }  // namespace
 
 FileList::FileList(const config::AddressSources& sources) : rule_(sources.rule) {
@@ -80,7 +86,33 @@ Look FileList::look() {
     out.addresses.resize(kMaxAddresses);
     out.problems.push_back(fmt::format("the files contain more than {} addresses in total", kMaxAddresses));
   }
+  out.mixed_labels = find_mixed_labels();
   return out;
+}
+
+std::optional<config::Problem> FileList::find_mixed_labels() const {
+  const SdGroup* first = nullptr;
+  std::string first_place;
+  for (const auto& pattern : patterns_) {
+    for (const auto& [path, file] : pattern.files) {
+      for (const auto& group : file.groups) {
+        if (first == nullptr) {
+          first = &group;
+          first_place = fmt::format("{}:{}", path, group.place.line);
+        }
+        // The values are not shown, because a label such as __param_password may hold a secret.
+        const auto label = differing_label(*first, group);
+        if (label.empty()) continue;
+        return config::Problem{.file = path,
+                               .line = group.place.line,
+                               .column = group.place.column,
+                               .path = group.path,
+                               .text = fmt::format("the label {} differs from the group at {}",
+                                                   config::quote(label), first_place)};
+      }
+    }
+  }
+  return std::nullopt;
 }
 
 void FileList::look_at(Pattern& pattern, Look& out) const {
@@ -159,6 +191,7 @@ bool FileList::read(const std::string& path, File& file) const {
   }
   if (!sd.problems.empty()) return true;
   file.addresses = std::move(addresses);
+  file.groups = std::move(sd.groups);
   file.was_good = true;
   return true;
 }

@@ -1,10 +1,12 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "config/addresses.hpp"
+#include "daemon/targets/discovery/sd_file.hpp"
 
 namespace qw::members {
 
@@ -14,6 +16,8 @@ struct Look {
   std::vector<std::string> problems;   ///< of what gave nothing new: its last good list is among `addresses`
   std::vector<std::string> absent;     ///< files that are named, and that nobody has seen yet
   std::vector<std::string> unmatched;  ///< patterns that nothing has matched yet, which is no problem
+  /// The first group whose labels differ from those of an earlier one, in the same file or another.
+  std::optional<config::Problem> mixed_labels = std::nullopt;
 };
 
 /// The files that some patterns match, from look to look. A value: a worker looks with a copy.
@@ -34,6 +38,7 @@ class FileList {
   struct File {
     Identity identity;
     std::vector<std::string> addresses;  ///< the last good ones
+    std::vector<SdGroup> groups;         ///< of `addresses`
     bool was_good = false;
     std::vector<std::string> problems;  ///< why what is there now is not used
     unsigned missed = 0;                ///< looks in a row that did not find it
@@ -43,6 +48,7 @@ class FileList {
     std::map<std::string, File> files;  ///< by path
   };
 
+  std::optional<config::Problem> find_mixed_labels() const;
   void look_at(Pattern& pattern, Look& out) const;
   void look_at(const std::string& path, File& file) const;
   /// Whether it could be read at all, right or wrong.

@@ -10,6 +10,7 @@
 
 #include "config/pod_source.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/effective_thresholds.hpp"
 #include "daemon/targets/discovery/pod_api.hpp"
 
 namespace qw::members {
@@ -176,6 +177,21 @@ std::vector<Failure> failures_of(const Target& target, const Clock& clock) {
   return {out.begin(), out.end()};
 }
 
+std::vector<config::Problem> warnings_of(const Target& target) {
+  std::vector<config::Problem> out;
+  // A target without a leader, such as a list of hosts or clocks, may span any number of clusters.
+  if (!threshold_applies(Threshold::no_leader, target.id.system)) return out;
+  for (const auto& key : target.keys) {
+    if (!key.in_files.mixed_labels) continue;
+    out.push_back(*key.in_files.mixed_labels);
+    out.back().text += fmt::format(
+        ", but labels are ignored and all groups form the target {}; if they are separate clusters, give "
+        "each its own file and target, or they are reported as a split brain",
+        config::quote(target.id.name));
+  }
+  return out;
+}
+
 std::size_t count(const config::Found& found) {
   std::size_t out = 0;
   for (const auto& [key, addresses] : found) out += addresses.size();
@@ -226,6 +242,7 @@ Checked check_files(const config::Config& config) {
       append(out.notes, key.in_files.absent);
       append(out.notes, key.in_files.unmatched);
     }
+    for (auto& warning : warnings_of(target)) out.warnings.push_back(std::move(warning));
     if (out.problems.size() != before) continue;
     const auto plan = target.read_with(sum_up(target, {}).addresses);
     if (!plan.problems.empty()) out.problems.push_back(plan.problems);

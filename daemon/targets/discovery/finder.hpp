@@ -47,7 +47,8 @@ struct Target {
   std::optional<Discovered> found = std::nullopt;  ///< what it has now; nothing: nobody has looked yet
   /// The plan for `found`, kept for a group whose secrets become unreadable.
   std::shared_ptr<const config::FoundPlan> plan = nullptr;
-  std::vector<Failure> failures = {};  ///< of the last look: why that may not be all
+  std::vector<Failure> failures = {};      ///< of the last look: why that may not be all
+  std::vector<std::string> warnings = {};  ///< those of warnings_of() that were reported last
 };
 
 /// Everything that one configuration discovers.
@@ -68,6 +69,8 @@ Task<void> look(Tools tools, std::shared_ptr<Targets> all, SteadyTime deadline);
 Discovered sum_up(const Target& target, WallTime now);
 /// Why that may not be all, in order, each once.
 std::vector<Failure> failures_of(const Target& target, const Clock& clock);
+/// What is valid in the files of the last look, but probably not intended.
+std::vector<config::Problem> warnings_of(const Target& target);
 /// Of all keys.
 std::size_t count(const config::Found& found);
 std::uint64_t fingerprint(const Discovered& found);
@@ -79,6 +82,7 @@ Task<config::FoundPlan> plan_with(async::WorkerPool& disk, const Target& target,
 struct Checked {
   std::vector<std::string> problems;
   std::vector<std::string> notes;
+  std::vector<config::Problem> warnings = {};
 };
 Checked check_files(const config::Config& config);
 

@@ -104,23 +104,31 @@ class SdReader {
     return std::move(found_);
   }
 
+  /// After read().
+  std::vector<SdGroup> take_groups() { return std::move(groups_); }
+
  private:
   void read_group(const Node& group, const std::string& path) {
     if (group.kind != Node::Kind::mapping)
       return wrong(group, path, "expected a mapping with 'targets' and 'labels'");
     std::set<std::string_view> seen;
+    SdGroup labelled{.labels = {}, .place = group.place, .path = path};
+    const auto before = found_.size();
     for (const auto& entry : group.entries) {
       if (!seen.insert(entry.key).second) {
         problems_.add(entry.place, path, fmt::format("duplicate key {}", quote(entry.key)));
       } else if (entry.key == "targets") {
         read_targets(*entry.value, join_path(path, entry.key));
       } else if (entry.key == "labels") {
-        check_labels(*entry.value, join_path(path, entry.key));
+        read_labels(*entry.value, join_path(path, entry.key), labelled);
       } else {
         problems_.add(entry.place, path,
                       fmt::format("unknown key {}; valid keys: targets, labels", quote(entry.key)));
       }
     }
+    const bool is_wanted =
+        groups_.empty() || (groups_.size() == 1 && groups_.front().labels != labelled.labels);
+    if (is_wanted && found_.size() > before) groups_.push_back(std::move(labelled));
   }
 
   void read_targets(const Node& list, const std::string& path) {
@@ -136,12 +144,13 @@ class SdReader {
     }
   }
 
-  void check_labels(const Node& labels, const std::string& path) {
+  void read_labels(const Node& labels, const std::string& path, SdGroup& into) {
     if (labels.kind == Node::Kind::nothing) return;
     if (labels.kind != Node::Kind::mapping) return wrong(labels, path, "expected a mapping of strings");
     for (const auto& entry : labels.entries) {
       const bool good = is_text(*entry.value) || entry.value->kind == Node::Kind::nothing;
       if (!good) problems_.add(entry.value->place, join_path(path, entry.key), "expected a string");
+      if (!entry.value->text.empty()) into.labels[entry.key] = entry.value->text;
     }
   }
 
@@ -157,6 +166,7 @@ class SdReader {
   config::Problems& problems_;
   bool json_;
   std::vector<SdAddress> found_;
+  std::vector<SdGroup> groups_;
 };
 
 }  // namespace
@@ -173,7 +183,9 @@ SdFile read_sd_file(std::string_view text, const std::string& file) {
   JsonToYaml converter(text);
   const bool read = json ? config::parse_document(converter.convert(), document, problems)
                          : config::parse_document(text, document, problems);
-  if (read) out.addresses = SdReader(problems, json).read(document.root());
+  SdReader reader(problems, json);
+  if (read) out.addresses = reader.read(document.root());
+  out.groups = reader.take_groups();
   out.problems = problems.take();
   if (out.problems.empty()) return out;
   out.addresses.clear();

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,10 +18,18 @@ struct SdAddress {
   std::string path;  ///< "[0].targets[1]"
 };
 
+/// The labels of a group that has addresses. Empty values are left out, as in Prometheus.
+struct SdGroup {
+  std::map<std::string, std::string> labels;
+  config::Place place;
+  std::string path;  ///< "[0]"
+};
+
 /// A file in the format of Prometheus' `file_sd_configs`.
 struct SdFile {
   std::vector<SdAddress> addresses;  ///< usable only when there is no problem; labels are left out
   std::vector<config::Problem> problems;
+  std::vector<SdGroup> groups = {};  ///< the first one, and the first whose labels differ from it
 };
 
 /// Reads JSON where `file` ends in .json, else YAML: a list of mappings with `targets`, a list of texts, and

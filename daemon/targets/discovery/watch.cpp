@@ -140,6 +140,8 @@ void Watch::adopt(std::shared_ptr<Targets> targets) {
       tell_change(target.id, {}, *target.found);
     }
     tell_failures(target.id, target.failures, std::move(failures));
+    if (known != nullptr) target.warnings = known->warnings;
+    report_warnings(target);
   }
   for (auto& one : targets_->templates) {
     if (const auto* known = find_by_id(before->templates, one.id)) one.failures = known->failures;
@@ -205,6 +207,7 @@ Task<void> Watch::settle_all() {
 /// Whoever reloads meanwhile has looked for himself.
 Task<void> Watch::settle(std::shared_ptr<Targets> targets, Target& target) {
   if (targets != targets_) co_return;
+  report_warnings(target);
   auto failures = failures_of(target, tools_.clock);
   auto found = sum_up(target, tools_.clock.wall());
   if (target.found != found) {
@@ -243,6 +246,14 @@ void Watch::tell_failures(const TargetId& id, std::vector<Failure>& told,
               .kind = told.empty() ? News::Kind::found_again : News::Kind::failed,
               .text = join(texts, kMaxProblems, "; "),
               .gone = {}});
+}
+
+void Watch::report_warnings(Target& target) const {
+  const auto before = std::exchange(target.warnings, {});
+  for (const auto& warning : warnings_of(target)) {
+    const auto& text = target.warnings.emplace_back(warning.print());
+    if (told_.warn && std::ranges::count(before, text) == 0) told_.warn(text);
+  }
 }
 
 std::vector<Standing> Watch::standings() const {

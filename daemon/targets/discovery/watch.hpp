@@ -42,6 +42,8 @@ class Watch {
     std::function<void(const News&)> news;
     CheckTarget check = {};
     async::TaskGroup::OnBug on_bug = {};
+    /// Called once for each new warning about a members file. May be null.
+    std::function<void(const std::string&)> warn = {};
   };
   Watch(Tools tools, Told told) : tools_(tools), told_(std::move(told)), feeds_(std::move(tools)) {}
 
@@ -66,6 +68,7 @@ class Watch {
   Task<void> settle(std::shared_ptr<Targets> targets, Target& target);
   void tell_change(const TargetId& id, const Discovered& before, const Discovered& now) const;
   void tell_failures(const TargetId& id, std::vector<Failure>& told, std::vector<Failure> failures) const;
+  void report_warnings(Target& target) const;
   void wake();
 
   Tools tools_;

@@ -97,6 +97,25 @@ TEST_F(FileListTest, OneThatWasNeverGoodGivesNothing) {
   EXPECT_THAT(seen.problems, ElementsAre(HasSubstr("m.yml:1:16: [0].targets[1]: '/': ")));
 }
 
+TEST_F(FileListTest, FindsGroupsWithDifferentLabelsInOneFileOrSeveral) {
+  auto files = list({"*.yml"});
+  put("a.yml",
+      "- {targets: [a], labels: {cluster: x}}\n- {targets: [b], labels: {cluster: x, zone: ''}}\n"
+      "- {targets: [], labels: {cluster: y}}\n");
+  EXPECT_FALSE(files.look().mixed_labels);
+
+  put("b.yml", "- {targets: [c], labels: {cluster: y}}\n");
+  const auto across = files.look();
+  ASSERT_TRUE(across.mixed_labels);
+  EXPECT_EQ(across.mixed_labels->print(),
+            fmt::format("{}:1:3: [0]: the label 'cluster' differs from the group at {}:1", path("b.yml"),
+                        path("a.yml")));
+  EXPECT_THAT(across.addresses, ElementsAre("a:7", "b:7", "c:7"));
+
+  put("b.yml", "- {targets: [c], labels: {cluster: x}}\n- {targets: [d]}\n");
+  EXPECT_EQ(files.look().mixed_labels.value_or(config::Problem()).line, 2U);
+}
+
 TEST_F(FileListTest, OneOfSeveralThatIsGoneTakesItsMembersWithItAtTheSecondLook) {
   put_targets("m-1.yml", "a");
   put_targets("m-2.yml", "b");
