@@ -15,6 +15,7 @@
 #include "daemon/app/commands/find_members.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/round_table.hpp"
+#include "daemon/app/commands/threshold_table.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/event.hpp"
@@ -152,7 +153,8 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
   } else {
     std::vector<std::string> notes;
     for (std::size_t i = 0; i < rounds->size(); ++i)
-      out << (i == 0 ? "" : "\n") << print_round((*rounds)[i], conditions[i], color, notes);
+      out << (i == 0 ? "" : "\n") << print_round((*rounds)[i], conditions[i], color, notes)
+          << print_threshold_table((*rounds)[i], color);
     const bool many = rounds->size() > 1;
     if (many && !notes.empty()) out << '\n';
     out << print_notes(notes, color);

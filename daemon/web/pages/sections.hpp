@@ -32,6 +32,8 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html);
 void write_target_history(const View& view, const TargetId& id, std::string_view range, Html& html);
 /// All consumers of one target, with the largest lag first.
 void write_target_consumers(const View& view, const Round& round, Html& html);
+/// The thresholds that apply to one target, and the entries of `consumers` that apply to nothing.
+void write_target_thresholds(const Round& round, Html& html);
 /// The last probe round of one target, with its facts and samples as they are.
 void write_raw_facts(const View& view, const Round& round, Html& html);
 /// The heat map of a `nodes` target.

@@ -58,6 +58,7 @@ void write_cluster_parts(Html& html, const View& view, const Round& round, std::
   write_part(html, "part-consumers", [&] { write_target_consumers(view, round, html); });
   write_part(html, "part-members", [&] { write_member_table(html, cluster); });
   write_part(html, "part-week", [&] { write_target_history(view, round.target, range, html); });
+  write_part(html, "part-thresholds", [&] { write_target_thresholds(round, html); });
   write_part(html, "part-details", [&] { write_target_details(html, round); });
   write_part(html, "part-timeline", [&] {
     const auto section = begin_folded(html, "timeline", "Timeline", "The latest events.", LineStyle::neutral);
