@@ -33,8 +33,10 @@ Tone tone_of_verdict(std::string_view state) {
   return state == "healthy" ? Tone::good : Tone::plain;
 }
 
-std::string_view alerting_state(wire::JsonReader& incident) {
+std::string alerting_state(wire::JsonReader& incident) {
   if (incident.flag("paged")) return "critical alert raised";
+  if (const auto alert = printable_field(incident, "disabled_alert"); !alert.empty())
+    return fmt::format("the alert {} is disabled", alert);
   if (incident.text("severity") == "critical") return "no critical alert yet";
   return incident.flag("notified") ? "warning raised" : "no alert yet";
 }

@@ -221,8 +221,9 @@ struct Watch::Tell {
     }
   }
 
-  void apply(Findings& findings, const health::Problems& problems) {
+  void apply(Findings& findings, const health::Problems& problems, const health::Policy* policy) {
     const auto held = apply_verdict(round, problems, findings);
+    if (policy != nullptr) mark_disabled_alerts(*policy, findings);
     const bool all_wait = std::ranges::all_of(problems, [](const health::Problem& problem) {
       return problem.stage == health::Stage::waiting || problem.severity != Severity::critical;
     });
@@ -301,7 +302,7 @@ std::vector<Event> Watch::on_round(const Round& round, const health::Problems& p
       if (key.what != kTargetDown && !one.condition.unknown_since) one.condition.unknown_since = round.at;
     }
     Findings findings(state.keys);
-    tell.apply(findings, problems);
+    tell.apply(findings, problems, policy_);
   }
   if (!tell.events.empty() || state.shown() != shown) ++changes_;
   tell.events.insert(tell.events.begin(), tell.updates.begin(), tell.updates.end());
@@ -315,7 +316,7 @@ void Watch::judge(State& state, const Round& round, const health::Problems& prob
   if (!prepared) find_all(round, picker_, state.memory, found_now);
   auto& findings = prepared ? prepared->findings : found_now;
   if (policy_ != nullptr) apply_severities(*policy_, findings);
-  tell.apply(findings, problems);
+  tell.apply(findings, problems, policy_);
   for (auto& finding : findings.events()) {
     auto event = tell.event_of(finding, Change::happened);
     if (is_news(event, round, state.last_answer)) tell.add_paced(std::move(event));

@@ -16,6 +16,7 @@
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/pages/cluster.hpp"
+#include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -118,6 +119,7 @@ void write_open_incident(const journal::IncidentRecord& incident, const status::
   out.key("headline_duration_seconds").value(period.duration(view.wall) / std::chrono::seconds(1));
   out.key("notified").value(incident.alert.has_value());
   out.key("paged").value(incident.has_paged());
+  write_text_or_null(status::disabled_alert_of(incident, view.conditions), out.key("disabled_alert"));
   write_text_or_null(delivery_of_incident(incident, view), out.key("delivery"));
   write_text_or_null(incident.cause(), out.key("cause"));
   write_text_or_null(incident.first_step(view.conditions), out.key("first_step"));

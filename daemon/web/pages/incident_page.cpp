@@ -15,6 +15,7 @@
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/week/history.hpp"
+#include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -68,7 +69,7 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const View& view)
     write_severity(html, record.worst.severity);
     html.text(" Began ");
     write_period(html, record.headline_period, now);
-    html.text(fmt::format(". The incident {}.", record.notification()));
+    html.text(fmt::format(". The incident {}.", describe_notification(record, view.conditions)));
     if (record.episodes > 1) html.text(" " + count(record.episodes, "episode") + ".");
   }
   write_whole_period(html, record, now);
@@ -309,12 +310,13 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
   write_incident_timeline(html, details, view.wall);
 }
 
-void write_incident_row(Html& html, const IncidentRecord& record, WallTime now) {
+void write_incident_row(Html& html, const IncidentRecord& record, const View& view) {
+  const auto now = view.wall;
   const auto row = html.in("tr");
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_severity(html, record.worst.severity);
-    html.leaf("p", {{"class", "soft"}}, record.notification());
+    html.leaf("p", {{"class", "soft"}}, describe_notification(record, view.conditions));
   }
   {
     const auto cell = html.in("td", {{"data-n", "problem"}});
@@ -351,7 +353,7 @@ void write_incident_list(Html& html, const std::vector<IncidentRecord>& latest, 
     const TableLayout layout{
         .columns = {"severity", "incident", "began"}, .limits = kListedIncidents, .css_class = state};
     write_table(html, layout, records,
-                [&](Html& row, const auto* record) { write_incident_row(row, *record, view.wall); });
+                [&](Html& row, const auto* record) { write_incident_row(row, *record, view); });
   };
   if (open.empty()) html.leaf("p", {{"class", "good"}}, "\xE2\x9C\x93 No incident is open.");
   write(open, "open");

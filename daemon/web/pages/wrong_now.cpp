@@ -11,6 +11,7 @@
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -38,13 +39,13 @@ void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime no
   write_time(html, *since, now);
 }
 
-void write_incident_link(Html& html, const journal::IncidentRecord* incident) {
+void write_incident_link(Html& html, const journal::IncidentRecord* incident, const View& view) {
   if (incident == nullptr) return;
   const auto note = html.in("span", {{"class", "since"}});
   html.text(" ");
   const auto link = html.in("a", {{"href", path_of(*incident)}});
   html.leaf("span", {{"class", "optional"}}, "View incident ");
-  html.text(fmt::format("({})", incident->notification()));
+  html.text(fmt::format("({})", describe_notification(*incident, view.conditions)));
 }
 
 void write_condition(Html& html, const Condition& condition, const View& view) {
@@ -115,7 +116,7 @@ void write_card(Html& html, const Problem& trouble, const View& view) {
     } else {
       write_target(html, trouble.target);
     }
-    write_incident_link(html, trouble.incident);
+    write_incident_link(html, trouble.incident, view);
   }
   std::size_t lines = 0;
   const auto write_alerts = [&](bool alone) {
@@ -168,7 +169,8 @@ void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, c
   write_cards(html, minor, view);
 }
 
-void write_affected(Html& html, const Fault& fault, WallTime now) {
+void write_affected(Html& html, const Fault& fault, const View& view) {
+  const auto now = view.wall;
   const auto& cause = *fault.cause;
   const auto line = html.in("p", {{"class", "soft"}});
   html.text("Since ");
@@ -181,7 +183,7 @@ void write_affected(Html& html, const Fault& fault, WallTime now) {
   }
   if (named < cause.affected.size()) html.text(fmt::format(" and {} more", cause.affected.size() - named));
   html.text(".");
-  write_incident_link(html, fault.incident);
+  write_incident_link(html, fault.incident, view);
 }
 
 void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, const View& view) {
@@ -227,7 +229,7 @@ void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t s
     write_severity(html, fault.severity);
     html.text(" " + fault.cause->summary);
   }
-  write_affected(html, fault, view.wall);
+  write_affected(html, fault, view);
   for (const auto& same : by_name(fault.alerts))
     write_alert(html, *same.newest, false, view.wall, same.count - 1);
   write_symptoms(html, fault, symptom_bytes, view);
@@ -420,7 +422,7 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
       for (const auto& other : incident.causes) {
         if (!other.ended && !cause.contains(other.diagnosis.text)) row.text(" " + other.diagnosis.text);
       }
-      write_incident_link(row, &incident);
+      write_incident_link(row, &incident, view);
     });
   }
   // These are no problems, but they explain lag: a paused replay, for example.

@@ -33,6 +33,15 @@ void apply_severities(const health::Policy& policy, Findings& findings) {
   }
 }
 
+void mark_disabled_alerts(const health::Policy& policy, Findings& findings) {
+  // Without any of the shipped rules, Prometheus is assumed to evaluate them.
+  if (policy.alerts.empty()) return;
+  for (auto& finding : findings.wrong()) {
+    if (!finding.alert.empty() && !policy.severities.contains(finding.alert))
+      finding.evidence.emplace_back(kDisabledAlertEvidence, finding.alert);
+  }
+}
+
 bool is_of_verdict(std::string_view what) {
   return std::ranges::count(health::codes(), what, &health::Code::what) > 0;
 }
@@ -67,7 +76,8 @@ std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const
                         .text = entry.statement,
                         .evidence = std::move(evidence),
                         .flickers = entry.flickers && is_waiting,
-                        .size = entry.size});
+                        .size = entry.size,
+                        .alert = code.alert});
   }
   // An unavailable queue also has a consumer status.
   auto& wrong = findings.wrong();

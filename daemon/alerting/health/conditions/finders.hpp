@@ -52,5 +52,7 @@ inline std::string_view plural(double count, std::string_view one, std::string_v
 
 /// Lowers each finding to the severity that its alert has in the loaded rules.
 void apply_severities(const health::Policy& policy, Findings& findings);
+/// Adds kDisabledAlertEvidence. Call it after apply_verdict().
+void mark_disabled_alerts(const health::Policy& policy, Findings& findings);
 
 }  // namespace qw::journal

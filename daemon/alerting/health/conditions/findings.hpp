@@ -53,7 +53,7 @@ class Findings {
     bool flickers = false;
     /// The figure that says how bad it is, such as the lag. The journal gets an update when it grows.
     std::optional<double> size = std::nullopt;
-    std::string_view alert = {};  ///< the threshold alert that reports it, whose severity it never exceeds
+    std::string_view alert = {};  ///< the alert that reports it, whose severity it never exceeds
   };
   /// Whether a condition is open now, so that finders need not tell of each of a thousand members that it is
   /// fine.
@@ -91,6 +91,9 @@ class Findings {
 
 /// Of an event about the clock of our own machine, which every target tells of.
 inline constexpr std::string_view kOwnStep = "own_step";
+
+/// In the evidence of a condition: the name of the alert that would report it, if that alert is disabled.
+inline constexpr std::string_view kDisabledAlertEvidence = "disabled_alert";
 
 /// "10.0.0.1:6379": a name or text from a target, without control characters and not longer than a line.
 std::string subject_of(std::string_view text);
