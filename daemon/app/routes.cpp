@@ -228,7 +228,8 @@ constexpr Route kRoutes[] = {
      "Pending and firing alerts, in the Prometheus API format. Adds `silenced` or `dropped` (by relabelling) "
      "if true.",
      [](Responders& by, ServerRequest) { return by.alerts.active_alerts(); }},
-    {"/api/v1/explain", kGet, "Explains in plain text why an alert is or is not firing. Parameter: `alert`.",
+    {"/api/v1/explain", kGet,
+     "Explains in plain text why an alert is or is not firing. Parameters: `alert`, and optionally `target`.",
      [](Responders& by, ServerRequest request) { return by.alerts.explain(std::move(request.query)); }},
     {"/api/v1/query", kGetOrPost,
      "PromQL instant query. This endpoint and the next six are compatible with Prometheus, so Grafana can "
@@ -350,6 +351,7 @@ fault and their `dependents`.
 **`/api/v1/health`**: `verdict` (`state` and `summary`), `incidents` (`id`, `severity`, `headline`, `targets`, `start`, `duration_seconds`, `notified`, `paged`, `cause`,
 `first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`, `unlisted_voters`). A state is `healthy`, `unknown`, `warning` or `critical`.
 `notified` means that an alert fired, and `paged` that it was critical. While it fires, the incident's `delivery` says in words whether Alertmanager accepted it.
+If no alert has fired and the one for the incident's problem is disabled, `disabled_alert` is its name. Otherwise it is `null`.
 `leader_names` has the `leaders` with the names of their hosts, for display.
 The top-level `delivery_note` is `null` unless this daemon notifies nobody.
 

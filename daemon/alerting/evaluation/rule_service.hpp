@@ -61,6 +61,7 @@ class RuleService {
   const promql::Options& promql_options() const { return promql_; }
   Nanoseconds line() const { return line_; }
   const std::string& url() const { return own_url_; }
+  const store::Store& store() const { return store_; }
   const std::vector<std::string>& disabled() const { return disabled_; }
 
  private:

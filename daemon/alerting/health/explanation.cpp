@@ -6,6 +6,7 @@
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/effective_thresholds.hpp"
 
 namespace qw::health {
 namespace {
@@ -33,10 +34,7 @@ std::string describe_stage(const Problem& problem) {
   if (problem.stage == Stage::waiting)
     return fmt::format("waiting: it has lasted {:.0f} of {:.0f} s, {}", problem.lasted, problem.wait,
                        describe_wait(problem.wait_reason));
-  if (problem.hidden_by == HiddenBy::blindness)
-    return "hidden: the daemon cannot see the cluster, and reports that instead";
-  return problem.hidden_by == HiddenBy::headline ? "hidden: another alert for the same fault implies it"
-                                                 : "hidden: a wider outage of the target implies it";
+  return fmt::format("hidden: {}", describe_hiding(problem.hidden_by));
 }
 
 std::string explain_problem(const Problem& problem) {
@@ -58,17 +56,50 @@ std::string describe_unconfirmed(WallTime since) {
                      print_shortest(std::chrono::floor<std::chrono::seconds>(since)));
 }
 
-std::string explain_problems(std::span<const std::shared_ptr<const Episodes>> state, std::string_view alert) {
-  constexpr std::size_t kMaxExplained = 10;
-  std::string out;
-  std::size_t count = 0;
+bool is_requested(const TargetId& target, std::string_view requested) {
+  return requested.empty() || target.name.empty() || requested == target.name ||
+         requested == target.system + "/" + target.name;
+}
+
+std::string describe_wait_origin(const Problem& problem, const Tuning* tuning) {
+  if (problem.wait_reason == WaitReason::overridden) return "`for`, set in rules.overrides";
+  const auto& no_leader = spec_of(Threshold::no_leader);
+  if (problem.code->alert == no_leader.alert && problem.wait_reason == WaitReason::failover) {
+    const auto threshold = effective_threshold(tuning, no_leader.threshold);
+    if (threshold.value == problem.wait) return fmt::format("{}, {}", no_leader.key, threshold.origin);
+  }
+  if (problem.wait_reason != WaitReason::confirmation) return std::string(describe_wait(problem.wait_reason));
+  if (problem.wait == problem.code->wait) return "built-in default";
+  return fmt::format("built-in default of {}, adjusted by the daemon", spoken_duration(problem.code->wait));
+}
+
+std::string_view describe_hiding(HiddenBy reason) {
+  if (reason == HiddenBy::blindness) return "the daemon cannot see the cluster, and reports that instead";
+  return reason == HiddenBy::headline ? "another alert for the same fault implies it"
+                                      : "a wider outage of the target implies it";
+}
+
+std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<const Episodes>> state,
+                                              std::string_view alert, std::string_view target) {
+  std::vector<const Problem*> out;
   for (const auto& episodes : state) {
     for (const auto& [key, episode] : *episodes) {
       for (const auto& problem : episode.problems) {
         if (problem.stage != Stage::reported && problem.presence == Presence::recovered) continue;
-        if (problem.code->alert == alert && ++count <= kMaxExplained) out += explain_problem(problem);
+        if (problem.code->alert == alert && is_requested(problem.target, target)) out.push_back(&problem);
       }
     }
+  }
+  return out;
+}
+
+std::string explain_problems(std::span<const std::shared_ptr<const Episodes>> state, std::string_view alert,
+                             std::string_view target) {
+  constexpr std::size_t kMaxExplained = 10;
+  std::string out;
+  std::size_t count = 0;
+  for (const auto* problem : problems_of_alert(state, alert, target)) {
+    if (++count <= kMaxExplained) out += explain_problem(*problem);
   }
   if (count > kMaxExplained) out += fmt::format("  ... and {} more\n", count - kMaxExplained);
   return out.empty() ? out : "\nthe problems that the daemon has found:\n" + out;

@@ -2,6 +2,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "daemon/alerting/health/episode.hpp"
 
@@ -10,8 +11,22 @@ namespace qw::health {
 /// The sentence, with a leading space, that ends the description of an alert whose subject is unknown.
 std::string describe_unconfirmed(WallTime since);
 
+/// Whether `requested`, which is "name" or "system/name", selects a target. An empty name selects all
+/// targets, and every name selects what has no target, such as a host.
+bool is_requested(const TargetId& target, std::string_view requested);
+
+/// The problems that an alert reports or may come to report. `state` is of Verdict::state().
+std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<const Episodes>> state,
+                                              std::string_view alert, std::string_view target);
+/// Where the wait of a problem comes from: "built-in default". `tuning` is that of its target, and may be
+/// null.
+std::string describe_wait_origin(const Problem& problem, const Tuning* tuning);
+/// "another alert for the same fault implies it"
+std::string_view describe_hiding(HiddenBy reason);
+
 /// For `quorumwatch explain`: the evidence of the alert's problems, and why each is reported, waiting or
-/// hidden. `state` is of Verdict::state(). Empty if there are none.
-std::string explain_problems(std::span<const std::shared_ptr<const Episodes>> state, std::string_view alert);
+/// hidden. Empty if there are none.
+std::string explain_problems(std::span<const std::shared_ptr<const Episodes>> state, std::string_view alert,
+                             std::string_view target = {});
 
 }  // namespace qw::health

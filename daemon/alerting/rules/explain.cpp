@@ -4,9 +4,11 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/printer.hpp"
+#include "daemon/alerting/rules/explain_summary.hpp"
 #include "daemon/alerting/templates/go_format.hpp"
 #include "daemon/core/base/shown_name.hpp"
 
@@ -25,8 +27,7 @@ bool is_constant(const Expr& expr) {
 
 class Tree {
  public:
-  Tree(const promql::Source& source, const promql::Options& options, Millis at)
-      : source_(source), options_(options), at_(at) {}
+  Tree(const promql::Source& source, const ExplainContext& context) : source_(source), context_(context) {}
 
   void write(const Expr& expr, std::size_t depth) {
     const std::string indent(2 * depth, ' ');
@@ -37,32 +38,29 @@ class Tree {
     }
   }
   std::string take() { return std::move(out_); }
-  /// The first selector, from left to right, that finds nothing.
-  const std::string& empty_selector() const { return empty_selector_; }
 
  private:
   void value(const Expr& expr, const std::string& start) {
     if (expr.type == promql::ValueType::string) return;
-    auto answer = promql::evaluate(expr, source_, at_, options_);
+    auto answer = promql::evaluate(expr, source_, context_.now, context_.options);
     if (!answer) {
       out_ += start + "error: " + answer.error().message() + "\n";
     } else if (const auto* scalar = std::get_if<promql::Scalar>(&answer->value)) {
       out_ += start + promql::print_value(scalar->value) + "\n";
-    } else if (const auto* vector = std::get_if<promql::Vector>(&answer->value)) {
+    } else if (auto* vector = std::get_if<promql::Vector>(&answer->value)) {
       list(*vector, start,
            [](const promql::VectorSample& sample) { return promql::print_value(sample.value); });
-      note_empty(expr, vector->empty());
-    } else if (const auto* matrix = std::get_if<promql::Matrix>(&answer->value)) {
+    } else if (auto* matrix = std::get_if<promql::Matrix>(&answer->value)) {
       list(*matrix, start, [](const promql::MatrixSeries& series) {
         return fmt::format("{} samples, latest value {}", series.points.size(),
                            promql::print_value(series.points.back().value));
       });
-      note_empty(expr, matrix->empty());
     }
   }
 
   template <class All, class Print>
-  void list(const All& all, const std::string& start, const Print& print) {
+  void list(All& all, const std::string& start, const Print& print) {
+    std::erase_if(all, [this](const auto& series) { return !context_.includes(series.labels); });
     if (all.empty()) out_ += start + "nothing\n";
     for (std::size_t i = 0; i < std::min(all.size(), kMostShown); ++i) {
       out_ += fmt::format("{}{} {}\n", start, promql::print(all[i].labels), print(all[i]));
@@ -70,23 +68,15 @@ class Tree {
     if (all.size() > kMostShown) out_ += fmt::format("{}... and {} more\n", start, all.size() - kMostShown);
   }
 
-  void note_empty(const Expr& expr, bool empty) {
-    const bool selector = std::holds_alternative<promql::VectorSelector>(expr.node) ||
-                          std::holds_alternative<promql::MatrixSelector>(expr.node);
-    if (empty && selector && empty_selector_.empty()) empty_selector_ = promql::print(expr);
-  }
-
   const promql::Source& source_;
-  const promql::Options& options_;
-  Millis at_;
+  const ExplainContext& context_;
   std::string out_;
-  std::string empty_selector_;
 };
 
 class Explanation {
  public:
-  Explanation(const promql::Source& source, const promql::Options& options, Millis now, Nanoseconds offset)
-      : source_(source), options_(options), now_(now), offset_(offset) {}
+  Explanation(const promql::Source& source, const ExplainContext& context)
+      : source_(source), context_(context) {}
 
   std::string of(const GroupSnapshot& group, const RuleSnapshot& known) const {
     const auto& rule = *known.rule;
@@ -94,30 +84,34 @@ class Explanation {
     std::string out = fmt::format("{} ({}:{}, group {})\n", on_one_line(rule.name), on_one_line(group.file),
                                   rule.place.line, on_one_line(group.name));
     const auto& health = known.health;
-    out += fmt::format("state: {}\n", health.at ? name(states.state()) : "not evaluated yet");
+    out += fmt::format("state{}: {}\n", context_.target.empty() ? "" : " over all targets",
+                       health.at ? name(states.state()) : "not evaluated yet");
     if (!health.error.empty()) out += "the last evaluation failed: " + health.error + "\n";
     if (rule.hold > 0) out += "for: " + promql::print_duration(rule.hold) + "\n";
     if (rule.keep_firing > 0) out += "keep_firing_for: " + promql::print_duration(rule.keep_firing) + "\n";
-    Tree tree(source_, options_, now_);
+    Tree tree(source_, context_);
     tree.write(*rule.expr, 1);
-    out += fmt::format("\nthe expression at {}:\n{}", time(now_), tree.take());
-    out += "\n" + why(rule, states, tree.empty_selector());
+    out += fmt::format("\nthe expression at {}:\n{}", time(context_.now), tree.take());
+    out += "\n" + why(rule, states);
     auto suppression = known.suppressions.begin();
-    for (const auto& entry : states.all()) out += one(rule, *entry.alert, *suppression++);
+    for (const auto& entry : states.all()) {
+      if (context_.includes(entry.alert->labels)) out += one(rule, *entry.alert, *suppression);
+      ++suppression;
+    }
     return out;
   }
 
  private:
-  std::string why(const Rule& rule, const AlertStates& states, const std::string& empty) const {
-    const auto answer = ActiveGroup::query(rule, source_, now_, options_);
+  std::string why(const Rule& rule, const AlertStates& states) const {
+    auto answer = ActiveGroup::query(rule, source_, context_.now, context_.options);
     if (!answer) return "the expression cannot be evaluated: " + answer.error().message() + "\n";
+    std::erase_if(*answer, [this](const auto& sample) { return !context_.includes(sample.labels); });
     if (!answer->empty())
       return fmt::format("the expression has {} results, each of which is an alert:\n", answer->size());
-    const bool any = std::ranges::any_of(
-        states.all(), [](const auto& entry) { return entry.alert->state != AlertState::inactive; });
-    std::string out = empty.empty()
-                          ? "the expression has no result: no series meets the condition\n"
-                          : fmt::format("the expression has no result: no series matches {}\n", empty);
+    const bool any = std::ranges::any_of(states.all(), [this](const auto& entry) {
+      return entry.alert->state != AlertState::inactive && context_.includes(entry.alert->labels);
+    });
+    std::string out = "the expression has no result\n";
     if (any) out += "alerts that remain active:\n";
     return out;
   }
@@ -152,28 +146,25 @@ class Explanation {
   }
 
   std::string time(Millis at) const {
-    return go_time({at + std::chrono::duration_cast<std::chrono::milliseconds>(offset_).count()});
+    return go_time({at + std::chrono::duration_cast<std::chrono::milliseconds>(context_.offset).count()});
   }
 
   const promql::Source& source_;
-  const promql::Options& options_;
-  Millis now_;
-  Nanoseconds offset_;
+  const ExplainContext& context_;
 };
 
 }  // namespace
 
 std::string explain_alert(const EngineSnapshot& of_alert, const promql::Source& source,
-                          const promql::Options& options, Millis now, Nanoseconds offset) {
-  const Explanation explanation(source, options, now, offset);
-  std::string out;
+                          const ExplainContext& context) {
+  if (of_alert.empty()) return {};
+  const Explanation explanation(source, context);
+  auto out = summarize_alert(of_alert, source, context) + "\n";
   for (const auto& group : of_alert) {
-    for (const auto& rule : group.rules) {
-      if (!out.empty()) out += "\n";
-      out += explanation.of(group, rule);
-    }
+    for (const auto& rule : group.rules) out += "\n" + explanation.of(group, rule);
   }
-  return out;
+  const auto& alert = of_alert.front().rules.front().rule->name;
+  return out + health::explain_problems(context.problems, alert, context.target);
 }
 
 }  // namespace qw::rules

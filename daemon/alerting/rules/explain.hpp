@@ -1,16 +1,14 @@
 #pragma once
 #include <string>
 
-#include "daemon/alerting/promql/evaluator.hpp"
+#include "daemon/alerting/rules/explain_context.hpp"
 #include "daemon/alerting/rules/rule_snapshot.hpp"
-#include "daemon/core/base/time.hpp"
 
 namespace qw::rules {
 
-/// Why an alert fires or not: its rules with the expression as a tree, the value of every node at `now`, the
-/// alerts with their states and since when. `of_alert` is of snapshot_of_alert(). `offset` makes wall time of
-/// the time line.
+/// Why an alert is or is not firing: one sentence, then its rules with the value of every subexpression, the
+/// states of the alerts, and the verdict's problems. `of_alert` is of snapshot_of_alert(). Empty if that is.
 std::string explain_alert(const EngineSnapshot& of_alert, const promql::Source& source,
-                          const promql::Options& options, Millis now, Nanoseconds offset);
+                          const ExplainContext& context);
 
 }  // namespace qw::rules

@@ -8,8 +8,9 @@
 namespace qw {
 
 int explain_command(const Flags& flags, std::ostream& out, std::ostream& err) {
-  const auto response =
-      query_daemon(flags, "/api/v1/explain?alert=" + rules::query_escape(flags.target), err);
+  auto path = "/api/v1/explain?alert=" + rules::query_escape(flags.alert);
+  if (!flags.target.empty()) path += "&target=" + rules::query_escape(flags.target);
+  const auto response = query_daemon(flags, path, err);
   if (!response) return response.error();
   out << response->body;
   return 0;

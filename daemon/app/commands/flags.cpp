@@ -52,9 +52,9 @@ constexpr std::array<CommandWord, 20> kCommands{{
     {"test-alert", Command::test_alert, " TARGET",
      "send a test alert with the target's labels to every Alertmanager",
      "sessions --config.file=quorumwatch.yml --severity=critical"},
-    {"explain", Command::explain, " ALERT",
+    {"explain", Command::explain, " ALERT [TARGET]",
      "show why an alert is or is not firing in the daemon at $QUORUMWATCH_URL (default: this host)",
-     "ReplicationLag"},
+     "ReplicationLag orders"},
     {"report", Command::report, " [TARGET]", "print an incident report in Markdown from the daemon's journal",
      "--storage.path=/var/lib/quorumwatch --since=2h"},
     {"record", Command::record, " [TARGET...]",
@@ -535,6 +535,10 @@ class Parser {
       flags_.targets.emplace_back(word);
       return {};
     }
+    if (*command_ == Command::explain && flags_.alert.empty()) {
+      flags_.alert = word;
+      return {};
+    }
     const bool takes_config = *command_ == Command::check || *command_ == Command::run;
     auto* into = takes_config ? &flags_.config_file : takes_a_name() ? &flags_.target : nullptr;
     if (!into || argument_given_) return bad(fmt::format("unexpected argument '{}'", word));
@@ -566,7 +570,7 @@ class Parser {
     const bool needs_files = *command_ == Command::check_rules || *command_ == Command::test_rules;
     if (needs_files && flags_.files.empty())
       return fail(ErrorKind::config, fmt::format("{} needs a file", word_of(*command_)));
-    if (*command_ == Command::explain && flags_.target.empty())
+    if (*command_ == Command::explain && flags_.alert.empty())
       return fail(ErrorKind::config, "explain needs the name of an alert");
     if (*command_ == Command::test_alert && flags_.target.empty())
       return fail(ErrorKind::config, "test-alert needs the name of a target");
@@ -649,7 +653,7 @@ std::string help_text(std::optional<Command> of) {
       if (for_maintainers) out += "\nfor authors of rules, documents and packages:\n";
       for (const auto& known : kCommands) {
         if (known.is_for_maintainers != for_maintainers) continue;
-        out += fmt::format("  {:<20} {}\n", std::string(known.word) + std::string(known.argument), known.doc);
+        out += fmt::format("  {:<22} {}\n", std::string(known.word) + std::string(known.argument), known.doc);
       }
     }
   }

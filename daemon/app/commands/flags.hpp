@@ -49,8 +49,9 @@ struct Flags {
   std::string peer_service;  ///< NAME.NAMESPACE; empty: peers come from DNS
   bool reads_all_slices = false;
   log::Options log;
-  std::string target;  ///< `once TARGET`: "name" or "system/name"; empty: all. `explain ALERT`: its name;
-                       ///< `report TARGET` as once; `replay FILE`
+  std::string target;                ///< `once TARGET`: "name" or "system/name"; empty: all.
+                                     ///< `report TARGET` and `explain ALERT TARGET` as once; `replay FILE`
+  std::string alert;                 ///< of explain
   std::vector<std::string> files;    ///< of check-rules and test-rules; never empty there
   std::vector<std::string> targets;  ///< of record: "name" or "system/name"; empty: all
   std::vector<std::string> rules;    ///< of replay; empty: those of the configuration

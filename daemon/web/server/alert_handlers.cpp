@@ -1,14 +1,16 @@
 #include "daemon/web/server/alert_handlers.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/system/system_error.hpp>
-#include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/explain.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/templates/template_builtins.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/journal/report.hpp"
 #include "daemon/web/api/api_rules.hpp"
 #include "daemon/web/api/gather.hpp"
 #include "daemon/web/api/query_json.hpp"
@@ -38,6 +40,20 @@ std::vector<std::string> loaded_alerts(const rules::RuleEngine& engine) {
     }
   }
   return names;
+}
+
+/// Empty if the target is known, or if none is requested.
+std::string unknown_target_text(const store::Snapshot& snapshot, std::string_view requested) {
+  std::vector<std::string_view> names;
+  for (const auto& round : snapshot.rounds) {
+    if (journal::is_about(round->target, requested)) return {};
+    names.push_back(round->target.name);
+  }
+  if (requested.empty()) return {};
+  const auto shown = sanitize(requested);
+  const auto near = nearest(shown, names);
+  return fmt::format("this daemon has not probed a target '{}'{}\n", shown,
+                     near ? fmt::format("; did you mean '{}'?", *near) : "");
 }
 
 }  // namespace
@@ -77,8 +93,12 @@ QuerySettings query_settings(const RuleService& service) {
 }
 
 Task<net::ServerReply> AlertHandlers::explain(std::string query) {
-  const auto alert = full_name(std::string(Form(query, "").get("alert")));
-  auto explained = co_await explanation(alert);
+  const Form form(query, "");
+  const auto alert = full_name(std::string(form.get("alert")));
+  const std::string target(form.get("target"));
+  if (auto unknown = unknown_target_text(*service_->store().snapshot(), target); !unknown.empty())
+    co_return net::text_reply(404, std::move(unknown));
+  auto explained = co_await explanation(alert, target);
   if (!explained) co_return timeout_reply(explained.error());
   co_return explained->empty() ? net::text_reply(404, unknown_alert_text(alert) + "\n")
                                : net::text_reply(200, std::move(*explained));
@@ -86,7 +106,7 @@ Task<net::ServerReply> AlertHandlers::explain(std::string query) {
 
 Task<net::ServerReply> AlertHandlers::alert_page(std::string alert) {
   alert = full_name(alert);
-  auto explained = co_await explanation(alert);
+  auto explained = co_await explanation(alert, "");
   if (!explained) co_return timeout_reply(explained.error());
   const unsigned code = explained->empty() ? 404 : 200;
   if (explained->empty()) explained = unknown_alert_text(alert);
@@ -127,18 +147,20 @@ net::ServerReply AlertHandlers::graph(std::string_view query) const {
 }
 
 /// Why the alert is or is not firing; empty if no rule defines it.
-Task<Result<std::string>> AlertHandlers::explanation(std::string alert) {
+Task<Result<std::string>> AlertHandlers::explanation(std::string alert, std::string target) {
   const auto turn = co_await explaining_->acquire();
   if (!turn) throw boost::system::system_error(asio::error::operation_aborted);
   const auto known = std::make_shared<const rules::EngineSnapshot>(
       rules::snapshot_of_alert(service_->runner().engine(), alert, suppression_));
   const auto now = service_->runner().now();
   const auto gathered = make_gathered(*pool_);
-  const auto write = [known, gathered, now, alert, problems = service_->verdict().state(),
-                      options = service_->promql_options(), offset = service_->runner().wall_offset()] {
-    const auto of_rules = rules::explain_alert(*known, *gathered, options, now, offset);
-    return of_rules.empty() ? of_rules : of_rules + health::explain_problems(problems, alert);
-  };
+  const rules::ExplainContext context{.options = service_->promql_options(),
+                                      .now = now,
+                                      .offset = service_->runner().wall_offset(),
+                                      .target = std::move(target),
+                                      .rounds = service_->store().snapshot()->rounds,
+                                      .problems = service_->verdict().state()};
+  const auto write = [known, gathered, context] { return rules::explain_alert(*known, *gathered, context); };
 
   // The first pass finds no samples, and shows which are needed.
   std::vector<promql::Ask> asks;

@@ -27,7 +27,7 @@ class AlertHandlers {
   status::AlertViews alerts(std::string_view name = "", const status::DeliveryOf& delivery = nullptr) const;
 
  private:
-  Task<Result<std::string>> explanation(std::string alert);
+  Task<Result<std::string>> explanation(std::string alert, std::string target);
   /// Users may leave out the prefix of the shipped alerts.
   std::string full_name(const std::string& alert) const;
   std::string unknown_alert_text(std::string_view alert) const;

@@ -280,9 +280,10 @@ TEST(RuleEngine, ExplainsWhyAnAlertFiresOrNot) {
   bench.add("m{x=\"1\"} 2");
   bench.step(0);
   const auto explain = [&](std::string_view alert) {
-    return explain_alert(snapshot_of_alert(bench.engine, alert), bench.source, {}, kStart, {});
+    return explain_alert(snapshot_of_alert(bench.engine, alert), bench.source, {.now = kStart});
   };
-  EXPECT_TRUE(explain("A").contains("the expression has no result: no series matches nothing"));
+  EXPECT_TRUE(explain("A").contains("the rule also requires `nothing`, which has no matching series"))
+      << explain("A");
   EXPECT_TRUE(explain("A").contains("      = m{x=\"1\"} 2\n")) << explain("A");
   EXPECT_TRUE(explain("B").contains("firing since 1970-01-01 00:16:40 +0000 UTC")) << explain("B");
   EXPECT_EQ(explain("C"), "");
