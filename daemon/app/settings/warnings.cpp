@@ -57,7 +57,7 @@ class SettingChecker {
 
     // An alias shows the same place more than once.
     const auto key = [](const config::Problem& one) { return std::tie(one.line, one.column, one.text); };
-    std::ranges::stable_sort(out, {}, key);
+    std::ranges::sort(out, {}, key);
     const auto repeated = std::ranges::unique(out, {}, key);
     out.erase(repeated.begin(), repeated.end());
     return out;
