@@ -11,7 +11,9 @@
 #include "config/target_reader.hpp"
 #include "config/values.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
+#include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/app/settings/checks.hpp"
+#include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/model/effective_thresholds.hpp"
 #include "daemon/targets/target_plan.hpp"
@@ -23,6 +25,15 @@ using settings::Setting;
 
 /// Of all files together. One mistake in a generated file may repeat for thousands of targets.
 constexpr std::size_t kMaxSettingWarnings = 100;
+
+void check_interval(const Setting& written, Nanoseconds interval) {
+  const Nanoseconds lookback = std::chrono::milliseconds(promql::Options().lookback);
+  if (interval <= lookback) return;
+  written.warn(
+      fmt::format("rules see a probe's results for only {0}, so an alert that must last longer may never "
+                  "fire; use at most {0}",
+                  format_duration(lookback)));
+}
 
 /// Finds the warnings in the files' text, which has their lines.
 class SettingChecker {
@@ -45,6 +56,7 @@ class SettingChecker {
     if (!config::parse_document(text, document, ignored)) return out;
     const Setting root(document.root(), file, out);
     if (alerts != nullptr) settings::check_alerting(root, *config_, *alerts);
+    check_interval(root["defaults"]["interval"], config_->default_interval);
     if (config_->default_tuning)
       check_thresholds(root["defaults"]["thresholds"], config_->default_tuning->thresholds, "",
                        config_->rules);
@@ -69,6 +81,7 @@ class SettingChecker {
       check_thresholds(target["thresholds"], common.tuning->thresholds, common.system, config_->rules);
       check_consumers(target["consumers"], *common.tuning, common.system, config_->rules);
     }
+    check_interval(target["interval"], common.interval);
     check_patterns(target);
     check_members(target["members"], common);
     check_reference(target["follows"], "");

@@ -156,6 +156,13 @@ TEST_F(SettingWarnings, RelabelStepsThatDropEverythingOrNothing) {
                   HasSubstr("[2]: has no effect"), HasSubstr("[3]: drops every alert")));
 }
 
+TEST_F(SettingWarnings, AnIntervalInWhichTheSeriesGoStale) {
+  EXPECT_THAT(
+      of_kafka("interval: 10m", "defaults: {interval: 6m}"),
+      ElementsAre(HasSubstr("defaults.interval: rules see"), HasSubstr("targets[0].interval: rules see")));
+  EXPECT_THAT(of_kafka("interval: 5m"), IsEmpty());
+}
+
 TEST_F(SettingWarnings, TheirNumberIsLimited) {
   std::string entries;
   for (int i = 0; i < 150; ++i) entries += "{match: a},";
