@@ -208,13 +208,13 @@ class AlertSummary {
       describe_comparison(*closest);
     clauses_.push_back("the daemon observes no problem of this kind" + for_target());
     if (!all.found.empty()) return;
-    const auto codes = codes_of(rule());
-    const auto wait =
-        rule().verdict_wait ? spoken_millis(*rule().verdict_wait) : spoken_duration(codes.front()->wait);
-    outlook_ = fmt::format("the alert is waiting for one that lasts {} ({}){}", wait,
-                           rule().verdict_wait ? "`for`, set in rules.overrides"
-                                               : "built-in default, which the daemon may adjust",
-                           extra_wait());
+    const auto& overridden = rule().verdict_wait;
+    const double wait = overridden ? static_cast<double>(*overridden) / 1000 : codes_of(rule()).front()->wait;
+    outlook_ = fmt::format(
+        "the alert is waiting for one {} ({}){}",
+        wait == 0 ? "of any duration" : "that lasts " + spoken_duration(wait),
+        overridden ? "`for`, set in rules.overrides" : "built-in default, which the daemon may adjust",
+        extra_wait());
   }
 
   void describe_problem() {
