@@ -50,8 +50,10 @@ class Settings(unittest.TestCase):
         return (self.folder / "quorumwatch.log").read_text(encoding="utf-8")
 
     def test_thresholds_and_entries_without_effect(self):
+        self.redis("XADD", "orders", "1-1", "item", "a")
         for group in ("pay-fraud", "nightly-report"):
-            self.redis("XGROUP", "CREATE", "orders", group, "$", "MKSTREAM")
+            self.redis("XGROUP", "CREATE", "orders", group, "0")
+            self.redis("XREADGROUP", "GROUP", group, "worker", "NOACK", "STREAMS", "orders", ">")
         consumers = [
             {"match": "pay-.*", "thresholds": {"consumer_lag": "5m"}},
             {"match": "pay-fraud", "thresholds": {"consumer_lag": "20s"}},
@@ -63,6 +65,7 @@ class Settings(unittest.TestCase):
         once = self.command("once", self.config)
         self.start()
 
+        until(lambda: self.daemon.get("/target/redis/jobs"), PATIENCE, "the first probe", ignoring=OSError)
         for warning in ("switches off the page", "only the first matching entry applies", "looks like a glob"):
             self.assertIn(warning, checked)
             self.expect(self.logged, warning)
@@ -72,7 +75,7 @@ class Settings(unittest.TestCase):
             "it matches no consumer group or queue",
         ):
             self.assertIn(text, once)
-            self.expect(lambda: self.daemon.get("/target/redis/jobs") or "", text)
+            self.expect(lambda: self.daemon.get("/target/redis/jobs"), text)
         self.assertRegex(once, r"consumer_lag +30s +set for the target +nightly-report on orders")
 
         self.expect(
