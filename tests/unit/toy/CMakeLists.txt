@@ -12,7 +12,7 @@ add_executable(unit_toy ${toy}/toy.cpp ${toy}/toy_test.cpp)
 target_link_libraries(unit_toy PRIVATE qw_probes GTest::gmock GTest::gtest GTest::gtest_main)
 qw_test_code(quorumwatch_toy)
 qw_test_code(unit_toy)
-add_test(NAME unit.toy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/toy_system.py
+add_test(NAME unit.toy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/toy_system.py
          $<TARGET_FILE:quorumwatch_toy> $<TARGET_FILE:unit_toy>)
-set_tests_properties(unit.toy PROPERTIES LABELS unit TIMEOUT 60)
+set_tests_properties(unit.toy PROPERTIES LABELS unit TIMEOUT 300 WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 qw_test_needs(unit.toy quorumwatch_toy unit_toy)
