@@ -406,6 +406,10 @@ class Printer {
       out += fmt::format(", {}{}", at_least ? ">= " : "", spoken_duration(*lag));
     }
     if (!out.empty()) return out;
+    // Without a distance, as for a replica that reports only its own lag.
+    if (const auto lag = judged_.find(metric::kReplicationLagSeconds, "member", name);
+        lag && member.position && member.position->lineage.empty())
+      return spoken_duration(*lag) + " (self-reported)";
     if (!member.position) return missing(member);
     note(member.position->lineage.empty() ? "? behind: the member does not report its position"
                                           : "? behind: the leader's position is unknown");
