@@ -1,6 +1,7 @@
-// Measures which instances of an application report being the leader, whether the leader makes progress, and
-// whether it holds its lock. Requests one path from every instance, and selects values from the JSON or the
-// metrics. Cannot see why the leader changed, or whether an instance acts as it reports.
+// Measures which instances of an application report being the leader, whether the leader makes progress and
+// holds its lock, and how far replicas and consumers are behind. Requests one path from every instance, and
+// selects values from the JSON or the metrics. Cannot see why the leader changed, or whether an instance acts
+// as it reports.
 #include <fmt/format.h>
 
 #include "daemon/core/base/random.hpp"
@@ -12,8 +13,12 @@
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
+#include "probes/systems/application/application_backlog.hpp"
 #include "probes/systems/application/application_lock.hpp"
+#include "probes/systems/application/application_replication.hpp"
 #include "probes/systems/application/patroni.hpp"
+#include "probes/systems/application/patroni_mode.hpp"
+#include "probes/systems/application/selected_values.hpp"
 
 namespace qw::probes {
 namespace {
@@ -26,22 +31,8 @@ constexpr MetricFamily kActive{"quorumwatch_application_active", MetricType::gau
                                "member"};
 /// The number of recent responses whose instance name is remembered.
 constexpr std::size_t kInstancesKept = 8;
-
-struct InstanceState {
-  std::vector<wire::Selection> parts;  ///< empty for a standby that does not listen
-
-  /// A value without a "*" holds for every scope.
-  std::optional<std::string> value(Part part, std::string_view key = "") const {
-    if (parts.empty()) return std::nullopt;
-    auto found = parts[part].find(key);
-    if (found == parts[part].end()) found = parts[part].find("");
-    return found == parts[part].end() ? std::nullopt : std::optional(found->second);
-  }
-};
-
-bool is_among(const std::optional<std::string>& value, const std::vector<std::string>& values) {
-  return std::ranges::find(values, value) != values.end();
-}
+/// More selected values than this are converted by a worker.
+constexpr std::size_t kValuesOnLoop = 500;
 
 class Application final : public MemberProbe<HttpMember, InstanceState> {
  public:
@@ -50,10 +41,12 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
         options_(options),
         selectors_(options.selectors.begin(), options.selectors.end()),
         last_round_(context.last_round),
+        pool_(context.pool),
         same_(options.access),
         tenures_(context.memory.keep<Tenures>()) {
     if (options.lock && last_round_) lock_.emplace(*options.lock, options.access, context.memory);
-    if (options.selectors[Part::leader].pointer != "/role" || !options.selectors[Part::scope].empty()) return;
+    if (options.has_backlog()) backlog_.emplace(context, options_);
+    if (!options.reads_patroni_status) return;
     patroni_.emplace(options.lock);
     std::ranges::copy(Patroni::selectors(), std::back_inserter(selectors_));
   }
@@ -74,16 +67,16 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
 
     const auto refusal = member.refusal_in(*reply);
     const auto select = [selectors = selectors_](std::string_view body) {
-      return wire::select_values(body, selectors);
+      return InstanceState::select(body, selectors);
     };
-    auto parts = co_await member.read<std::vector<wire::Selection>>(std::move(reply->body), select);
+    auto state = co_await member.read<InstanceState>(std::move(reply->body), select);
     // Standbys return 503 or 429 on purpose, and report their role in the body.
-    if (reply->status / 100 != 2 && (!parts || (*parts)[Part::leader].empty()))
+    if (reply->status / 100 != 2 && (!state || !state->has_role_or_measurement()))
       co_return std::unexpected(refusal);
-    if (!parts) co_return std::unexpected(parts.error());
+    if (!state) co_return std::unexpected(state.error());
 
     member.cancel_backoff();
-    Answer<InstanceState> answer{member.name(), {reply->sent, reply->received}, {std::move(*parts)}};
+    Answer<InstanceState> answer{member.name(), {reply->sent, reply->received}, std::move(*state)};
     if (is_balanced(answer))
       co_return fail(ErrorKind::config,
                      "several instances respond at this address, so it is a Service or load balancer: list "
@@ -109,6 +102,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     Facts facts;
     facts.traits = {.fencing = options_.fenced ? Fencing::fenced : Fencing::unfenced,
                     .settling = options_.settling,
+                    .consumers = options_.queues.detail,
                     .shared_epochs = true,
                     .failover_time = options_.failover_time,
                     .shows_causes = false,
@@ -121,7 +115,8 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
       } else if (lock_ && !answer.state.parts.empty() && !options_.selectors[Part::instance].empty()) {
         lock_->observe_missing_name(is_old_version(answer.state));
       }
-      options_.all_active ? add_activity(answer, facts) : add_claims(answer, facts);
+      if (options_.all_active) add_activity(answer, facts);
+      if (options_.elects_leader()) add_claims(answer, facts);
     }
     for (const auto& answer : answers) add_serving(answer, facts);
 
@@ -142,13 +137,8 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (state.parts.empty()) return Claim::not_leader;
     if (is_among(state.value(Part::not_leader, key), options_.not_leader_values)) return Claim::not_leader;
     const auto value = state.value(Part::leader, key);
-    if (!value || !meets_only_if(state, key)) return Claim::unknown;
+    if (!value || !state.meets_only_if(options_, key)) return Claim::unknown;
     return is_among(value, options_.leader_values) ? Claim::leader : Claim::not_leader;
-  }
-
-  bool meets_only_if(const InstanceState& state, std::string_view key) const {
-    return options_.selectors[Part::only_if].empty() ||
-           is_among(state.value(Part::only_if, key), options_.only_if_values);
   }
 
   bool is_old_version(const InstanceState& state) const {
@@ -163,12 +153,12 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
       return fmt::format("'{}' is not met: {}{} is {}", option, selector.pointer, selector.metric,
                          value ? "'" + sanitize(*value, 60) + "'" : "missing");
     };
-    if (!meets_only_if(state, key)) return describe("only_if", Part::only_if);
+    if (!state.meets_only_if(options_, key)) return describe("only_if", Part::only_if);
     if (options_.selectors[Part::follower].empty() || claim_in(state, key) != Claim::not_leader ||
         is_among(state.value(Part::follower, key), options_.follower_values))
       return {};
     if (!state.value(Part::follower, key) && is_old_version(state)) return {};
-    const auto scope = options_.selectors[Part::scope].empty() ? key : state.value(Part::scope, key);
+    const auto scope = state.scope_of(options_, key);
     const bool has_leader = std::ranges::any_of(facts.claims, [&](const LeadershipClaim& claim) {
       return claim.claim == Claim::leader && claim.scope == scope;
     });
@@ -201,7 +191,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
 
   void add_claim(const Answer<InstanceState>& answer, const std::string& key, Facts& facts) const {
     const auto& state = answer.state;
-    const auto scope = options_.selectors[Part::scope].empty() ? key : state.value(Part::scope, key);
+    const auto scope = state.scope_of(options_, key);
     if (!scope) return;
     LeadershipClaim claim;
     claim.member = answer.member;
@@ -222,6 +212,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
 
   Task<void> check_service(std::span<const Answer<InstanceState>> answers, Facts& into,
                            SteadyTime deadline) override {
+    if (options_.has_measurements()) co_await add_measurements(answers, into);
     if (!patroni_ || into.claims.empty()) co_return;
     std::vector<PatroniMember> leaders, replicas;
     for (const auto& [member, times, state] : answers) {
@@ -233,6 +224,23 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (leaders.size() == 1)
       co_await patroni_->add_facts(client_of(leaders[0].name), leaders[0], replicas, question(), into,
                                    deadline);
+  }
+
+  Task<void> add_measurements(std::span<const Answer<InstanceState>> answers, Facts& into) {
+    std::vector<const Answer<InstanceState>*> distinct;
+    std::size_t values = 0;
+    for (const auto& answer : answers) {
+      if (same_.representative(answer.member) == answer.member) distinct.push_back(&answer);
+      for (const auto& part : answer.state.parts) values += part.size();
+    }
+    if (backlog_) co_await backlog_->history().load(clock().wall());
+    const auto now = clock().wall();
+    co_await async::run_borrowed(values > kValuesOnLoop ? pool_ : nullptr, [&] {
+      for (const auto& answer : answers) add_selected_values(options_, answer, into);
+      if (options_.has_replication()) add_positions(options_, distinct, into);
+      if (backlog_) backlog_->add_backlogs(distinct, now, into);
+    });
+    if (backlog_) backlog_->history().save(into);
   }
 
   /// An unreachable member must leave time to read Patroni's settings.
@@ -264,8 +272,8 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (!facts.lock_claims.empty() && facts.lock_claims.back().holds.has_value())
       return std::ranges::count(facts.unanswered, facts.lock_claims.back().holder, &Unanswered::member) > 0;
     // A host that refuses connections would also have closed the WAL stream of a stopped server.
-    return options_.selectors[Part::follower].pointer == "/replication_state" &&
-           facts.unanswered.size() == 1 && facts.unanswered.front().error.kind() == ErrorKind::refused;
+    return options_.follower_streams_wal && facts.unanswered.size() == 1 &&
+           facts.unanswered.front().error.kind() == ErrorKind::refused;
   }
 
   /// Applications do not identify a tenure. It lasts until the instance reports that it is not the leader, or
@@ -298,7 +306,9 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
   std::vector<wire::Selector> selectors_;  ///< those of the options, then those of `patroni_`
   std::optional<Patroni> patroni_;
   std::function<RoundPtr(const TargetId&)> last_round_;
+  async::WorkerPool* pool_;
   SameServer same_;
+  std::optional<ApplicationBacklog> backlog_;
   std::optional<ApplicationLock> lock_;
   RoundPtr keeper_;
   std::shared_ptr<Tenures> tenures_;
@@ -315,7 +325,7 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
-constexpr const MetricFamily* kFamilies[]{&kActive, &kMemberServing};
+constexpr const MetricFamily* kFamilies[]{&kActive, &kMemberServing, &kSelectedValues};
 
 constexpr KnownProgram kApplicationPrograms[] = {
     {.program = "vault",
@@ -341,18 +351,6 @@ void add_application_variables(RunbookVariables& variables) {
 
 }  // namespace
 
-constexpr std::string_view kPatroniPreset = R"(
-port: 8008
-path: /patroni
-leader: {pointer: /role, values: [primary, master, standby_leader]}
-only_if: {pointer: /state, values: [running]}
-not_leader: {pointer: /state, values: [stopped, starting, start failed, restart failed, crashed]}
-follower: {pointer: /replication_state, values: [streaming]}
-old_version: {pointer: /patroni/version, values: [3.0.0, 3.0.1, 3.0.2, 3.0.3]}
-epoch: /timeline
-instance: /patroni/name
-failover_time: 60s
-)";
 constexpr std::string_view kVaultPreset = R"(
 port: 8200
 path: /v1/sys/health
@@ -367,7 +365,7 @@ constexpr config::SystemAlias kApplicationAliases[] = {{.name = "patroni", .pres
 extern const ProbeKind kApplication;
 const ProbeKind kApplication{
     .system = "application",
-    .summary = "Any service whose instances report over HTTP whether they are the leader",
+    .summary = "Any service or exporter that reports its leader, replication lag or backlog over HTTP",
     .asks =
         "GET of one path on every instance. The response is JSON or Prometheus metrics. For Patroni, also "
         "GET /config on the leader once a minute.",

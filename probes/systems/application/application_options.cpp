@@ -1,6 +1,10 @@
 #include "probes/systems/application/application_options.hpp"
 
+#include <fmt/format.h>
+
 #include "daemon/core/base/text.hpp"
+#include "probes/systems/application/measurement_options.hpp"
+#include "probes/systems/application/patroni_mode.hpp"
 
 namespace qw::probes {
 namespace {
@@ -8,28 +12,20 @@ namespace {
 using Part = ApplicationOptions::Part;
 
 void read_condition(config::Fields& fields, wire::Selector& selector, std::vector<std::string>& values) {
-  fields.optional("pointer", &selector.pointer,
-                  "JSON pointer into the response. A `*` segment creates one scope per key.");
-  fields.optional("metric", &selector.metric,
-                  "Metric name, used instead of `pointer` if the response is in the Prometheus text format.");
-  fields.optional("labels", &selector.labels,
-                  "Labels that the series must have. The value \"*\" creates one scope per label value.");
+  read_selector(fields, selector, "scope", 1);
   fields.optional("values", &values, "Values for which the condition is true.");
-  fields.check("pointer", selector.pointer.empty() != selector.metric.empty(),
-               "needs either 'pointer' or 'metric'");
-  fields.check("pointer", selector.pointer.empty() || selector.pointer.starts_with('/'),
-               "must start with '/', as in /leader/isLeader");
-  fields.check("labels", selector.labels.empty() || !selector.metric.empty(), "needs 'metric'");
-  fields.check(selector.metric.empty() ? "pointer" : "labels", selector.stars() <= 1,
-               "may contain at most one '*'");
   fields.check("values", !values.empty(), "needs at least one value");
 }
 
 /// A further value comes from the same response as the claim. If `leader` is a metric, it is a metric with
-/// the same "*".
+/// the same "*". Without `leader`, a measurement takes its place for `instance` and `scope`.
 void read_value(config::Fields& fields, std::string_view key, Part part, std::string_view doc,
                 ApplicationOptions& options) {
-  const auto& claim = options.selectors[Part::leader];
+  const auto& leader = options.selectors[Part::leader];
+  const auto& stand_in = part == Part::instance ? options.first_selector(Part::position)
+                         : part == Part::scope  ? options.selectors[Part::lag]
+                                                : leader;
+  const auto& claim = leader.empty() ? stand_in : leader;
   auto& selector = options.selectors[part];
   std::string text;
   fields.optional(key, &text, doc);
@@ -40,7 +36,7 @@ void read_value(config::Fields& fields, std::string_view key, Part part, std::st
     selector.pointer = text;
   } else {
     fields.check(key, part == Part::epoch || part == Part::progress,
-                 "needs a JSON response, but 'leader' names a metric");
+                 "needs a JSON response, but the other selectors name metrics");
     fields.check(key, !text.starts_with('/'), "expected a metric name, because 'leader' names a metric");
     selector.metric = text;
     selector.labels = claim.labels;
@@ -56,6 +52,8 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
                 "Condition under which an instance is the leader. If the value is missing, the instance's "
                 "role is unknown.",
                 [&](config::Fields& inner) { read_condition(inner, claim, options.leader_values); });
+  read_measurements(fields, options);
+  const auto& first = claim.empty() ? options.first_selector(Part::position) : claim;
 
   const auto further = [&](std::string_view key, Part part, std::vector<std::string>& values,
                            std::string_view doc) {
@@ -63,8 +61,11 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
     fields.object(key, doc, [&](config::Fields& inner) { read_condition(inner, selector, values); });
     fields.check(key,
                  selector.empty() ||
-                     (selector.metric.empty() == claim.metric.empty() && selector.stars() <= claim.stars()),
+                     (selector.metric.empty() == first.metric.empty() && selector.stars() <= claim.stars()),
                  "must match 'leader': both pointers or both metrics, and a '*' only if 'leader' has one");
+    fields.check(key,
+                 selector.empty() || part == Part::only_if || !claim.empty() || !options.has_measurements(),
+                 "needs 'leader'");
   };
   further("only_if", Part::only_if, options.only_if_values,
           "Condition under which `leader` is reliable. Otherwise the instance's role is unknown.");
@@ -121,6 +122,55 @@ void read_lock(config::Fields& fields, ApplicationOptions& options) {
 
 }  // namespace
 
+const wire::Selector& ApplicationOptions::first_selector(Part from) const {
+  const auto later = std::span(selectors).subspan(from);
+  const auto found = std::ranges::find(later, false, &wire::Selector::empty);
+  return found == later.end() ? selectors[from] : *found;
+}
+
+std::string_view key_of(Part part) {
+  static constexpr std::array<std::string_view, Part::parts> kKeys{"leader",
+                                                                   "only_if",
+                                                                   "not_leader",
+                                                                   "follower",
+                                                                   "old_version",
+                                                                   "epoch",
+                                                                   "progress",
+                                                                   "instance",
+                                                                   "scope",
+                                                                   "replication.position",
+                                                                   "replication.leader_position",
+                                                                   "replication.lag",
+                                                                   "backlog.count",
+                                                                   "backlog.age",
+                                                                   "backlog.consumed",
+                                                                   "backlog.produced",
+                                                                   "backlog.consumers",
+                                                                   "backlog.queue",
+                                                                   "backlog.group"};
+  return kKeys.at(part);
+}
+
+void read_selector(config::Fields& fields, wire::Selector& selector, std::string_view wildcard,
+                   std::size_t most_stars) {
+  fields.optional(
+      "pointer", &selector.pointer,
+      fmt::format("JSON pointer into the response. A `*` segment creates one {} per key.", wildcard));
+  fields.optional("metric", &selector.metric,
+                  "Metric name, used instead of `pointer` if the response is in the Prometheus text format.");
+  fields.optional(
+      "labels", &selector.labels,
+      fmt::format("Labels that the series must have. The value \"*\" creates one {} per label value.",
+                  wildcard));
+  fields.check("pointer", selector.pointer.empty() != selector.metric.empty(),
+               "needs either 'pointer' or 'metric'");
+  fields.check("pointer", selector.pointer.empty() || selector.pointer.starts_with('/'),
+               "must start with '/', as in /leader/isLeader");
+  fields.check("labels", selector.labels.empty() || !selector.metric.empty(), "needs 'metric'");
+  fields.check(selector.metric.empty() ? "pointer" : "labels", selector.stars() <= most_stars,
+               most_stars == 1 ? "may contain at most one '*'" : "may contain at most two '*'");
+}
+
 ApplicationOptions read_application_options(config::Fields& fields) {
   ApplicationOptions options;
   std::optional<std::uint64_t> port;
@@ -145,8 +195,12 @@ ApplicationOptions read_application_options(config::Fields& fields) {
       "Airflow schedulers). The default is one leader, per scope if there are scopes.");
   options.all_active = expect == "all_active";
   const bool scoped = options.selectors[Part::leader].stars() > 0 || !options.selectors[Part::scope].empty();
-  fields.check("leader", options.all_active || !options.selectors[Part::leader].empty(),
-               "is required unless 'expect' is all_active");
+  fields.check(
+      "leader",
+      options.all_active || options.elects_leader() || (expect.empty() && options.has_measurements()),
+      options.has_measurements() ? "is required, because 'expect' asks for a leader"
+                                 : "is required unless 'expect' is all_active, or the target selects "
+                                   "'replication' or 'backlog'");
   fields.check("expect", expect != "one_per_scope" || scoped, "needs a '*' in 'leader', or 'scope'");
   fields.check("expect", expect != "one_leader" || !scoped,
                "must be one_per_scope, because 'scope' or a '*' in 'leader' allows several leaders");
@@ -166,8 +220,11 @@ ApplicationOptions read_application_options(config::Fields& fields) {
       "silent_standbys", &options.standbys_refuse,
       "Set if only the leader listens. A refused connection then means that the instance is a standby.");
 
+  read_patroni_mode(fields, options);
+  check_measurements(fields, options);
+
   read_lock(fields, options);
-  fields.check("lock", !options.lock || (!scoped && !options.all_active),
+  fields.check("lock", !options.lock || (!scoped && options.elects_leader()),
                "needs 'expect: one_leader', because one lock elects one leader");
   return options;
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "probes/common/connections/http_member.hpp"
+#include "probes/common/listings/consumer_options.hpp"
 #include "probes/wire/selection.hpp"
 
 namespace qw::probes {
@@ -28,6 +29,17 @@ struct ApplicationOptions {
     progress,
     instance,
     scope,
+    // From here on, a selector that fails leaves a gap, and the instance still counts as reachable.
+    position,
+    leader_position,
+    lag,
+    count,
+    age,
+    consumed,
+    produced,  // after the three that list the queues, because it may have fewer wildcards
+    consumers,
+    queue,
+    group,
     parts
   };
 
@@ -46,7 +58,33 @@ struct ApplicationOptions {
   Nanoseconds failover_time = std::chrono::seconds(45);
   Nanoseconds settling = std::chrono::milliseconds(500);
   std::optional<LockReference> lock;
+
+  bool reads_patroni_status = false;
+  bool follower_streams_wal = false;  ///< `follower` selects Patroni's `replication_state`
+
+  PositionUnit position_unit = PositionUnit::entries;
+  Nanoseconds lag_unit = std::chrono::seconds(1);
+  Nanoseconds age_unit = std::chrono::seconds(1);
+  bool shares_queues = false;
+  NameFilter monitored_queues;
+  QueueOptions queues;
+
+  bool elects_leader() const { return !all_active && !selectors[leader].empty(); }
+  bool has_replication() const { return !selectors[position].empty() || !selectors[lag].empty(); }
+  bool has_backlog() const { return !queue_selector().empty(); }
+  bool has_measurements() const { return has_replication() || has_backlog(); }
+  /// The first selector that is set among `from` and the later ones. It is empty if there is none.
+  const wire::Selector& first_selector(Part from = leader) const;
+  /// The selector whose wildcards list the queues.
+  const wire::Selector& queue_selector() const { return first_selector(count); }
 };
+
+/// The key that configures a selector, such as "backlog.count".
+std::string_view key_of(ApplicationOptions::Part part);
+
+/// Declares `pointer`, `metric` and `labels`, and reads them. `wildcard` is what a "*" creates: "scope".
+void read_selector(config::Fields& fields, wire::Selector& selector, std::string_view wildcard,
+                   std::size_t most_stars);
 
 ApplicationOptions read_application_options(config::Fields& fields);
 

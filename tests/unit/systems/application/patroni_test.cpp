@@ -51,5 +51,21 @@ TEST(PatroniRequirements, SynchronousModeNeedsASynchronousCandidateAndStrictMode
               ::testing::StartsWith("no: commits would hang"));
 }
 
+TEST(PatroniMode, IsExplicitAndFallsBackToThePointerOfOlderConfigurations) {
+  const auto is_patroni = [](const std::string& keys) {
+    const auto status =
+        http(R"({"role":"primary","state":"running","xlog":{"location":1},"patroni":{"scope":"a"}})");
+    const TextCluster cluster(kApplication, {Words{{"GET / HTTP/1.1", status}}}, keys);
+    return cluster.round().facts->traits.managed_primary != 0;
+  };
+  const std::string by_role = "leader: {pointer: /role, values: [primary]}";
+  const std::string by_state = "leader: {pointer: /state, values: [running]}";
+  EXPECT_TRUE(is_patroni(by_state + ", mode: patroni"));
+  EXPECT_FALSE(is_patroni(by_role + ", mode: generic"));
+  EXPECT_TRUE(is_patroni(by_role));
+  EXPECT_FALSE(is_patroni(by_state));
+  EXPECT_FALSE(is_patroni(by_role + ", mode: patroni, scope: /patroni/scope")) << "Citus";
+}
+
 }  // namespace
 }  // namespace qw::probes
