@@ -81,6 +81,7 @@ class SettingChecker {
       check_thresholds(target["thresholds"], common.tuning->thresholds, common.system, config_->rules);
       check_consumers(target["consumers"], *common.tuning, common.system, config_->rules);
     }
+    if (common.system == "application") check_selected_measurements(target);
     check_interval(target["interval"], common.interval);
     check_patterns(target);
     check_members(target["members"], common);
@@ -95,6 +96,19 @@ class SettingChecker {
           fmt::format("has no effect, because the system {} has no read check; remove it", common.system));
   }
 
+  /// An application has lag only if the target selects it.
+  static void check_selected_measurements(const Setting& target) {
+    const auto require = [&target](std::string_view selector, const Setting& setting) {
+      if (!target[selector])
+        setting.warn(fmt::format("has no effect without {0}; add {0}, or remove this setting", selector));
+    };
+    for (const auto* key : {"replication_lag", "replication_lag_critical"})
+      require("replication", target["thresholds"][key]);
+    for (const auto* key : {"consumer_lag", "consumer_lag_critical"})
+      require("backlog", target["thresholds"][key]);
+    require("backlog", target["consumers"]);
+  }
+
   static bool is_enabled(const Setting& flag) {
     bool value = false;
     config::Reading reading("");
@@ -104,7 +118,8 @@ class SettingChecker {
 
   void check_members(const Setting& members, const config::TargetCommon& common) {
     // Only for replicated systems: one server may serve several DNS names, applications or Leases.
-    if (!threshold_applies(Threshold::replication_lag, common.system)) return;
+    if (common.system == "application" || !threshold_applies(Threshold::replication_lag, common.system))
+      return;
     for (const auto& member : members.items()) {
       if (member.text().empty()) continue;
       const auto [first, is_new] =

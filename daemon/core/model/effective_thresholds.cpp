@@ -96,17 +96,17 @@ bool threshold_applies(Threshold threshold, std::string_view system) {
   const auto is_among = [system](std::initializer_list<std::string_view> systems) {
     return std::ranges::find(systems, system) != systems.end();
   };
-  const bool replicates = is_among({"consul", "elasticsearch", "etcd", "kafka", "mongodb", "mysql", "nats",
-                                    "postgres", "rabbitmq", "redis", "zookeeper"});
+  const bool replicates = is_among({"application", "consul", "elasticsearch", "etcd", "kafka", "mongodb",
+                                    "mysql", "nats", "postgres", "rabbitmq", "redis", "zookeeper"});
   switch (threshold) {
     case Threshold::replication_lag:
     case Threshold::replication_lag_critical:
       return replicates;
     case Threshold::no_leader:
-      return replicates || is_among({"application", "haproxy", "kubernetes", "pacemaker"});
+      return replicates || is_among({"haproxy", "kubernetes", "pacemaker"});
     case Threshold::consumer_lag:
     case Threshold::consumer_lag_critical:
-      return is_among({"kafka", "nats", "rabbitmq", "redis", "temporal"});
+      return is_among({"application", "kafka", "nats", "rabbitmq", "redis", "temporal"});
     case Threshold::retention_margin:
     case Threshold::rebalances:
       return system == "kafka";

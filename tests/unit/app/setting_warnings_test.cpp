@@ -104,6 +104,12 @@ TEST_F(SettingWarnings, GlobsInEveryKindOfPattern) {
   EXPECT_THAT(of_target("system: redis, members: [r], streams: [{key: 'a-*'}, 'b-*']"), IsEmpty());
 }
 
+TEST_F(SettingWarnings, LagThresholdsOfAnApplicationNeedTheirSelector) {
+  EXPECT_THAT(of_target("system: application, members: ['a:80'], replication: {lag: {pointer: /lag}}, "
+                        "thresholds: {replication_lag: 5s, consumer_lag: 5s}"),
+              ElementsAre(HasSubstr("consumer_lag: has no effect without backlog")));
+}
+
 TEST_F(SettingWarnings, KeysThatTheSystemDoesNotUse) {
   EXPECT_THAT(of_target("system: etcd, members: [e], consumers: [{match: a}]"),
               ElementsAre(HasSubstr("has no consumers")));
