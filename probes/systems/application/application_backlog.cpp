@@ -6,10 +6,15 @@ namespace qw::probes {
 namespace {
 
 using Part = ApplicationOptions::Part;
-using Need = SelectedNumbers::Need;
 using QueueAndGroup = std::pair<std::string, std::string>;
 
 constexpr std::string_view kUnnamedQueue = "default";
+
+/// An instance that fails `only_if` may report stale values. A condition with a "*" is about scopes instead.
+bool has_current_values(const ApplicationOptions& options, const InstanceState& state) {
+  return !state.parts.empty() &&
+         (options.selectors[Part::only_if].stars() > 0 || state.meets_only_if(options, ""));
+}
 
 /// The keys of all queues for which a selector found something.
 std::set<std::string_view> queue_keys(const ApplicationOptions& options, const InstanceState& state) {
@@ -65,14 +70,15 @@ void measure_queue(const ApplicationOptions& options, SelectedNumbers& values, s
 }
 
 /// The leader has the most recent values.
-const Answer<InstanceState>* choose_source(std::span<const Answer<InstanceState>* const> answers,
+const Answer<InstanceState>* choose_source(const ApplicationOptions& options,
+                                           std::span<const Answer<InstanceState>* const> answers,
                                            const Facts& facts) {
-  const auto rank = [&facts](const Answer<InstanceState>* answer) {
+  const auto rank = [&](const Answer<InstanceState>* answer) {
     const bool leads = std::ranges::any_of(facts.claims, [answer](const LeadershipClaim& claim) {
       return claim.claim == Claim::leader && claim.member == answer->member;
     });
-    return std::tuple(answer->state.has_value(Part::count, Part::produced), leads,
-                      !answer->state.parts.empty());
+    return std::tuple(has_current_values(options, answer->state),
+                      answer->state.has_value(Part::count, Part::produced), leads);
   };
   return answers.empty() ? nullptr : *std::ranges::max_element(answers, {}, rank);
 }
@@ -88,7 +94,7 @@ ApplicationBacklog::ApplicationBacklog(const ProbeContext& context, const Applic
 void ApplicationBacklog::add_backlogs(std::span<const Answer<InstanceState>* const> answers, WallTime now,
                                       Facts& into) {
   if (options_->shares_queues) {
-    add_member(choose_source(answers, into), *known_.at(""), into);
+    add_member(choose_source(*options_, answers, into), *known_.at(""), into);
   } else {
     for (const auto* answer : answers) add_member(answer, *known_.at(answer->member), into);
     for (const auto& failure : into.unanswered) add_member(nullptr, *known_.at(failure.member), into);
@@ -101,7 +107,7 @@ void ApplicationBacklog::add_member(const Answer<InstanceState>* answer, KnownQu
   const auto& options = *options_;
   std::set<QueueAndGroup> listed;
   bool is_complete = false;
-  if (answer != nullptr && !answer->state.parts.empty()) {
+  if (answer != nullptr && has_current_values(options, answer->state)) {
     const auto& state = answer->state;
     SelectedNumbers values(options, *answer, GapPart::queues, into);
     const auto keys = queue_keys(options, state);

@@ -68,7 +68,8 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
                  "needs 'leader'");
   };
   further("only_if", Part::only_if, options.only_if_values,
-          "Condition under which `leader` is reliable. Otherwise the instance's role is unknown.");
+          "Condition under which the response is reliable. Otherwise the instance's role, lag and backlog "
+          "are unknown.");
   further("not_leader", Part::not_leader, options.not_leader_values,
           "Condition under which an instance is known not to be the leader, for example because it is "
           "stopped. It overrides `leader` and `only_if`.");

@@ -8,7 +8,6 @@ namespace qw::probes {
 namespace {
 
 using Part = ApplicationOptions::Part;
-using Need = SelectedNumbers::Need;
 /// The members that claim to lead, by scope.
 using LeadersByScope = std::map<std::string_view, std::set<std::string_view>>;
 
@@ -36,13 +35,13 @@ void add_positions_of(const ApplicationOptions& options, const Answer<InstanceSt
     const bool leads = claimed != leaders.end() && claimed->second.contains(answer.member);
     // Rival leaders write different logs. Comparing their positions would suggest that one has all the data.
     if (leads && claimed->second.size() > 1) return;
+    // Its values may be stale, and an instance that is not serving has its own alert.
+    if (!state.meets_only_if(options, key)) return;
 
-    // An instance that is not serving has its own alert.
-    const auto need = state.meets_only_if(options, key) ? Need::required : Need::optional;
     const bool has_own_selector = leads && !selectors[Part::leader_position].empty();
-    const auto position = numbers.count(has_own_selector ? Part::leader_position : Part::position, key, need);
+    const auto position = numbers.count(has_own_selector ? Part::leader_position : Part::position, key);
     ReplicaPosition fact;
-    if (!leads) fact.told_lag = numbers.duration(Part::lag, key, options.lag_unit, need);
+    if (!leads) fact.told_lag = numbers.duration(Part::lag, key, options.lag_unit);
     if (!position && !fact.told_lag) return;
     fact.member = fact.reported_by = answer.member;
     fact.asked = answer.times;

@@ -56,7 +56,7 @@ void add_selected_values(const ApplicationOptions& options, const Answer<Instanc
   }
 }
 
-std::optional<std::string_view> SelectedNumbers::text(Part part, std::string_view key, Need need) {
+std::optional<std::string_view> SelectedNumbers::text(Part part, std::string_view key) {
   const auto& selector = options_->selectors[part];
   if (selector.empty()) return std::nullopt;
   const auto& state = answer_->state;
@@ -74,14 +74,13 @@ std::optional<std::string_view> SelectedNumbers::text(Part part, std::string_vie
   if (stars == 1 && !key.starts_with(wire::kKeySeparator)) key = key.substr(0, key.find(wire::kKeySeparator));
   const auto found = state.parts[part].find(key);
   if (found != state.parts[part].end() && !found->second.empty()) return found->second;
-  if (need == Need::required)
-    add_gap(part, key, GapReason::missing, "finds no value",
-            "compare the selector with the response to 'path'");
+  add_gap(part, key, GapReason::missing, "finds no value",
+          "compare the selector with the response to 'path'");
   return std::nullopt;
 }
 
-std::optional<double> SelectedNumbers::number(Part part, std::string_view key, Need need) {
-  const auto found = text(part, key, need).transform(trim);
+std::optional<double> SelectedNumbers::number(Part part, std::string_view key) {
+  const auto found = text(part, key).transform(trim);
   if (!found) return std::nullopt;
   double value = 0;
   const auto parsed = std::from_chars(found->data(), found->data() + found->size(), value);
@@ -93,17 +92,15 @@ std::optional<double> SelectedNumbers::number(Part part, std::string_view key, N
   return std::nullopt;
 }
 
-std::optional<std::uint64_t> SelectedNumbers::count(Part part, std::string_view key, Need need) {
+std::optional<std::uint64_t> SelectedNumbers::count(Part part, std::string_view key) {
   // A double would round a large position.
-  if (const auto exact = text(part, key, need).and_then(parse_uint64)) return exact;
-  return number(part, key, need).transform([](double value) {
-    return static_cast<std::uint64_t>(std::ceil(value));
-  });
+  if (const auto exact = text(part, key).and_then(parse_uint64)) return exact;
+  return number(part, key).transform(
+      [](double value) { return static_cast<std::uint64_t>(std::ceil(value)); });
 }
 
-std::optional<Nanoseconds> SelectedNumbers::duration(Part part, std::string_view key, Nanoseconds unit,
-                                                     Need need) {
-  const auto value = number(part, key, need);
+std::optional<Nanoseconds> SelectedNumbers::duration(Part part, std::string_view key, Nanoseconds unit) {
+  const auto value = number(part, key);
   if (!value) return std::nullopt;
   const auto length = *value * unit;
   if (length <= kLongestDuration) return std::chrono::duration_cast<Nanoseconds>(length);

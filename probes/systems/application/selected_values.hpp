@@ -21,24 +21,21 @@ void add_selected_values(const ApplicationOptions& options, const Answer<Instanc
 class SelectedNumbers {
  public:
   using Part = ApplicationOptions::Part;
-  /// An optional value adds no gap if it is missing.
-  enum class Need : std::uint8_t { required, optional };
 
   SelectedNumbers(const ApplicationOptions& options, const Answer<InstanceState>& answer, GapPart part,
                   Facts& into)
       : options_(&options), answer_(&answer), gap_part_(part), into_(&into) {}
 
   /// A selector with fewer wildcards than `key` has parts gives one value for several keys.
-  std::optional<std::string_view> text(Part part, std::string_view key, Need need = Need::required);
-  std::optional<std::uint64_t> count(Part part, std::string_view key, Need need = Need::required);
-  std::optional<Nanoseconds> duration(Part part, std::string_view key, Nanoseconds unit,
-                                      Need need = Need::required);
+  std::optional<std::string_view> text(Part part, std::string_view key);
+  std::optional<std::uint64_t> count(Part part, std::string_view key);
+  std::optional<Nanoseconds> duration(Part part, std::string_view key, Nanoseconds unit);
   /// `problem` completes a sentence whose subject is the selector.
   void add_gap(Part part, std::string_view key, GapReason reason, std::string_view problem,
                std::string_view fix);
 
  private:
-  std::optional<double> number(Part part, std::string_view key, Need need);
+  std::optional<double> number(Part part, std::string_view key);
 
   const ApplicationOptions* options_;
   const Answer<InstanceState>* answer_;

@@ -142,6 +142,10 @@ class LagRecipes(Watching):
         drain("billing")
         daemon.expect_resolved()
 
+        self.lab("kill", "postgres-1")
+        daemon.expect_alert("MemberNotServing", "sql_exporter_last_scrape_failed")
+        daemon.expect_values("q_consumer_lag_messages")
+
 
 if __name__ == "__main__":
     main()

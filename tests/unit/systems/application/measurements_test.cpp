@@ -212,6 +212,19 @@ TEST(ApplicationBacklogs, AFailingSelectorIsAGapThatHidesNothingElse) {
   }
 }
 
+TEST(ApplicationMeasurements, AreUnknownWhileOnlyIfIsNotMet) {
+  TextCluster exporter(
+      kApplication, {responds("up 1\nlag 0\ndepth 0\n")},
+      "only_if: {metric: up}, replication: {lag: {metric: lag}}, backlog: {count: {metric: depth}}");
+  EXPECT_EQ(exporter.value(kLagSeconds), 0);
+  EXPECT_THAT(backlogs_of(exporter), ElementsAre("default/=0"));
+  exporter.member(0) = responds("up 0\nlag 0\ndepth 0\n");
+  exporter.run_round();
+  EXPECT_FALSE(exporter.value(kLagSeconds));
+  EXPECT_THAT(backlogs_of(exporter), ElementsAre("default/=?"));
+  EXPECT_EQ(exporter.value("quorumwatch_member_serving"), 0);
+}
+
 TEST(ApplicationMeasurements, ShowWhatEachSelectorFoundButNoSecret) {
   setenv("QW_MEASUREMENTS_TOKEN", "correct-horse-battery",
          1);  // NOLINT(concurrency-mt-unsafe): no thread runs
