@@ -99,9 +99,9 @@ function(simulate_seeds label name seeds)
   qw_test_needs(${label}.${name} simulate)
 endfunction()
 simulate_seeds(smoke simulator 1-3)
-# One range for each core.
-simulate_seeds(simulator first 1-150)
-simulate_seeds(simulator second 151-300)
+# One half of simulator/seeds.txt for each core.
+simulate_seeds(simulator first first-half)
+simulate_seeds(simulator second second-half)
 qw_script_test(simulator/model replay/model_test.py NEEDS simulate)
 
 add_subdirectory(unit/toy)

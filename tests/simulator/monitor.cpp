@@ -7,6 +7,7 @@
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/pipeline/backlog_checks.hpp"
+#include "daemon/core/model/observation_text.hpp"
 #include "daemon/targets/target_plan.hpp"
 
 namespace qw::sim {
@@ -14,8 +15,14 @@ namespace {
 
 constexpr int kPlacementInterval = 5;
 
-const Inputs& inputs_of(const Scenario& scenario) {
-  auto text = fmt::format("targets: []\ncauses: {{explain: {}}}\n", scenario.explain);
+const Inputs& inputs_of(const Scenario& scenario, bool explain) {
+  auto text = fmt::format("targets: []\ncauses: {{explain: {}}}\n", explain);
+  if (scenario.lag_limit > 0) {
+    text += fmt::format(
+        "defaults: {{thresholds: {{replication_lag_critical: {0}s, consumer_lag: {0}s, "
+        "consumer_lag_critical: {0}s}}}}\n",
+        scenario.lag_limit);
+  }
   if (scenario.change != Override::none) {
     text += fmt::format("rules: {{overrides: {{Quorumwatch{}: {{{}}}}}}}\n", scenario.overridden,
                         scenario.change == Override::lowered    ? "labels: {severity: warning}"
@@ -42,6 +49,15 @@ notify::Options delivery_options(Index daemon) {
   return out;
 }
 
+/// RulePlayer takes no options for its store, so this replaces the store before its first use.
+void limit_series(replay::RulePlayer& player, Index max_series) {
+  store::Store::Options options;
+  options.max_series = max_series;
+  auto* const store = const_cast<store::Store*>(&player.series());
+  std::destroy_at(store);
+  std::construct_at(store, options);
+}
+
 }  // namespace
 
 Monitor::Monitor(const Environment& environment, Clusters clusters, Index number, Receiver& receiver)
@@ -49,10 +65,12 @@ Monitor::Monitor(const Environment& environment, Clusters clusters, Index number
       clusters_(clusters),
       number_(number),
       receiver_(&receiver),
-      inputs_(&inputs_of(environment.scenario())),
+      inputs_(&inputs_of(environment.scenario(), environment.scenario().explain)),
       delivery_(delivery_options(number), [this](WallTime, const auto& alerts) { return send(alerts); }),
       player_(inputs_->rules, settings_of(inputs_->config, ""), nullptr,
-              [this](const auto& alerts, WallTime at, const Pipeline*) { delivery_.publish(alerts, at); }) {}
+              [this](const auto& alerts, WallTime at, const Pipeline*) { delivery_.publish(alerts, at); }) {
+  if (const auto limit = environment.scenario().max_series; limit > 0) limit_series(player_, limit);
+}
 
 void Monitor::step(Peers peers) {
   const int second = environment_->now();
@@ -69,22 +87,56 @@ void Monitor::step(Peers peers) {
     player_.pipeline().configure(configuration(), now());
     process_->probers.clear();
     process_->unfinished.clear();
+    changed_at_ = second;
   }
+  follow_configuration();
   if (starts || (second + static_cast<int>(number_)) % kPlacementInterval == 0) place(peers);
-  probe();
+  probe(peers);
   player_.run_until(steady_at(second + 1) - Nanoseconds(1));
   delivery_.send_until(wall_at(second + 1) - Nanoseconds(1));
 }
 
 Pipeline::Configuration Monitor::configuration() const {
-  Pipeline::Configuration out{.groups = inputs_->rules, .settings = settings_of(inputs_->config, "")};
-  for (const auto& cluster : clusters_)
-    (process_->placement.asks(cluster->id()) ? out.targets : out.elsewhere).push_back(cluster->id());
+  const auto& inputs = inputs_of(environment_->scenario(), process_->explain);
+  Pipeline::Configuration out{.groups = inputs.rules, .settings = settings_of(inputs.config, "")};
+  for (const auto& id : process_->targets)
+    (process_->placement.asks(id) ? out.targets : out.elsewhere).push_back(id);
   return out;
+}
+
+std::vector<TargetId> Monitor::configured_targets() const {
+  std::vector<TargetId> out;
+  for (const auto& cluster : clusters_) {
+    if (auto id = cluster->id(); !id.name.empty()) out.push_back(std::move(id));
+  }
+  return out;
+}
+
+/// Reloads the configuration if it has changed. The targets that remain keep their signals.
+void Monitor::follow_configuration() {
+  const auto& scenario = environment_->scenario();
+  const bool explain = scenario.explains(environment_->now());
+  auto targets = configured_targets();
+  if (targets == process_->targets && explain == process_->explain) return;
+  for (const auto& id : process_->targets) {
+    if (std::ranges::count(targets, id) > 0) continue;
+    process_->probers.erase(id);
+    player_.watch().forget(id);
+    player_.pipeline().forget_causes(id, now());
+    player_.pipeline().remove_target(id, now());
+  }
+  process_->targets = std::move(targets);
+  process_->explain = explain;
+  player_.pipeline().configure(configuration(), now());
+  changed_at_ = environment_->now();
 }
 
 void Monitor::start() {
   process_ = std::make_unique<Process>();
+  process_->targets = configured_targets();
+  // The player restarts with its first settings, so a later change of them is loaded as a reload.
+  process_->explain = environment_->scenario().explain;
+  changed_at_ = environment_->now();
   std::vector<placement::PlacedTarget> placed;
   for (const auto& cluster : clusters_) {
     if (cluster->plan().one_node)
@@ -109,20 +161,31 @@ void Monitor::start() {
   delivery_.restart(backlog_checks(player_.pipeline()));
 }
 
-void Monitor::probe() {
+std::optional<std::string> Monitor::observations_on(Peers peers, Index peer_host) const {
+  for (const auto& peer : peers) {
+    if (peer->host() == peer_host && reaches(*peer))
+      return print_observations(peer->player_.pipeline().finder().shared(), now());
+  }
+  return std::nullopt;
+}
+
+void Monitor::probe(Peers peers) {
+  const auto observations_of = [this, peers](Index peer_host) { return observations_on(peers, peer_host); };
   for (Index i = 0; i < clusters_.size(); ++i) {
     const auto& cluster = *clusters_[i];
     const auto offset = static_cast<int>(environment_->scenario().phase + (2 * i) + (3 * number_));
     if ((environment_->now() + offset) % cluster.plan().interval != 0) continue;
     const auto id = cluster.id();
-    if (!process_->placement.asks(id)) continue;
+    if (id.name.empty() || !process_->placement.asks(id)) continue;
+    probed_at_[i] = environment_->now();
     const auto& last = last_responses_[id];
     const bool resumes =
         !process_->probers.contains(id) && last && now() - last->finished < probes::kSameAbsence;
-    auto& prober = process_->probers
-                       .try_emplace(id, *environment_, cluster, number_,
-                                    resumes ? probes::absences_in(*last) : probes::Absences())
-                       .first->second;
+    auto& prober =
+        process_->probers
+            .try_emplace(id, *environment_, cluster, number_,
+                         resumes ? probes::absences_in(*last) : probes::Absences(), observations_of)
+            .first->second;
     const auto round = prober.measure(inputs_->config.default_tuning);
     process_->unfinished.emplace(round->finished, round);
   }

@@ -24,6 +24,10 @@ class Monitor {
   bool is_running() const { return process_ && !environment_->has(FaultKind::daemon_paused, number_); }
   /// Whether at least some of its requests reach Alertmanager.
   bool can_deliver() const;
+  /// Whether it has started or reloaded its configuration in the current second.
+  bool has_changed() const { return changed_at_ == environment_->now(); }
+  /// Whether a probe round of the cluster has begun in the current second.
+  bool has_probed(Index cluster) const { return probed_at_[cluster] == environment_->now(); }
   const replay::RulePlayer& player() const { return player_; }
 
  private:
@@ -31,6 +35,8 @@ class Monitor {
   struct Process {
     placement::Placement placement;
     placement::OwnClaims claims{placement};
+    std::vector<TargetId> targets;  ///< of the loaded configuration
+    bool explain = false;           ///< likewise
     std::map<TargetId, rules::SavedState> copies;
     std::map<TargetId, Prober> probers;
     std::multimap<SteadyTime, RoundPtr> unfinished;
@@ -40,7 +46,10 @@ class Monitor {
   Index host() const { return environment_->scenario().daemons[number_]; }
   Pipeline::Configuration configuration() const;
   void start();
-  void probe();
+  std::vector<TargetId> configured_targets() const;
+  void follow_configuration();
+  void probe(Peers peers);
+  std::optional<std::string> observations_on(Peers peers, Index peer_host) const;
   bool reaches(const Monitor& peer) const;
   placement::Look claims_reply() const;
   void place(Peers peers);
@@ -58,6 +67,8 @@ class Monitor {
   std::unique_ptr<Process> process_;
   std::map<TargetId, RoundPtr> last_responses_;  ///< the daemon has these from its journal, or from a peer
   Index requests_ = 0;
+  int changed_at_ = -1;
+  std::vector<int> probed_at_ = std::vector<int>(clusters_.size(), -1);
 };
 
 }  // namespace qw::sim

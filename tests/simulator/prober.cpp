@@ -5,7 +5,7 @@
 namespace qw::sim {
 namespace {
 
-constexpr Nanoseconds kProbeTimeout = std::chrono::seconds(2), kRoundTrip = std::chrono::milliseconds(2);
+constexpr Nanoseconds kProbeTimeout = std::chrono::seconds(2);
 
 Task<void> measure_into(probes::Target& target, SteadyTime deadline, Round& into) {
   into = co_await target.measure(deadline);
@@ -24,10 +24,12 @@ class Prober::ModelProbe final : public probes::Probe {
   Prober* owner_;
 };
 
-Prober::Prober(const Environment& environment, const Cluster& cluster, Index daemon, probes::Absences earlier)
+Prober::Prober(const Environment& environment, const Cluster& cluster, Index daemon, probes::Absences earlier,
+               ObservationSource observations_of)
     : environment_(&environment),
       cluster_(&cluster),
       daemon_(daemon),
+      observations_of_(std::move(observations_of)),
       target_(cluster.id(), std::make_unique<ModelProbe>(*this), *this,
               [earlier = std::move(earlier)](const TargetId&) { return earlier; }) {}
 
@@ -35,9 +37,11 @@ Facts Prober::poll(const probes::Question& question, SteadyTime deadline) {
   Poll poll{.daemon = daemon_,
             .only = question.only.empty() ? "" : question.only.front(),
             .times = {now_ + Nanoseconds(1), now_ + kRoundTrip},
-            .deadline = deadline};
+            .deadline = deadline,
+            .trains = question.trains,
+            .observations_of = observations_of_};
   auto& facts = poll.facts;
-  if (question.about() == Look::About::members) cluster_->respond(poll);
+  if (question.about() == Look::About::members || !poll.trains.empty()) cluster_->respond(poll);
   // The logs have no transaction markers.
   for (const auto& read : question.reads)
     facts.first_readable.push_back(

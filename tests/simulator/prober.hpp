@@ -9,7 +9,8 @@ namespace qw::sim {
 /// Passes the facts of a model cluster through the daemon's signals.
 class Prober final : private Clock {
  public:
-  Prober(const Environment& environment, const Cluster& cluster, Index daemon, probes::Absences earlier = {});
+  Prober(const Environment& environment, const Cluster& cluster, Index daemon, probes::Absences earlier = {},
+         ObservationSource observations_of = {});
 
   /// A probe round that begins now. With a timeout, it ends in a later second.
   RoundPtr measure(TuningPtr tuning = nullptr);
@@ -23,6 +24,7 @@ class Prober final : private Clock {
   const Environment* environment_;
   const Cluster* cluster_;
   Index daemon_;
+  ObservationSource observations_of_;
   SteadyTime now_;
   asio::io_context io_{1};
   probes::Target target_;

@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/web/api/api_health.hpp"
@@ -32,17 +33,22 @@ void sample_views(const replay::RulePlayer& player, Index daemon, int now, Run& 
   for (const auto& round : view.snapshot->rounds) {
     Shown shown{.at = now, .daemon = daemon, .target = round->target.name, .responds = round->success};
     for (const auto& target : api.at("targets").as_array()) {
-      if (target.at("name").as_string() == shown.target)
-        shown.status = level_of(target.at("state").as_string());
+      if (target.at("name").as_string() != shown.target) continue;
+      shown.status = level_of(target.at("state").as_string());
+      shown.summary = std::string_view(target.at("summary").as_string());
     }
     for (const auto& alert : alerts) {
       if (!alert->ends_at && !alert->handed_over && alert->labels.get("target") == shown.target)
         shown.firing = std::max(shown.firing, level_of(alert->labels.get("severity")));
     }
+    const auto& verdict = player.engine().verdict();
+    shown.has_problem = !verdict.problems_of(round->target).empty() || !verdict.problems_of({}).empty();
     for (const auto& derived : view.snapshot->derived) {
       for (const auto& [series, value] : derived->samples) {
         if (series->family->name == metric::kHealth && series->labels.get("target") == shown.target)
           shown.health.emplace(series->labels.get("impact"), value);
+        if (series->family->name == "ALERTS" && series->labels.get("target") == shown.target)
+          shown.has_problem = true;
       }
     }
     into.views.push_back(std::move(shown));
@@ -61,14 +67,25 @@ void note_states(const health::Verdict& verdict, std::set<std::string>& into) {
   }
 }
 
-Moment step_all(Monitor::Clusters clusters, Monitor::Peers monitors) {
+Moment step_all(const Environment& environment, Monitor::Clusters clusters, Monitor::Peers monitors) {
   Moment out;
   for (const auto& cluster : clusters) out.harms.push_back(cluster->step());
   for (Index number = 0; number < monitors.size(); ++number) {
     auto& monitor = *monitors[number];
     monitor.step(monitors);
-    out.daemons.push_back({.is_running = monitor.is_running(), .can_deliver = monitor.can_deliver()});
-    for (const auto& cluster : clusters) out.daemons.back().sights.push_back(cluster->sight_of(number));
+    const bool is_online = environment.is_online(environment.scenario().daemons[number]);
+    out.daemons.push_back({.is_running = monitor.is_running(),
+                           .can_deliver = monitor.can_deliver(),
+                           .has_changed = monitor.has_changed(),
+                           .loses_requests = !is_online ||
+                                             environment.has(FaultKind::delivery_error, number) ||
+                                             environment.has(FaultKind::delivery_timeout, number),
+                           .is_isolated = !is_online || environment.has(FaultKind::daemon_cut_off, number)});
+    for (Index i = 0; i < clusters.size(); ++i) {
+      const bool is_removed = environment.has(FaultKind::target_removed, i);
+      out.daemons.back().sights.push_back(is_removed ? Sight() : clusters[i]->sight_of(number));
+      out.daemons.back().sights.back().is_probed = monitor.has_probed(i);
+    }
   }
   for (Index i = 0; i < clusters.size(); ++i) {
     const auto sees = [i](const Moment::Daemon& daemon) {
@@ -95,7 +112,7 @@ Run simulate(Scenario scenario) {
   const int end = run.scenario.repaired_at() + run.scenario.tail;
   for (int now = 0; now < end; ++now) {
     environment.set_time(now);
-    run.moments.push_back(step_all(clusters, monitors));
+    run.moments.push_back(step_all(environment, clusters, monitors));
     receiver.flush(now);
     for (Index i = 0; i < monitors.size() && now % kViewInterval == 0; ++i) {
       if (!monitors[i]->is_running()) continue;
@@ -104,7 +121,10 @@ Run simulate(Scenario scenario) {
     }
   }
   run.notices = receiver.notices();
-  sort_stably(run.notices, [](const Notice& notice) { return std::tie(notice.notified, notice.labels); });
+  sort_stably(run.notices, [](const Notice& notice) { return std::tie(notice.arrived, notice.labels); });
+  for (const auto& notice : run.notices) {
+    if (notice.is_page && notice.notified != kNever) run.reached.emplace(notice.alert());
+  }
   return run;
 }
 
@@ -115,10 +135,30 @@ std::set<std::string> all_states() {
   return out;
 }
 
+std::set<std::string> critical_alerts() {
+  std::set<std::string> out;
+  const auto shipped = load_rules(config::Config());
+  for (const auto& group : shipped.groups) {
+    for (const auto& rule : group.rules) {
+      if (rules::print_labels_of(*rule).contains("severity=critical"))
+        out.insert(rule->name.substr(std::string_view("Quorumwatch").size()));
+    }
+  }
+  return out;
+}
+
 std::string_view name_of(Harm harm) {
-  static constexpr std::array<std::string_view, kHarms> kNames{
-      "outage", "shards_offline",  "shards_degraded", "split_brain", "g0_stopped", "g1_stopped",
-      "unseen", "isolated_leader", "no_failover",     "lagging",     "diverged"};
+  static constexpr std::array<std::string_view, kHarms> kNames{"outage",          "unseen",
+                                                               "database_full",   "shards_degraded",
+                                                               "shards_offline",  "more_shards_offline",
+                                                               "split_brain",     "lost_writes",
+                                                               "isolated_leader", "no_failover",
+                                                               "clock_offset",    "clock_skew",
+                                                               "packet_loss",     "heavy_packet_loss",
+                                                               "slow_path",       "member_down",
+                                                               "replica_lag",     "lost_slot",
+                                                               "consumer_lag",    "stopped_consumer",
+                                                               "hung_consumer",   "slow_consumer"};
   return kNames.at(std::to_underlying(harm));
 }
 
@@ -130,22 +170,32 @@ std::string print_timeline(const Run& run) {
       const auto harms = run.at(now).harms[cluster];
       if (std::exchange(before, harms) == harms) continue;
       auto text = fmt::format("truth    c{}{}", cluster, harms == Harms() ? " healthy" : "");
-      for (int harm = 0; harm < kHarms; ++harm) {
-        if (harms.has(static_cast<Harm>(harm))) text += fmt::format(" {}", name_of(static_cast<Harm>(harm)));
+      for (Index number = 0; number < kHarms; ++number) {
+        const auto harm = static_cast<Harm>(number);
+        for (Index part = 0; part < kMaxParts; ++part) {
+          if (!harms.has(harm, part)) continue;
+          text += fmt::format(" {}", name_of(harm));
+          if (is_of_member(harm) || is_of_consumer(harm)) text += fmt::format(":{}", part);
+        }
       }
       lines.emplace(now, text);
     }
   }
   for (const auto& notice : run.notices) {
-    auto text = fmt::format("{:8} {}", notice.is_page ? "page" : "ticket", notice.alert());
+    const bool is_sent = notice.notified != kNever;
+    auto text = fmt::format("{:8} {}",
+                            !is_sent         ? "unsent"
+                            : notice.is_page ? "page"
+                                             : "ticket",
+                            notice.alert());
     for (const auto& [label, value] : notice.labels) {
       if (label != "alertname" && label != "severity" && label != "system")
         text += fmt::format(" {}={}", label, value);
     }
-    text += fmt::format(", raised at {}", notice.began);
+    text += fmt::format(", incident {}, raised at {}", notice.incident, notice.began);
     if (notice.ended < run.length())
       text += fmt::format(", {} at {}", notice.has_expired ? "expired" : "resolved", notice.ended);
-    lines.emplace(notice.notified, text);
+    lines.emplace(is_sent ? notice.notified : notice.arrived, text);
   }
   std::string out;
   for (const auto& [at, text] : lines) out += fmt::format("{:6}  {}\n", at, text);

@@ -14,6 +14,9 @@ namespace qw::sim {
 struct Moment {
   struct Daemon {
     bool is_running = false, can_deliver = false;
+    bool has_changed = false;        ///< it has just started, or reloaded its configuration
+    bool loses_requests = false;     ///< to Alertmanager, at least some
+    bool is_isolated = false;        ///< from all other hosts
     std::vector<Sight> sights = {};  ///< by cluster
   };
   std::vector<Harms> harms;  ///< by cluster
@@ -26,8 +29,10 @@ struct Shown {
   Index daemon = 0;
   std::string target;
   bool responds = false;
-  int firing = 0;  ///< the worst alert
-  int status = 0;  ///< of /api/v1/health, on which `status` and the pages are based
+  bool has_problem = false;  ///< reported or not, also that of a cause; or the target has a pending alert
+  std::string summary = {};  ///< of the status
+  int firing = 0;            ///< the worst alert
+  int status = 0;            ///< of /api/v1/health, on which `status` and the pages are based
   std::map<std::string, double> health = {};  ///< quorumwatch_health by impact
 };
 
@@ -36,7 +41,7 @@ struct Run {
   std::vector<Moment> moments = {};
   std::vector<Notice> notices = {};
   std::vector<Shown> views = {};
-  std::set<std::string> reached = {};  ///< of all_states()
+  std::set<std::string> reached = {};  ///< of all_states() and critical_alerts()
 
   int length() const { return static_cast<int>(moments.size()); }
   const Moment& at(int second) const { return moments.at(static_cast<Index>(second)); }
@@ -45,6 +50,8 @@ struct Run {
 Run simulate(Scenario scenario);
 /// The problem codes, and the reasons for hiding a problem.
 std::set<std::string> all_states();
+/// The names of the shipped alerts that can page, without the prefix.
+std::set<std::string> critical_alerts();
 /// The changes of the truth, and the notifications.
 std::string print_timeline(const Run& run);
 std::string_view name_of(Harm harm);

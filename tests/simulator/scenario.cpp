@@ -14,14 +14,58 @@
 namespace qw::sim {
 namespace {
 
-constexpr auto kSystemNames = std::to_array<std::string_view>({"etcd", "postgres", "redis", "kafka"});
+constexpr auto kSystemNames =
+    std::to_array<std::string_view>({"etcd", "postgres", "redis", "kafka", "nodes"});
 constexpr auto kOverrideNames = std::to_array<std::string_view>({"none", "lowered", "delayed", "disabled"});
-constexpr auto kFaultNames = std::to_array<std::string_view>(
-    {"power_loss",       "unplugged",     "partitioned",    "crash",           "hang",
-     "sentinel_crash",   "disk_full",     "promotion",      "shards_degraded", "shards_offline",
-     "consumer_stopped", "partial_reply", "wrong_password", "rolling_restart", "switchover",
-     "port_closed",      "replay_paused", "log_reset",      "demotion",        "daemon_down",
-     "daemon_paused",    "daemon_reload", "daemon_cut_off", "delivery_error",  "delivery_timeout"});
+constexpr auto kFaultNames = std::to_array<std::string_view>({"power_loss",
+                                                              "unplugged",
+                                                              "partitioned",
+                                                              "clock_step",
+                                                              "clock_drift",
+                                                              "link_loss",
+                                                              "link_delay",
+                                                              "path_loss",
+                                                              "path_delay",
+                                                              "site_loss",
+                                                              "site_delay",
+                                                              "crash",
+                                                              "hang",
+                                                              "sentinel_crash",
+                                                              "disk_full",
+                                                              "promotion",
+                                                              "shards_degraded",
+                                                              "shards_offline",
+                                                              "database_full",
+                                                              "slot_lost",
+                                                              "many_slots",
+                                                              "replay_paused",
+                                                              "consumer_stopped",
+                                                              "consumer_hung",
+                                                              "consumer_crawls",
+                                                              "consumer_restart",
+                                                              "group_deleted",
+                                                              "partial_reply",
+                                                              "wrong_password",
+                                                              "rolling_restart",
+                                                              "switchover",
+                                                              "port_closed",
+                                                              "log_reset",
+                                                              "demotion",
+                                                              "target_removed",
+                                                              "target_renamed",
+                                                              "explain_toggled",
+                                                              "daemon_down",
+                                                              "daemon_paused",
+                                                              "daemon_reload",
+                                                              "daemon_cut_off",
+                                                              "delivery_error",
+                                                              "delivery_timeout"});
+static_assert(kFaultNames.size() == std::to_underlying(FaultKind::delivery_timeout) + 1);
+
+/// Empty if the value is 0.
+std::string print_option(std::string_view key, auto value) {
+  return value == decltype(value)() ? "" : fmt::format(" {}={:d}", key, value);
+}
 
 /// `KEYWORD key=value ...`
 class Statement {
@@ -50,7 +94,9 @@ class Statement {
   }
   template <class Number>
   void read(std::string_view key, Number& into) {
-    if (values_.contains(key)) into = static_cast<Number>(std::stoul(text(key)));
+    if (!values_.contains(key)) return;
+    const auto value = text(key);
+    into = static_cast<Number>(value == "ever" ? kForever : std::stoi(value));
   }
   std::vector<Index> hosts() {
     std::vector<Index> out;
@@ -70,6 +116,8 @@ bool apply_statement(Statement line, Scenario& out) {
     line.read("interval", cluster.interval);
     line.read("write_check", cluster.write_check);
     line.read("one_node", cluster.one_node);
+    line.read("stream", cluster.stream);
+    line.read("unshared", cluster.unshared);
   } else if (const auto kind = line.keyword_in<FaultKind>(kFaultNames)) {
     auto& fault = out.faults.emplace_back(Fault{.kind = *kind});
     line.read("of", fault.subject);
@@ -78,6 +126,7 @@ bool apply_statement(Statement line, Scenario& out) {
     line.read("for", fault.length);
     line.read("on", fault.on);
     line.read("off", fault.off);
+    line.read("by", fault.amount);
   } else if (const auto change = line.keyword_in<Override>(kOverrideNames)) {
     out.change = *change;
     out.overridden = line.text("alert");
@@ -86,6 +135,8 @@ bool apply_statement(Statement line, Scenario& out) {
     line.read("explain", out.explain);
     line.read("tail", out.tail);
     line.read("phase", out.phase);
+    line.read("lag_limit", out.lag_limit);
+    line.read("max_series", out.max_series);
   } else if (!line.keyword().empty()) {
     return false;
   }
@@ -103,26 +154,43 @@ std::string_view name_of(FaultKind kind) {
 
 int Scenario::repaired_at() const {
   int last = 0;
-  for (const auto& fault : faults) last = std::max(last, fault.at + fault.length);
+  for (const auto& fault : faults)
+    last = std::max(last, fault.at + (fault.length == kForever ? 0 : fault.length));
   return last;
 }
 
+bool Scenario::has(FaultKind kind, int at, Index subject) const {
+  return std::ranges::any_of(faults, [&](const Fault& fault) {
+    return fault.kind == kind && fault.subject == subject && fault.is_active(at);
+  });
+}
+
+std::string Scenario::target_name(Index cluster, int at) const {
+  if (has(FaultKind::target_removed, at, cluster)) return "";
+  return (has(FaultKind::target_renamed, at, cluster) ? "renamed" : "c") + std::to_string(cluster);
+}
+
 std::string print_scenario(const Scenario& scenario) {
-  auto out = fmt::format("daemons hosts={} explain={:d} tail={} phase={}\n", fmt::join(scenario.daemons, ","),
-                         scenario.explain, scenario.tail, scenario.phase);
+  auto out = fmt::format("daemons hosts={} explain={:d} tail={} phase={}{}{}\n",
+                         fmt::join(scenario.daemons, ","), scenario.explain, scenario.tail, scenario.phase,
+                         print_option("lag_limit", scenario.lag_limit),
+                         print_option("max_series", scenario.max_series));
   if (scenario.change != Override::none)
     out += fmt::format("{} alert={}\n", kOverrideNames.at(std::to_underlying(scenario.change)),
                        scenario.overridden);
   for (const auto& cluster : scenario.clusters) {
     out += fmt::format(
-        "{} hosts={}{}{}{}\n", name_of(cluster.system), fmt::join(cluster.hosts, ","),
+        "{} hosts={}{}{}{}{}{}\n", name_of(cluster.system), fmt::join(cluster.hosts, ","),
         cluster.interval == ClusterPlan().interval ? "" : fmt::format(" interval={}", cluster.interval),
-        cluster.write_check ? " write_check=1" : "", cluster.one_node ? " one_node=1" : "");
+        print_option("write_check", cluster.write_check), print_option("one_node", cluster.one_node),
+        print_option("stream", cluster.stream), print_option("unshared", cluster.unshared));
   }
   for (const auto& fault : scenario.faults) {
-    out += fmt::format("{} of={}{} at={} for={}{}\n", name_of(fault.kind), fault.subject,
-                       fault.part == 0 ? "" : fmt::format(" part={}", fault.part), fault.at, fault.length,
-                       fault.off == 0 ? "" : fmt::format(" on={} off={}", fault.on, fault.off));
+    out += fmt::format("{} of={}{} at={} for={}{}{}{}\n", name_of(fault.kind), fault.subject,
+                       print_option("part", fault.part), fault.at,
+                       fault.length == kForever ? "ever" : std::to_string(fault.length),
+                       print_option("on", fault.on), print_option("off", fault.off),
+                       print_option("by", fault.amount));
   }
   return out;
 }

@@ -26,7 +26,7 @@ inline int second_of(WallTime time) {
 /// Hosts with this or a higher number run no server.
 inline constexpr Index kServerHosts = 6;
 
-enum class System : std::uint8_t { etcd, postgres, redis, kafka };
+enum class System : std::uint8_t { etcd, postgres, redis, kafka, nodes };
 std::string_view name_of(System system);
 
 struct ClusterPlan {
@@ -35,6 +35,8 @@ struct ClusterPlan {
   int interval = 5;
   bool write_check = false;
   bool one_node = false;
+  bool stream = false;    ///< Redis has a stream with one consumer group
+  bool unshared = false;  ///< the daemons of a mesh do not share their observations
 };
 
 enum class FaultKind : std::uint8_t {
@@ -42,7 +44,16 @@ enum class FaultKind : std::uint8_t {
   power_loss,
   unplugged,    ///< it runs, without any network
   partitioned,  ///< from the other servers, but not from clients, Alertmanager and dedicated monitors
-  // Of a cluster. The part is a member, a consumer group or a Listing.
+  clock_step,   ///< ahead by the amount, in ms
+  clock_drift,  ///< ahead by 4 ms more each second, up to the amount
+  // Of the network. The amount is a percentage of the packets, or a delay in ms.
+  link_loss,  ///< between a host and all others
+  link_delay,
+  path_loss,  ///< between a host and the host that the part names
+  path_delay,
+  site_loss,  ///< between the hosts with even numbers and those with odd numbers
+  site_delay,
+  // Of a cluster. The part is a member, a shard, a consumer group or a Listing.
   crash,
   hang,
   sentinel_crash,
@@ -50,16 +61,27 @@ enum class FaultKind : std::uint8_t {
   promotion,  ///< a person promotes a replica, and in the end makes the old primary a replica
   shards_degraded,
   shards_offline,
+  database_full,  ///< one database of the primary is at its connection limit
+  slot_lost,
+  many_slots,     ///< the amount of idle replication slots, whose series fill the daemon's store
+  replay_paused,  ///< the replica receives the log, but does not apply it
   consumer_stopped,
+  consumer_hung,  ///< it stays in its group, and commits nothing
+  consumer_crawls,
+  consumer_restart,
+  group_deleted,
   partial_reply,
   wrong_password,
   rolling_restart,
   switchover,
   // No seed draws these. Only `port_closed` applies to Raft.
-  port_closed,    ///< the member works, but refuses the daemons' connections
-  replay_paused,  ///< the replica receives the log, but does not apply it
-  log_reset,      ///< the primary's position starts again, which disconnects its replicas
-  demotion,       ///< the primary is made a replica of an unknown server
+  port_closed,  ///< the member works, but refuses the daemons' connections
+  log_reset,    ///< the primary's position starts again, which disconnects its replicas
+  demotion,     ///< the primary is made a replica of an unknown server
+  // Of the configuration of all daemons. They reload it when the fault begins and when it ends.
+  target_removed,
+  target_renamed,
+  explain_toggled,
   // Of a daemon.
   daemon_down,
   daemon_paused,
@@ -74,6 +96,9 @@ std::string_view name_of(FaultKind kind);
 /// What a partial reply lacks.
 enum class Listing : std::uint8_t { log_ends, groups, partitions };
 
+/// The length of a fault that is never repaired: `for=ever`.
+inline constexpr int kForever = 1'000'000;
+
 struct Fault {
   FaultKind kind = FaultKind::power_loss;
   Index subject = 0;
@@ -81,10 +106,14 @@ struct Fault {
   int at = 0;
   int length = 1;
   int on = 0, off = 0;  ///< the rhythm of a fault that comes and goes
+  int amount = 0;
 
   bool is_active(int now) const {
     return now >= at && now < at + length && (off == 0 || (now - at) % (on + off) < on);
   }
+  bool overlaps(int from, int to) const { return at < to && from < at + length; }
+  bool is_of_network() const { return kind >= FaultKind::link_loss && kind <= FaultKind::site_delay; }
+  bool is_of_cluster() const { return kind >= FaultKind::crash && kind <= FaultKind::demotion; }
 };
 
 enum class Override : std::uint8_t { none, lowered, delayed, disabled };
@@ -100,8 +129,15 @@ struct Scenario {
   std::string overridden;  ///< the alert's name, without the prefix
   int tail = 300;          ///< how long the run continues after the last fault
   Index phase = 0;         ///< shifts the probe rounds
+  int lag_limit = 0;       ///< the critical threshold for the lag of replicas and consumers; 0: the defaults
+  Index max_series = 0;    ///< of each daemon's store; 0: the default
 
+  /// When the last fault ends, or the last permanent fault begins.
   int repaired_at() const;
+  bool has(FaultKind kind, int at, Index subject = 0) const;
+  bool explains(int at) const { return explain != has(FaultKind::explain_toggled, at); }
+  /// The target's name in the configuration. Empty while the target is removed.
+  std::string target_name(Index cluster, int at) const;
 };
 
 Scenario draw_scenario(std::uint32_t seed);

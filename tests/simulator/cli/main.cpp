@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cstdio>
-#include <ctime>
 #include <fstream>
 #include <set>
 
@@ -13,18 +13,56 @@ namespace qw::sim {
 namespace {
 
 constexpr std::string_view kUsage =
-    R"(usage: simulate FIRST-LAST [--brief]   checks these seeds; --brief does not shrink their failures
-       simulate SEED                   also prints the failures that are known
-       simulate 'SCENARIO'             prints the timeline of a scenario, and checks it
+    R"(usage: simulate SEEDS [OPTION]   checks seeds, and fails unless their failures are exactly the known ones
+       simulate SEED           also prints the failures that are known, and shrinks the first one
+       simulate 'SCENARIO'     prints the timeline of a scenario, and checks it
+
+SEEDS is FIRST-LAST, or `listed`, `first-half` or `second-half` for those in tests/simulator/seeds.txt.
+
+  --brief       does not shrink the failures
+  --failures    prints all failures, in the format of known_failures.txt
+  --scenarios   prints the scenario of each seed, without running it
 )";
 
-std::set<std::string> known_failures(std::uint32_t seed) {
-  std::ifstream file(test::source_dir() + "/tests/simulator/known_failures.txt");
-  std::set<std::string> out;
+using Seeds = std::vector<std::uint32_t>;
+
+std::vector<std::string> read_lines(const std::string& name) {
+  std::ifstream file(test::source_dir() + "/tests/simulator/" + name);
+  if (!file) throw std::invalid_argument("cannot read tests/simulator/" + name);
+  std::vector<std::string> out;
   for (std::string line; std::getline(file, line);) {
+    if (!line.empty() && !line.starts_with('#')) out.push_back(line);
+  }
+  return out;
+}
+
+void add_range(const std::string& range, Seeds& into) {
+  const int first = std::stoi(range), last = std::stoi(range.substr(range.find('-') + 1));
+  if (first < 0 || last < first) throw std::invalid_argument("the range of seeds is empty");
+  for (int seed = first; seed <= last; ++seed) into.push_back(static_cast<std::uint32_t>(seed));
+}
+
+/// Empty if the word names no seeds.
+Seeds parse_seeds(const std::string& word) {
+  Seeds out;
+  if (word.find_first_not_of("0123456789-") == std::string::npos) add_range(word, out);
+  if (word != "listed" && word != "first-half" && word != "second-half") return out;
+  for (const auto& line : read_lines("seeds.txt")) add_range(line, out);
+  if (word != "listed")
+    std::erase_if(out, [&word](std::uint32_t seed) { return (seed % 2 == 1) != (word == "first-half"); });
+  return out;
+}
+
+std::set<std::string> known_failures(std::uint32_t seed) {
+  std::set<std::string> out;
+  for (const auto& line : read_lines("known_failures.txt")) {
     if (line.starts_with(fmt::format("seed {}:", seed))) out.insert(line);
   }
   return out;
+}
+
+std::string print_failure(std::uint32_t seed, const Violation& violation) {
+  return fmt::format("seed {}: property {}: {}", seed, violation.property, violation.what);
 }
 
 bool show(const Scenario& scenario) {
@@ -39,49 +77,64 @@ bool show(const Scenario& scenario) {
 bool check_seed(std::uint32_t seed, const Run& run, std::set<std::string> known, bool is_brief) {
   bool has_passed = true;
   for (const auto& violation : check_run(run)) {
-    const auto line = fmt::format("seed {}: property {}: {}", seed, violation.property, violation.what);
+    const auto line = print_failure(seed, violation);
     if (known.erase(line) > 0) continue;
     fmt::print("{}\n", line);
     if (std::exchange(has_passed, false) && !is_brief) show(shrink(run.scenario, violation));
   }
   for (const auto& line : known)
-    fmt::print("no longer fails, so remove it from known_failures.txt: {}\n", line);
+    fmt::print("no longer fails, so run `tests/deep/simulate --record`: {}\n", line);
   std::fflush(stdout);
   return has_passed && known.empty();
 }
 
-bool check_seeds(std::uint32_t first, std::uint32_t last, bool is_brief) {
-  auto unreached = all_states();
+bool check_seeds(const Seeds& seeds, bool is_brief) {
+  auto states = all_states(), pages = critical_alerts();
   unsigned failed = 0, excused = 0;
-  double simulated = 0, cpu = 0;
-  for (auto seed = first; seed <= last; ++seed) {
-    const auto began = std::clock();
+  for (const auto seed : seeds) {
     const auto run = simulate(draw_scenario(seed));
-    if (run.scenario.daemons.size() == 1 && run.scenario.clusters.size() == 3) {
-      simulated += run.length();
-      cpu += static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC;
+    for (const auto& reached : run.reached) {
+      states.erase(reached);
+      pages.erase(reached);
     }
-    for (const auto& state : run.reached) unreached.erase(state);
-    const auto known = first == last ? std::set<std::string>() : known_failures(seed);
+    const auto known = known_failures(seed);
     excused += known.empty() ? 0U : 1U;
     failed += check_seed(seed, run, known, is_brief) ? 0U : 1U;
   }
-  if (first == last) return failed == 0;
-  fmt::print("Never reached: {}\n", fmt::join(unreached, " "));
-  if (cpu > 0)
-    fmt::print("One daemon with three clusters: {:.0f} simulated seconds per CPU second\n", simulated / cpu);
-  fmt::print("Of {} seeds, {} failed, and {} have known failures\n", last - first + 1, failed, excused);
+  fmt::print("Never reached: {}\nNever paged: {}\n", fmt::join(states, " "), fmt::join(pages, " "));
+  fmt::print("Of {} seeds, {} failed, and {} have known failures\n", seeds.size(), failed, excused);
   return failed == 0;
 }
 
+void print_failures(const Seeds& seeds) {
+  for (const auto seed : seeds) {
+    for (const auto& violation : check_run(simulate(draw_scenario(seed))))
+      fmt::print("{}\n", print_failure(seed, violation));
+    std::fflush(stdout);
+  }
+}
+
+void print_scenarios(const Seeds& seeds) {
+  for (const auto seed : seeds) {
+    auto text = print_scenario(draw_scenario(seed));
+    std::ranges::replace(text, '\n', ';');
+    fmt::print("seed {}: {}\n", seed, text);
+  }
+}
+
 bool run_command(const std::vector<std::string>& words) {
-  const bool is_brief = words.size() == 2 && words[1] == "--brief";
-  if (words.size() != 1 && !is_brief) throw std::invalid_argument("wrong number of arguments");
-  const auto& word = words[0];
-  if (word.find_first_not_of("0123456789-") != std::string::npos) return show(parse_scenario(word));
-  const int first = std::stoi(word), last = std::stoi(word.substr(word.find('-') + 1));
-  if (first < 0 || last < first) throw std::invalid_argument("the range of seeds is empty");
-  return check_seeds(static_cast<std::uint32_t>(first), static_cast<std::uint32_t>(last), is_brief);
+  if (words.empty() || words.size() > 2) throw std::invalid_argument("wrong number of arguments");
+  const auto seeds = parse_seeds(words[0]);
+  const auto option = words.size() == 2 ? words[1] : "";
+  if (seeds.empty() && option.empty()) return show(parse_scenario(words[0]));
+  if (seeds.empty()) throw std::invalid_argument("a scenario takes no option");
+  if (option.empty() && words[0] == std::to_string(seeds[0]))
+    return check_seed(seeds[0], simulate(draw_scenario(seeds[0])), {}, false);
+  if (option.empty() || option == "--brief") return check_seeds(seeds, !option.empty());
+  if (option != "--failures" && option != "--scenarios")
+    throw std::invalid_argument("unknown option " + option);
+  (option == "--failures" ? print_failures : print_scenarios)(seeds);
+  return true;
 }
 
 }  // namespace

@@ -1,23 +1,54 @@
 #include "tests/simulator/model/cluster.hpp"
 
-#include <fmt/format.h>
+#include <limits>
 
 #include "daemon/history/replay/families.hpp"
 
 namespace qw::sim {
+namespace {
+
+/// The system's clock profile in docs/configuration.md, in ms.
+struct ClockLimits {
+  int warning = 100, critical = 500;
+};
+/// Beyond a threshold, before a probe is sure to prove it.
+constexpr int kClockMargin = 50;
+
+ClockLimits clock_limits(System system) {
+  constexpr int kUnreachable = std::numeric_limits<int>::max() / 2;
+  // Kafka does not reveal its clock.
+  if (system == System::kafka) return {.warning = kUnreachable, .critical = kUnreachable};
+  // etcd's profile has no critical threshold.
+  return system == System::etcd ? ClockLimits{.warning = 1000, .critical = 300'000} : ClockLimits();
+}
+
+}  // namespace
 
 std::unique_ptr<Cluster> make_cluster(const Environment& environment, Index number) {
   const auto system = environment.scenario().clusters[number].system;
+  if (system == System::nodes) return make_mesh_cluster(environment, number);
   return system == System::etcd || system == System::kafka ? make_raft_cluster(environment, number)
                                                            : make_primary_cluster(environment, number);
 }
 
 TargetId Cluster::id() const {
-  return {.system = std::string(name_of(plan().system)), .name = fmt::format("c{}", number_)};
+  return {.system = std::string(name_of(plan().system)),
+          .name = env().scenario().target_name(number_, now())};
+}
+
+Harms Cluster::step() {
+  auto out = advance();
+  const auto limits = clock_limits(plan().system);
+  for (Index member = 0; member < size(); ++member) {
+    out.set(Harm::member_down, !runs(member) || !env().is_online(host(member)), member);
+    out.set(Harm::clock_offset, env().clock_offset(host(member)) >= limits.warning);
+    out.set(Harm::clock_skew, env().clock_offset(host(member)) >= limits.critical);
+  }
+  return out;
 }
 
 std::string Cluster::address(Index member, Index port) const {
-  return fmt::format("{}:{}", Environment::address_of(host(member)), port + (10 * number_));
+  return Environment::endpoint_of(env().scenario(), number_, member, port);
 }
 
 bool Cluster::is_restarting(Index member, int at) const {
@@ -46,17 +77,54 @@ std::optional<Error> Cluster::probe_error(Index daemon, Index member, Process st
 }
 
 Sight Cluster::sight_of(Index daemon) const {
-  Sight out;
+  Sight out{.decidable = {}, .is_complete = true};
   for (Index member = 0; member < size(); ++member) {
     const auto error = probe_error(daemon, member, process(member));
     out.has_response |= !error;
+    out.is_complete &= !error;
+    out.has_timeout |= error && error->kind() == ErrorKind::timeout;
     out.misses_member |= error && error->kind() != ErrorKind::refused;
     out.is_obstructed |= error && runs(member) && env().is_online(host(member));
   }
   out.decidable.set(Harm::outage, !out.is_obstructed && !has(FaultKind::wrong_password) &&
                                       (plan().write_check || !has(FaultKind::disk_full)));
   out.decidable.set(Harm::unseen);
+  reveal_members(daemon, out);
   return out;
+}
+
+void Cluster::reveal_members(Index daemon, Sight& sight) const {
+  const auto limits = clock_limits(plan().system);
+  const int own_offset = env().clock_offset(own_host(daemon));
+  sight.has_wrong_clock = own_offset >= limits.critical;
+  unsigned wrong = 0, proven = 0;
+  for (Index member = 0; member < size(); ++member) {
+    const bool responds = responds_to(daemon, member);
+    sight.decidable.set(Harm::member_down, sight.has_response && !responds, member);
+    const int offset = responds && own_offset == 0 ? env().clock_offset(host(member)) : 0;
+    sight.decidable.set(Harm::clock_skew, offset > limits.critical + kClockMargin);
+    wrong += offset > 0 ? 1U : 0U;
+    proven += offset > limits.warning + kClockMargin ? 1U : 0U;
+  }
+  // Only a majority of correct clocks makes a clock an outlier.
+  sight.decidable.set(Harm::clock_offset, sight.is_complete && size() >= 3 && wrong == 1 && proven == 1);
+}
+
+void Cluster::read_clock(Poll& poll, Index of_host, const std::string& endpoint, const std::string& source,
+                         Nanoseconds resolution, Nanoseconds round_trip) const {
+  if (!env().has_clock_faults()) return;
+  const auto clock_of = [this](Index any_host, SteadyTime at) {
+    return at.time_since_epoch() + std::chrono::milliseconds(env().clock_offset(any_host));
+  };
+  const auto sent = poll.times.sent, received = sent + round_trip;
+  const Nanoseconds remote = clock_of(of_host, sent + (round_trip / 2));
+  poll.facts.clocks.push_back({.member = endpoint,
+                               .source = source,
+                               .asked = {sent, received},
+                               .local_sent = WallTime(clock_of(own_host(poll.daemon), sent)),
+                               .local_received = WallTime(clock_of(own_host(poll.daemon), received)),
+                               .remote = WallTime(remote - (remote % resolution)),
+                               .resolution = resolution});
 }
 
 bool Cluster::connect(Poll& poll, Index member, const std::string& endpoint, Process state) const {
@@ -83,10 +151,10 @@ void Cluster::check_write(Poll& poll, const std::string& leader) const {
                                 .disk = is_full ? DiskFault::full : DiskFault::none});
 }
 
-void Cluster::add_reading(Poll& poll, std::string_view metric, bool value, const std::string& member) {
-  Reading reading{.family = replay::find_family(metric), .labels = {}, .value = value ? 1.0 : 0.0};
-  if (!member.empty()) reading.labels.emplace_back("member", member);
-  poll.facts.readings.push_back(std::move(reading));
+void Cluster::add_reading(Poll& poll, std::string_view metric, double value,
+                          std::vector<std::pair<std::string, std::string>> labels) {
+  poll.facts.readings.push_back(
+      {.family = replay::find_family(metric), .labels = std::move(labels), .value = value});
 }
 
 }  // namespace qw::sim

@@ -49,9 +49,53 @@ class Environment {
     return are_linked(own, host) && (own == host || !has(FaultKind::daemon_cut_off, daemon));
   }
 
+  struct Path {
+    int loss = 0;   ///< percent
+    int delay = 0;  ///< ms, for a round trip
+  };
+  Path path(Index a, Index b) const {
+    using enum FaultKind;
+    Path out;
+    for (const auto* fault : active_) {
+      if (!fault->is_of_network() || !crosses(*fault, a, b)) continue;
+      auto& value = fault->kind == link_loss || fault->kind == path_loss || fault->kind == site_loss
+                        ? out.loss
+                        : out.delay;
+      value = std::max(value, fault->amount);
+    }
+    return out;
+  }
+
+  /// How far the host's clock is ahead, in ms.
+  int clock_offset(Index host) const {
+    constexpr int kDrift = 4;  // ms per second
+    const auto* const step = find(FaultKind::clock_step, host);
+    const auto* const drift = find(FaultKind::clock_drift, host);
+    return (step == nullptr ? 0 : step->amount) +
+           (drift == nullptr ? 0 : std::min(drift->amount, kDrift * (now_ - drift->at)));
+  }
+  bool has_clock_faults() const {
+    return std::ranges::any_of(scenario_->faults, [](const Fault& fault) {
+      return fault.kind == FaultKind::clock_step || fault.kind == FaultKind::clock_drift;
+    });
+  }
+
   static std::string address_of(Index host) { return "10.0.0." + std::to_string(host + 1); }
+  /// Members that share a host, like clusters that do, differ by their ports.
+  static std::string endpoint_of(const Scenario& scenario, Index cluster, Index member, Index port) {
+    const auto& hosts = scenario.clusters[cluster].hosts;
+    for (Index earlier = 0; earlier < member; ++earlier) port += hosts[earlier] == hosts[member] ? 100U : 0U;
+    return address_of(hosts[member]) + ":" + std::to_string(port + (10 * cluster));
+  }
 
  private:
+  static bool crosses(const Fault& fault, Index a, Index b) {
+    if (fault.kind >= FaultKind::site_loss) return a % 2 != b % 2;
+    const bool is_path = fault.kind >= FaultKind::path_loss;
+    return (a == fault.subject && (!is_path || b == fault.part)) ||
+           (b == fault.subject && (!is_path || a == fault.part));
+  }
+
   const Scenario* scenario_;
   int now_ = 0;
   std::vector<const Fault*> active_;

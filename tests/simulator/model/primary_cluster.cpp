@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
 #include "daemon/core/model/metric_names.hpp"
-#include "tests/simulator/model/cluster.hpp"
+#include "daemon/core/model/warnings.hpp"
+#include "probes/common/service/connection_limit.hpp"
+#include "tests/simulator/model/consumers.hpp"
 
 namespace qw::sim {
 namespace {
@@ -9,11 +11,12 @@ namespace {
 /// Asynchronous replication without fencing. A person promotes and demotes.
 class PrimaryCluster : public Cluster {
  public:
-  PrimaryCluster(const Environment& environment, Index number) : Cluster(environment, number) {
+  PrimaryCluster(const Environment& environment, Index number)
+      : Cluster(environment, number), consumers_(environment, number, plan().stream ? 1 : 0) {
     servers_[0].is_primary = servers_[0].has_clients = true;
   }
 
-  Harms step() override {
+  Harms advance() override {
     Harms out;
     manage(out);
     if (should_hand_over(primary_)) switch_over();
@@ -32,12 +35,15 @@ class PrimaryCluster : public Cluster {
         ++writable;
       }
       primaries += server.is_primary && runs(member) ? 1U : 0U;
-      out.set(Harm::diverged, server.is_primary && member != primary_);
+      out.set(Harm::lost_writes, server.is_primary && member != primary_);
       out.set(Harm::isolated_leader, server.is_primary && runs(member) && 2 * reach_of(member) <= size());
+      out.set(Harm::lost_slot, has(FaultKind::slot_lost, member), member);
     }
-    for (Index member = 0; member < size(); ++member) out.set(Harm::lagging, !replicate(member));
+    for (Index member = 0; member < size(); ++member) out.set(Harm::replica_lag, !replicate(member), member);
     out.set(Harm::outage, writable == 0);
     out.set(Harm::split_brain, primaries > 1);
+    out.set(Harm::database_full, has(FaultKind::database_full));
+    consumers_.step(writable > 0, out);
     return out;
   }
 
@@ -58,6 +64,19 @@ class PrimaryCluster : public Cluster {
       if (servers_[member].is_primary && responds_to(daemon, member) && !responds_to(daemon, primary_))
         out.decidable.reset(Harm::outage);
     }
+
+    const bool sees_primary = responds_to(daemon, primary_) && !is_replica(primary_);
+    out.decidable.set(Harm::database_full, sees_primary);
+    // The Redis primary lists all groups of a stream.
+    if (sees_primary && seen_primaries == 1) consumers_.reveal(out, true);
+    for (Index member = 0; member < size(); ++member) {
+      if (!responds_to(daemon, member)) continue;
+      out.decidable.set(Harm::lost_slot, true, member);
+      out.decidable.set(Harm::replica_lag, sees_primary && seen_primaries == 1 && is_behind(member), member);
+      out.decidable.set(Harm::lost_writes, sees_primary && has_provable_loss(member));
+      out.decidable.set(Harm::isolated_leader,
+                        !is_replica(member) && reach_of(member) == 1 && is_alone(daemon, member));
+    }
     return out;
   }
 
@@ -68,9 +87,20 @@ class PrimaryCluster : public Cluster {
     for (Index member = 0; member < size(); ++member) {
       if (!connect(poll, member, endpoint(member), process(member))) continue;
       describe_server(poll, member);
+      read_clock(poll, host(member), endpoint(member), is_redis() ? "redis_time" : "postgres",
+                 std::chrono::microseconds(1));
+      if (!is_redis() && poll.only.empty()) describe_slots_and_databases(poll, member);
       if (servers_[member].is_primary) primaries.push_back(member);
     }
     if (primaries.size() == 1) check_write(poll, endpoint(primaries[0]));
+    if (!plan().stream || !poll.only.empty()) return;
+    if (primaries.size() == 1) {
+      consumers_.describe_stream(poll, endpoint(primaries[0]));
+    } else {
+      poll.facts.warnings.push_back(
+          gap(GapPart::queues, GapReason::unavailable,
+              "the stream orders is not monitored: its key has no reachable master, or more than one"));
+    }
   }
 
  protected:
@@ -115,7 +145,7 @@ class PrimaryCluster : public Cluster {
 
   bool is_redis() const { return plan().system == System::redis; }
   std::string history_of(const Server& server) const {
-    return fmt::format("{}/{}", id().name, server.timeline);
+    return fmt::format("{}/{}", lineage(), server.timeline);
   }
   bool streams(Index member) const {
     const auto source = servers_[member].source;
@@ -128,6 +158,24 @@ class PrimaryCluster : public Cluster {
     for (Index member = 0; member < size(); ++member)
       count += streams(member) && servers_[member].source == leader ? 1U : 0U;
     return count;
+  }
+
+  bool is_behind(Index member) const {
+    const auto &server = servers_[member], &primary = servers_[primary_];
+    return is_replica(member) && server.timeline == primary.timeline && server.position < primary.position;
+  }
+  /// Whether the member is a replaced primary with writes beyond the fork that its successor reports.
+  bool has_provable_loss(Index member) const {
+    const auto& fork = servers_[primary_].fork;
+    return is_redis() && member != primary_ && !is_replica(member) && fork &&
+           fork->lineage == history_of(servers_[member]) && servers_[member].position > fork->position;
+  }
+  /// Whether the daemon has lost the hosts of the majority, and reaches only this member.
+  bool is_alone(Index daemon, Index member) const {
+    for (Index other = 0; other < size(); ++other) {
+      if (other != member && env().daemon_reaches(daemon, host(other))) return false;
+    }
+    return size() > 2;
   }
 
   /// Returns whether the member has all writes of the current primary.
@@ -163,7 +211,7 @@ class PrimaryCluster : public Cluster {
     // A PostgreSQL standby names its source only while its WAL receiver runs.
     if (!server.is_primary && (is_redis() || streams(member))) claim.follows = endpoint(server.source);
     if (!server.is_primary && member == primary_) claim.follows = kUnknownServer;
-    if (!is_redis()) claim.tenure.lineage = id().name;
+    if (!is_redis()) claim.tenure.lineage = lineage();
     if (!is_redis() && (server.is_primary || streams(member))) claim.tenure.epoch = server.timeline;
 
     ReplicaPosition position{.member = claim.member,
@@ -188,6 +236,27 @@ class PrimaryCluster : public Cluster {
     }
   }
 
+  void describe_slots_and_databases(Poll& poll, Index member) const {
+    const auto add_slot = [&](const std::string& name, bool is_lost) {
+      const std::vector<std::pair<std::string, std::string>> labels{{"member", endpoint(member)},
+                                                                    {"slot", name}};
+      add_reading(poll, "quorumwatch_postgres_slot_active", 0, labels);
+      add_reading(poll, metric::kPostgresSlotLost, is_lost ? 1 : 0, labels);
+      if (!is_lost) add_reading(poll, metric::kPostgresSlotRetainedBytes, 0, labels);
+    };
+    // A lost slot is repaired by dropping it.
+    if (has(FaultKind::slot_lost, member)) add_slot("subscriber", true);
+    const auto* const many = find(FaultKind::many_slots);
+    for (int slot = 0; many != nullptr && slot < many->amount; ++slot)
+      add_slot(fmt::format("idle{}", slot), false);
+
+    if (has(FaultKind::database_full) && !is_replica(member)) {
+      const probes::ConnectionLimit full{.name = "shop", .used = 20, .limit = 20};
+      full.report(endpoint(member), poll.times, "database", true, poll.facts);
+    }
+  }
+
+  Consumers consumers_;
   std::vector<Server> servers_ = std::vector<Server>(size());
   Index primary_ = 0;
   std::uint64_t timeline_ = 1;
@@ -200,11 +269,15 @@ class SentinelCluster : public PrimaryCluster {
 
   Sight sight_of(Index daemon) const override {
     auto out = PrimaryCluster::sight_of(daemon);
+    bool reaches_sentinel = false;
     for (Index member = 0; member < size(); ++member) {
       const bool fails = probe_error(daemon, member, sentinel(member)).has_value();
-      out.has_response |= !fails;
+      reaches_sentinel |= !fails;
+      out.is_complete &= !fails;
       out.is_obstructed |= fails && sentinel(member) == Process::running && env().is_online(host(member));
     }
+    out.has_response |= reaches_sentinel;
+    out.decidable.set(Harm::no_failover, reaches_sentinel && !out.is_obstructed);
     return out;
   }
 
@@ -233,7 +306,7 @@ class SentinelCluster : public PrimaryCluster {
                                         .voters = static_cast<unsigned>(size()),
                                         .heard_from = sentinels_near(member),
                                         .quorum = static_cast<unsigned>(size() / 2) + 1});
-      add_reading(poll, metric::kSentinelQuorumReachable, has_quorum(member), own);
+      add_reading(poll, metric::kSentinelQuorumReachable, has_quorum(member) ? 1 : 0, {{"member", own}});
     }
   }
 

@@ -1,9 +1,7 @@
-#include <array>
-
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/raft.hpp"
-#include "tests/simulator/model/cluster.hpp"
+#include "tests/simulator/model/consumers.hpp"
 
 namespace qw::sim {
 namespace {
@@ -12,7 +10,7 @@ class RaftCluster : public Cluster {
  public:
   using Cluster::Cluster;
 
-  Harms step() override {
+  Harms advance() override {
     if (leader_ && !has_majority(*leader_)) leader_.reset();
     leaderless_ = leader_ ? 0 : leaderless_ + 1;
     if (leader_ ? should_hand_over(*leader_) : leaderless_ > kElectionTime) elect();
@@ -22,22 +20,34 @@ class RaftCluster : public Cluster {
     if (!out.has(Harm::outage)) committed_ += 10;
     for (Index member = 0; member < size(); ++member) {
       if (follows(member)) voters_[member] = {.term = term_, .position = committed_};
-      out.set(Harm::lagging, voters_[member].position < committed_);
+      out.set(Harm::replica_lag, voters_[member].position < committed_, member);
     }
+    return out;
+  }
+
+  Sight sight_of(Index daemon) const override {
+    auto out = Cluster::sight_of(daemon);
+    for (Index member = 0; member < size(); ++member)
+      out.decidable.set(Harm::replica_lag, reaches_leader(daemon) && responds_to(daemon, member), member);
     return out;
   }
 
   void respond(Poll& poll) const override {
     poll.facts.traits = probes::raft_traits(std::chrono::seconds(1));
     poll.facts.traits.election_timeout = std::chrono::seconds(1);
+    if (plan().system == System::etcd) poll.facts.traits.clock_profile = "etcd";
     for (Index member = 0; member < size(); ++member) {
-      if (connect(poll, member, endpoint(member), process(member))) describe_voter(poll, member);
+      if (!connect(poll, member, endpoint(member), process(member))) continue;
+      describe_voter(poll, member);
+      // As with `peer_port`.
+      if (plan().system == System::etcd)
+        read_clock(poll, host(member), endpoint(member), "etcd_probing", Nanoseconds(1));
     }
   }
 
  protected:
   std::optional<Index> leader() const { return leader_; }
-  std::uint64_t committed() const { return committed_; }
+  bool reaches_leader(Index daemon) const { return leader_ && responds_to(daemon, *leader_); }
 
  private:
   static constexpr int kElectionTime = 2;
@@ -70,7 +80,7 @@ class RaftCluster : public Cluster {
     const LeadershipClaim claim{.member = endpoint(member),
                                 .asked = poll.times,
                                 .claim = leads ? Claim::leader : Claim::not_leader,
-                                .tenure = {.lineage = id().name, .epoch = voters_[member].term, .token = ""},
+                                .tenure = {.lineage = lineage(), .epoch = voters_[member].term, .token = ""},
                                 .follows = follows(member) ? std::optional(endpoint(*leader_)) : std::nullopt,
                                 .names_leader = true,
                                 .hears_leader = !leads && follows(member),
@@ -80,10 +90,10 @@ class RaftCluster : public Cluster {
     facts.memberships.push_back(
         {.member = claim.member,
          .asked = poll.times,
-         .lineage = id().name,
+         .lineage = lineage(),
          .voters = static_cast<unsigned>(size()),
          .heard_from = claim.hears_leader ? std::nullopt : std::optional(contacts(member))});
-    auto position = probes::raft_position(claim, id().name, voters_[member].position);
+    auto position = probes::raft_position(claim, lineage(), voters_[member].position);
     position.link = follows(member) ? Link::up : Link::down;
     facts.positions.push_back(position);
     if (!leads) return;
@@ -107,26 +117,26 @@ class RaftCluster : public Cluster {
 /// Each node is a controller and a broker. The active controller also leads the topic and the groups.
 class KafkaCluster : public RaftCluster {
  public:
-  using RaftCluster::RaftCluster;
+  KafkaCluster(const Environment& environment, Index number)
+      : RaftCluster(environment, number), consumers_(environment, number, 2) {}
 
-  Harms step() override {
-    auto out = RaftCluster::step();
-    out.set(Harm::shards_offline, has(FaultKind::shards_offline));
+  Harms advance() override {
+    auto out = RaftCluster::advance();
+    out.set(Harm::shards_offline, offline_shards() > 0);
+    out.set(Harm::more_shards_offline, offline_shards() > 1);
     out.set(Harm::shards_degraded, has(FaultKind::shards_degraded));
-    for (Index group = 0; group < consumed_.size(); ++group) {
-      if (leader() && !has(FaultKind::consumer_stopped, group)) consumed_[group] = committed();
-    }
-    out.set(Harm::first_consumer_stopped, consumed_[0] < committed());
-    out.set(Harm::second_consumer_stopped, consumed_[1] < committed());
+    consumers_.step(!out.has(Harm::outage), out);
     return out;
   }
 
   Sight sight_of(Index daemon) const override {
-    auto out = Cluster::sight_of(daemon);
-    for (const auto harm : {Harm::shards_offline, Harm::shards_degraded})
+    auto out = RaftCluster::sight_of(daemon);
+    out.is_complete &= !has(FaultKind::partial_reply);
+    for (const auto harm : {Harm::shards_offline, Harm::more_shards_offline, Harm::shards_degraded})
       out.decidable.set(harm, out.has_response && !lacks(Listing::partitions));
-    for (const auto harm : {Harm::first_consumer_stopped, Harm::second_consumer_stopped})
-      out.decidable.set(harm, reaches_leader(daemon) && !lacks(Listing::groups) && !lacks(Listing::log_ends));
+    // Each broker lists only the groups that it coordinates.
+    if (reaches_leader(daemon) && !lacks(Listing::groups) && !lacks(Listing::log_ends))
+      consumers_.reveal(out, out.is_complete);
     return out;
   }
 
@@ -141,8 +151,8 @@ class KafkaCluster : public RaftCluster {
     if (lacks(Listing::partitions)) {
       facts.warnings.push_back(gap(GapPart::partitions, GapReason::timeout, "cannot read the metadata"));
     } else {
-      add_reading(poll, metric::kKafkaPartitionsLeaderless, has(FaultKind::shards_offline));
-      add_reading(poll, metric::kKafkaPartitionsUnderMinIsr, has(FaultKind::shards_degraded));
+      add_reading(poll, metric::kKafkaPartitionsLeaderless, offline_shards());
+      add_reading(poll, metric::kKafkaPartitionsUnderMinIsr, has(FaultKind::shards_degraded) ? 1 : 0);
     }
     if (reaches_leader(poll.daemon)) {
       describe_consumers(poll, broker(*leader()));
@@ -154,7 +164,9 @@ class KafkaCluster : public RaftCluster {
  private:
   std::string broker(Index member) const { return address(member, 9092); }
   bool lacks(Listing listing) const { return has(FaultKind::partial_reply, std::to_underlying(listing)); }
-  bool reaches_leader(Index daemon) const { return leader() && responds_to(daemon, *leader()); }
+  int offline_shards() const {
+    return (has(FaultKind::shards_offline, 0) ? 1 : 0) + (has(FaultKind::shards_offline, 1) ? 1 : 0);
+  }
 
   void describe_consumers(Poll& poll, const std::string& coordinator) const {
     if (lacks(Listing::groups) || lacks(Listing::log_ends)) {
@@ -163,28 +175,10 @@ class KafkaCluster : public RaftCluster {
            .asked = {poll.times.sent, poll.deadline},
            .error = Error(ErrorKind::timeout, "deadline exceeded").at(ErrorStep::request)});
     }
-    if (lacks(Listing::groups)) return;
-    for (Index number = 0; number < consumed_.size(); ++number) {
-      const bool is_running = !has(FaultKind::consumer_stopped, number);
-      auto& group = poll.facts.groups.emplace_back();
-      group.name = "g" + std::to_string(number);
-      group.asked = poll.times;
-      group.coordinator = coordinator;
-      group.state = is_running ? ConsumerState::stable : ConsumerState::empty;
-      group.members = is_running ? 1 : 0;
-      group.topics.push_back(
-          {.topic = "orders", .commits = {{.committed = consumed_[number]}}, .assigned = {}});
-      if (is_running) group.topics.back().assigned = {0};
-    }
-    auto& topic = poll.facts.topics.emplace_back();
-    topic.topic = "orders";
-    auto& log = topic.partitions.emplace_back();
-    log.asked_end = {poll.times.received, poll.times.received};
-    log.start = 0;
-    if (!lacks(Listing::log_ends)) log.end = log.stable_end = committed();
+    if (!lacks(Listing::groups)) consumers_.describe_groups(poll, coordinator, !lacks(Listing::log_ends));
   }
 
-  std::array<std::uint64_t, 2> consumed_{committed(), committed()};
+  Consumers consumers_;
 };
 
 }  // namespace

@@ -75,11 +75,23 @@ void Receiver::receive(int now, const Alert& alert) {
   if (route->receiver.ends_with("dead-mans-switch")) return;
   Labels key;
   for (const auto& label : route->group_by) key.set(label, alert.labels.get(label));
-  auto& group = groups_.try_emplace({route, key}, Group{.due = now + route->group_wait}).first->second;
+  const auto [entry, is_new] = groups_.try_emplace({route, key}, Group{.due = now + route->group_wait});
+  auto& group = entry->second;
+  if (is_new) group.incident = ++incidents_;
   if (!group.has_flushed && second_of(alert.starts_at) + route->group_wait < now) group.due = now;
+  if (alert.ends_at && !group.alerts.contains(alert.labels)) return;
 
-  auto& held =
-      group.alerts.try_emplace(alert.labels, Held{.alert = alert, .arrived = now, .ends = now}).first->second;
+  const auto [found, is_first] =
+      group.alerts.try_emplace(alert.labels, Held{.alert = alert, .ends = now, .notice = notices_.size()});
+  if (is_first) {
+    notices_.push_back({.labels = alert.labels,
+                        .annotations = alert.annotations,
+                        .began = second_of(alert.starts_at),
+                        .arrived = now,
+                        .incident = group.incident,
+                        .is_page = route->receiver == "pager"});
+  }
+  auto& held = found->second;
   held.alert = alert;
   held.ends = alert.ends_at ? std::min(held.ends, now) : second_of(wall_at(now) + kAlertLifetime);
 }
@@ -88,17 +100,13 @@ void Receiver::flush(int now) {
   for (auto& [key, group] : groups_) {
     if (group.due > now) continue;
     for (auto& [labels, held] : group.alerts) {
-      if (held.ends > now && !held.notice) {
-        held.notice = notices_.size();
-        notices_.push_back({.labels = labels,
-                            .annotations = held.alert.annotations,
-                            .began = second_of(held.alert.starts_at),
-                            .arrived = held.arrived,
-                            .notified = now,
-                            .is_page = key.first->receiver == "pager"});
-      } else if (held.ends <= now && held.notice) {
-        notices_[*held.notice].ended = held.ends;
-        notices_[*held.notice].has_expired = !held.alert.ends_at;
+      auto& notice = notices_[held.notice];
+      if (held.ends <= now) {
+        notice.ended = held.ends;
+        notice.has_expired = !held.alert.ends_at;
+      } else if (notice.notified == kNever) {
+        notice.notified = now;
+        notice.annotations = held.alert.annotations;
       }
     }
     std::erase_if(group.alerts, [now](const auto& entry) { return entry.second.ends <= now; });

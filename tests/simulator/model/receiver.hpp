@@ -10,14 +10,17 @@
 
 namespace qw::sim {
 
-/// One period in which a person saw an alert as firing.
+inline constexpr int kNever = std::numeric_limits<int>::max();
+
+/// One period in which Alertmanager had an alert as firing. It hides gaps between two notifications.
 struct Notice {
   Labels labels;
-  Labels annotations;  ///< of the first notification
-  int began = 0;       ///< when the daemon raised it
-  int arrived = 0;     ///< at Alertmanager
-  int notified = 0;
-  int ended = std::numeric_limits<int>::max();  ///< when Alertmanager learned of the end
+  Labels annotations;     ///< of the first notification
+  int began = 0;          ///< when the daemon raised it
+  int arrived = 0;        ///< at Alertmanager
+  int notified = kNever;  ///< never, if the alert ended before its group's next notification
+  int ended = kNever;     ///< when Alertmanager learned of the end
+  Index incident = 0;     ///< a pager rings once for each: from a group's first alert until its last one ends
   bool has_expired = false;
   bool is_page = false;
 
@@ -39,17 +42,19 @@ class Receiver {
  private:
   struct Held {
     Alert alert;
-    int arrived = 0, ends = 0;
-    std::optional<Index> notice = std::nullopt;
+    int ends = 0;
+    Index notice = 0;
   };
   struct Group {
     int due = 0;
+    Index incident = 0;
     bool has_flushed = false;
     std::map<Labels, Held> alerts = {};
   };
 
   std::map<std::pair<const Route*, Labels>, Group> groups_;
   std::vector<Notice> notices_;
+  Index incidents_ = 0;
 };
 
 }  // namespace qw::sim

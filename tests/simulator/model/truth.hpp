@@ -1,4 +1,6 @@
 #pragma once
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 
@@ -6,39 +8,70 @@ namespace qw::sim {
 
 /// What is wrong with a cluster. The model knows this independently of any probe.
 enum class Harm : std::uint8_t {
-  // These must page.
   outage,
-  shards_offline,
-  shards_degraded,
-  split_brain,
-  first_consumer_stopped,
-  second_consumer_stopped,
   unseen,  ///< no running daemon gets a response from any member
-  // These may page.
+  database_full,
+  shards_degraded,
+  shards_offline,
+  more_shards_offline,  ///< at least two
+  split_brain,
+  lost_writes,
   isolated_leader,
   no_failover,
-  lagging,
-  diverged,
+  clock_offset,  ///< beyond the warning threshold of the system's clock profile
+  clock_skew,    ///< beyond the critical one
+  packet_loss,
+  heavy_packet_loss,
+  slow_path,
+  // The part is a member.
+  member_down,
+  replica_lag,
+  lost_slot,
+  // The part is a consumer group.
+  consumer_lag,
+  stopped_consumer,
+  hung_consumer,
+  slow_consumer,
 };
-inline constexpr int kHarms = std::to_underlying(Harm::diverged) + 1;
+inline constexpr std::size_t kHarms = std::to_underlying(Harm::slow_consumer) + 1;
+inline constexpr std::size_t kMaxParts = 8;
 
+inline bool is_of_network(Harm harm) {
+  return harm >= Harm::packet_loss && harm <= Harm::slow_path;
+}
+inline bool is_of_consumer(Harm harm) {
+  return harm >= Harm::consumer_lag;
+}
+inline bool is_of_member(Harm harm) {
+  return harm >= Harm::member_down && !is_of_consumer(harm);
+}
+
+/// A harm of the whole cluster has only part 0.
 class Harms {
  public:
-  void set(Harm harm, bool is_present = true) { bits_ |= (is_present ? 1U : 0U) << std::to_underlying(harm); }
-  void reset(Harm harm) { bits_ &= ~(1U << std::to_underlying(harm)); }
-  bool has(Harm harm) const { return ((bits_ >> std::to_underlying(harm)) & 1U) != 0; }
+  void set(Harm harm, bool is_present = true, std::size_t part = 0) {
+    parts_.at(std::to_underlying(harm)) |= static_cast<std::uint8_t>((is_present ? 1U : 0U) << part);
+  }
+  void reset(Harm harm) { parts_.at(std::to_underlying(harm)) = 0; }
+  bool has(Harm harm, std::size_t part = 0) const {
+    return ((parts_.at(std::to_underlying(harm)) >> part) & 1) != 0;
+  }
   bool operator==(const Harms&) const = default;
 
  private:
-  unsigned bits_ = 0;
+  std::array<std::uint8_t, kHarms> parts_{};
 };
 
 /// What one daemon could learn about one cluster.
 struct Sight {
-  Harms decidable;             ///< the responses show whether the cluster has these
-  bool has_response = false;   ///< from any member
-  bool misses_member = false;  ///< a probe fails, other than by a refused connection
-  bool is_obstructed = false;  ///< a member that clients reach does not respond to the daemon
+  Harms decidable;               ///< if the cluster has one of these, the responses show it
+  bool is_probed = false;        ///< a probe round begins in this second
+  bool has_response = false;     ///< from any member
+  bool is_complete = false;      ///< every member responds, and no reply lacks a part
+  bool misses_member = false;    ///< a probe fails, other than by a refused connection
+  bool has_timeout = false;      ///< a probe fails in the way that a dead host causes
+  bool is_obstructed = false;    ///< a member that clients reach does not respond to the daemon
+  bool has_wrong_clock = false;  ///< the daemon's own clock is skewed, which makes the members' seem so
 };
 
 }  // namespace qw::sim

@@ -1,0 +1,245 @@
+#include <fmt/format.h>
+
+#include <functional>
+
+#include "tests/simulator/checks/audit.hpp"
+
+namespace qw::sim {
+namespace {
+
+/// A probe's timeout, and the evaluation of the rules that follows a round.
+constexpr int kProcessing = 5;
+/// A daemon that has just started waits before it trusts its view.
+constexpr int kStartup = 50;
+/// For which a signal must have seen the healthy state to know what is usual.
+constexpr int kHistory = 30;
+
+/// Checks that one daemon fulfils one duty.
+class DutyCheck {
+ public:
+  DutyCheck(Audit& audit, const Duty& duty, Index daemon)
+      : audit_(&audit),
+        duty_(&duty),
+        concern_(duty.concern),
+        daemon_(daemon),
+        interval_(audit.interval(concern_.cluster)) {}
+
+  void run() {
+    const auto& scenario = audit_->scenario();
+    if (scenario.change == Override::disabled && is_overridden()) return;
+    const auto* const alert = duty_->promise.is_page ? "page" : "warning";
+    const auto harm = name_of(concern_.harm);
+    if (const auto at = find_overdue([this](int t) { return audit_->is_covered(*duty_, t); })) {
+      const bool comes = audit_->ever(*at, *at + kLongPeriod, [&](int t) {
+        return audit_->is_covered(*duty_, t) &&
+               audit_->always(*at, t, [this](int u) { return audit_->is_harmed(concern_, u); });
+      });
+      const auto* const hiding = find_page_of_part(*at);
+      return audit_->add(hiding == nullptr ? 1 : 2,
+                         fmt::format("{} {} for {}{}", comes ? "late" : "no", alert, harm,
+                                     hiding == nullptr ? "" : fmt::format(" after {}", hiding->alert())),
+                         concern_, *at);
+    }
+    if (const auto at = find_unreported_recurrence())
+      return audit_->add(1, fmt::format("no {} for recurring {}", alert, harm), concern_, *at);
+    if (!is_worse_harm()) return;
+    if (const auto at = find_overdue([this](int t) { return has_own_incident(t); }))
+      audit_->add(2, fmt::format("{} joins the group of an earlier page", harm), concern_, *at);
+  }
+
+ private:
+  bool is_overridden() const {
+    const auto& alert = audit_->scenario().overridden;
+    return std::ranges::count(duty_->promise.alerts, alert) > 0;
+  }
+  bool is_delayed() const { return audit_->scenario().change == Override::delayed && is_overridden(); }
+  bool can_report(int at) const {
+    return audit_->observes(concern_, daemon_, at) && audit_->delivers(daemon_, at);
+  }
+  /// Whether the signals of the target begin again, without their history.
+  bool has_changed(int at) const { return audit_->daemon(daemon_, at).has_changed; }
+
+  /// For how long the circumstances of this second allow the daemon to postpone the alert.
+  int postponement(int at) const {
+    const auto& daemon = audit_->daemon(daemon_, at);
+    const bool explains = audit_->scenario().explains(at);
+    if (!duty_->promise.is_page && explains && !is_of_consumer(concern_.harm))
+      return kWaitForCause + kDelivery;
+    if (!daemon.is_running || daemon.loses_requests || audit_->is_shared(concern_.cluster))
+      return kPostponement + kDelivery;
+    // Lost members may mean blindness, and an outage may come to include the harm.
+    const bool is_in_doubt =
+        std::ranges::any_of(daemon.sights, &Sight::misses_member) ||
+        (concern_.harm != Harm::outage && audit_->is_harmed({concern_.cluster, Harm::outage}, at));
+    const bool is_new = audit_->ever(at - kStartup, at + 1, [this](int t) { return has_changed(t); });
+    // Two leaders page at once in any case.
+    return (is_in_doubt || is_new) && concern_.harm != Harm::split_brain ? kPostponement : 0;
+  }
+
+  /// When the daemon has observed the unbroken harm for longer than the promise allows.
+  std::optional<int> find_overdue(const std::function<bool(int)>& is_reported) const {
+    const auto& promise = duty_->promise;
+    const int limit = promise.onset + (is_delayed() ? kOverriddenWait : promise.most) + kProcessing;
+    for (int at = 0, observed = 0, streak = 0, postponed = 0, history = 0;
+         at < audit_->run().length() - kDelivery; ++at) {
+      if (has_changed(at)) history = 0;
+      if (!audit_->is_harmed(concern_, at)) {
+        const bool sees_health = audit_->daemon(daemon_, at).is_running &&
+                                 audit_->sight(daemon_, concern_.cluster, at).is_complete;
+        history += sees_health ? 1 : 0;
+        observed = streak = postponed = 0;
+        continue;
+      }
+      postponed = std::max(postponed, postponement(at));
+      streak = can_report(at) ? streak + 1 : 0;
+      // A target with a new name has nothing in common with the old one.
+      if (is_reported(at) || has_new_name(at)) observed = streak = 0;
+      // Probes find the harm up to one interval after it begins, and confirm a wait up to one after its end.
+      if (streak > 2 * interval_) ++observed;
+      if (observed > limit + postponed && (!promise.needs_history || history >= kHistory)) return at;
+    }
+    return std::nullopt;
+  }
+
+  bool has_new_name(int at) const {
+    const auto& scenario = audit_->scenario();
+    return at > 0 &&
+           scenario.target_name(concern_.cluster, at) != scenario.target_name(concern_.cluster, at - 1);
+  }
+
+  /// Harm that is present for a third of the time must be reported. Elections and glimpses do not count.
+  std::optional<int> find_unreported_recurrence() const {
+    const auto& promise = duty_->promise;
+    if (is_delayed() || promise.needs_history) return std::nullopt;
+    // At that rate, the documented clock gains a quarter of a second in each second.
+    const int window = std::max(450, (4 * (promise.most + kIntermittentMargin)) + kPostponement + 30);
+    const int shortest = std::max(10, 2 * interval_);
+    std::vector<int> failing;
+    for (int at = 0, streak = 0, since = 0; at < audit_->run().length() - kDelivery; ++at) {
+      streak = audit_->observes(concern_, daemon_, at) ? streak + 1 : 0;
+      const int beyond = streak - promise.onset;
+      failing.push_back((at == 0 ? 0 : failing.back()) + (beyond == shortest  ? shortest
+                                                          : beyond > shortest ? 1
+                                                                              : 0));
+      if (!audit_->delivers(daemon_, at) || has_new_name(at) || is_notified(at)) since = at;
+      if (at - since < window || streak == 0) continue;
+      // Both halves, so that one long failure is left to find_overdue().
+      const auto half = [&](int end) {
+        return failing[static_cast<Index>(end)] - failing[static_cast<Index>(end - (window / 2))];
+      };
+      if (streak < window / 2 && std::min(half(at), half(at - (window / 2))) >= window / 6) return at;
+    }
+    return std::nullopt;
+  }
+
+  bool is_notified(int at) const {
+    return std::ranges::any_of(duty_->covering, [&](const Notice* notice) {
+      return notice->notified != kNever && audit_->is_covered_by(*duty_, *notice, at);
+    });
+  }
+
+  /// A page about a part of the cluster, which must not stand for an outage of the whole.
+  const Notice* find_page_of_part(int at) const {
+    if (concern_.harm != Harm::outage && concern_.harm != Harm::unseen) return nullptr;
+    const auto& notices = audit_->run().notices;
+    const auto found = std::ranges::find_if(notices, [&](const Notice& notice) {
+      return notice.is_page && cluster_of(notice) == concern_.cluster && notice.arrived <= at &&
+             at < notice.ended &&
+             is_one_of(notice, {"ReadsFailing", "PartitionsLeaderless", "PartitionsUnderMinIsr"});
+    });
+    return found == notices.end() ? nullptr : &*found;
+  }
+
+  bool is_worse_harm() const {
+    const bool is_lowered = audit_->scenario().change == Override::lowered && is_overridden();
+    return !is_lowered && (concern_.harm == Harm::outage || concern_.harm == Harm::more_shards_offline ||
+                           concern_.harm == Harm::split_brain);
+  }
+
+  /// Whether the pager has rung for this harm, and not only for a lesser one that shares its group.
+  bool has_own_incident(int at) const {
+    return std::ranges::any_of(duty_->covering, [&](const Notice* notice) {
+      if (!audit_->is_covered_by(*duty_, *notice, at)) return false;
+      const auto& first = *std::ranges::find(audit_->run().notices, notice->incident, &Notice::incident);
+      return audit_->ever(first.began - (2 * interval_) - kProcessing, first.arrived + kProcessing,
+                          [&](int t) { return seems_harmed(daemon_of(first), t); });
+    });
+  }
+
+  bool seems_harmed(Index daemon, int at) const {
+    if (audit_->is_harmed(concern_, at)) return true;
+    if (concern_.harm == Harm::outage)
+      return std::ranges::any_of(audit_->daemon(daemon, at).sights, &Sight::has_timeout);
+    // Sentinel replaces an isolated primary, so the routes treat that as the start of the split brain.
+    return concern_.harm == Harm::split_brain &&
+           audit_->scenario().clusters[concern_.cluster].system == System::redis;
+  }
+
+  Audit* audit_;
+  const Duty* duty_;
+  Concern concern_;
+  Index daemon_;
+  int interval_;
+};
+
+/// When the whole installation must have paged for what a daemon with one target pages for in this notice.
+int deadline_with_more_targets(const Audit& audit, const Notice& notice) {
+  const int limit = notice.arrived + kPostponement + kDelivery;
+  // Clusters that vanish together look like the daemon's isolation. That has a wait of its own, of 60 s,
+  // which takes three minutes to add up if they fail for a third of the time.
+  const auto is_all_unseen = [&](int at) {
+    return std::ranges::all_of(audit.run().at(at).harms,
+                               [](const auto& harms) { return harms.has(Harm::unseen); });
+  };
+  return audit.scenario().clusters.size() > 1 && audit.count(notice.began, limit, is_all_unseen) >= 30
+             ? limit + 180
+             : limit;
+}
+
+/// Property 4: what one daemon reports about the first cluster alone, the whole installation reports too.
+void check_less_monitoring(Audit& audit) {
+  auto smaller = audit.scenario();
+  if (smaller.clusters.size() + smaller.daemons.size() == 2 && !smaller.explain) return;
+  smaller.clusters.resize(1);
+  smaller.daemons.resize(1);
+  smaller.explain = false;
+  smaller.tail = 1;
+  std::erase_if(smaller.faults, [](const Fault& fault) { return fault.kind == FaultKind::explain_toggled; });
+
+  std::optional<Run> alone;
+  for (const auto& duty : audit.duties()) {
+    const auto concern = duty.concern;
+    if (concern.cluster != 0 || !duty.promise.is_page || concern.harm == Harm::unseen) continue;
+    const auto is_covered = [&](int at) { return audit.is_covered(duty, at); };
+    const auto is_observed = [&](int at) { return audit.observes(concern, 0, at); };
+    const auto is_unreported = [&](int at) { return is_observed(at) && !is_covered(at); };
+    if (audit.count(0, audit.run().length(), is_unreported) < 60 + duty.promise.onset + duty.promise.least)
+      continue;
+    if (!alone) alone = simulate(smaller);
+    for (const auto& notice : alone->notices) {
+      const int limit = deadline_with_more_targets(audit, notice);
+      if (!states(*alone, notice, concern, duty.promise) || !cluster_of(notice) || notice.ended < limit)
+        continue;
+      const bool is_real =
+          audit.count(notice.arrived, limit, is_observed) >= 60 && audit.ever(limit - 30, limit, is_observed);
+      if (is_real && audit.always(notice.arrived, limit, [&](int at) { return audit.delivers(0, at); }) &&
+          !audit.ever(notice.began, limit, is_covered))
+        audit.add(4, fmt::format("more monitoring silenced {}", name_of(concern.harm)), concern,
+                  notice.arrived);
+    }
+  }
+}
+
+}  // namespace
+
+void check_missing_alerts(Audit& audit) {
+  for (const auto& duty : audit.duties()) {
+    if (!audit.ever(0, audit.run().length(), [&](int at) { return audit.is_harmed(duty.concern, at); }))
+      continue;
+    for (Index daemon = 0; daemon < audit.scenario().daemons.size(); ++daemon)
+      DutyCheck(audit, duty, daemon).run();
+  }
+  check_less_monitoring(audit);
+}
+
+}  // namespace qw::sim
