@@ -72,8 +72,9 @@ class DutyCheck {
         std::ranges::any_of(daemon.sights, &Sight::misses_member) ||
         (concern_.harm != Harm::outage && audit_->is_harmed({concern_.cluster, Harm::outage}, at));
     const bool is_new = audit_->ever(at - kStartup, at + 1, [this](int t) { return has_changed(t); });
-    // Two leaders page at once in any case.
-    return (is_in_doubt || is_new) && concern_.harm != Harm::split_brain ? kPostponement : 0;
+    // Two leaders and their lost writes page at once in any case.
+    const bool is_of_data = concern_.harm == Harm::split_brain || concern_.harm == Harm::lost_writes;
+    return (is_in_doubt || is_new) && !is_of_data ? kPostponement : 0;
   }
 
   /// When the daemon has observed the unbroken harm for longer than the promise allows.

@@ -16,7 +16,7 @@ class RaftCluster : public Cluster {
     if (leader_ ? should_hand_over(*leader_) : leaderless_ > kElectionTime) elect();
 
     Harms out;
-    out.set(Harm::outage, !leader_ || has(FaultKind::disk_full));
+    out.set(Harm::outage, !leader_ || !env().is_online(host(*leader_)) || has(FaultKind::disk_full));
     if (!out.has(Harm::outage)) committed_ += 10;
     for (Index member = 0; member < size(); ++member) {
       if (follows(member)) voters_[member] = {.term = term_, .position = committed_};
