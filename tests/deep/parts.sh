@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The parts of `tests/run deep`. tests/run sources this file, and builds the release preset before the first part.
 
-parts=(suite extended tidy optimised promql senders versions recipes conformance harmless stops long packages kubernetes platforms tsan asan fuzz)
+parts=(suite extended tidy optimised promql senders versions recipes conformance harmless stops mistakes long packages kubernetes platforms tsan asan fuzz)
 
 select_parts() {
   local part
@@ -115,6 +115,8 @@ deep_stops() {
   might "ok-to-stop on random installations" tests/deep/random_stops
   might "the rolling reboot of the manual" tests/deep/rolling_reboot
 }
+
+deep_mistakes() { check "deliberate mistakes in the paging path" tests/deep/mistakes; }
 
 deep_long() {
   might "one fault, one page" tests/deep/multi_host
