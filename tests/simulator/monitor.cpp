@@ -49,13 +49,10 @@ notify::Options delivery_options(Index daemon) {
   return out;
 }
 
-/// RulePlayer takes no options for its store, so this replaces the store before its first use.
-void limit_series(replay::RulePlayer& player, Index max_series) {
-  store::Store::Options options;
-  options.max_series = max_series;
-  auto* const store = const_cast<store::Store*>(&player.series());
-  std::destroy_at(store);
-  std::construct_at(store, options);
+store::Store::Options store_options(const Scenario& scenario) {
+  store::Store::Options out;
+  if (scenario.max_series > 0) out.max_series = scenario.max_series;
+  return out;
 }
 
 }  // namespace
@@ -67,10 +64,10 @@ Monitor::Monitor(const Environment& environment, Clusters clusters, Index number
       receiver_(&receiver),
       inputs_(&inputs_of(environment.scenario(), environment.scenario().explain)),
       delivery_(delivery_options(number), [this](WallTime, const auto& alerts) { return send(alerts); }),
-      player_(inputs_->rules, settings_of(inputs_->config, ""), nullptr,
-              [this](const auto& alerts, WallTime at, const Pipeline*) { delivery_.publish(alerts, at); }) {
-  if (const auto limit = environment.scenario().max_series; limit > 0) limit_series(player_, limit);
-}
+      player_(
+          inputs_->rules, settings_of(inputs_->config, ""), nullptr,
+          [this](const auto& alerts, WallTime at, const Pipeline*) { delivery_.publish(alerts, at); },
+          store_options(environment.scenario())) {}
 
 void Monitor::step(Peers peers) {
   const int second = environment_->now();

@@ -16,11 +16,12 @@ constexpr std::size_t kRecentCauseEvents = 1000;
 }  // namespace
 
 RulePlayer::RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings,
-                       const Focus* focus, OnAlerts on_alerts)
+                       const Focus* focus, OnAlerts on_alerts, store::Store::Options limits)
     : groups_(std::move(groups)),
       settings_(std::move(settings)),
       focus_(focus),
-      on_alerts_(std::move(on_alerts)) {
+      on_alerts_(std::move(on_alerts)),
+      store_(limits) {
   if (settings_.scrape_labels) index_.set_added(*settings_.scrape_labels);
   restart(SteadyTime());
   store_.release_thread();  // a RuleThread plays on another thread

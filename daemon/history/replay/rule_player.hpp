@@ -25,7 +25,7 @@ class RulePlayer {
  public:
   /// With a `focus`, which must outlive the player, only the series that it reads get a history.
   RulePlayer(std::vector<rules::RuleGroup> groups, rules::GroupSettings settings,
-             const Focus* focus = nullptr, OnAlerts on_alerts = {});
+             const Focus* focus = nullptr, OnAlerts on_alerts = {}, store::Store::Options limits = {});
 
   /// Plays a recorded round. A long gap before it is the daemon's downtime.
   void observe(const RoundPtr& round);
@@ -75,7 +75,7 @@ class RulePlayer {
   rules::AlertView::Made published_;
   std::optional<rules::Millis> published_at_;  ///< nothing: not yet by this process
   std::map<const MetricFamily*, bool> in_focus_;
-  store::Store store_{store::Store::Options()};
+  store::Store store_;
   promql::StoreIndex index_{store_};
   std::unique_ptr<Pipeline> pipeline_ = std::make_unique<Pipeline>(store_, Nanoseconds{}, SteadyTime());
   std::map<TargetId, RoundCounters> counters_;
