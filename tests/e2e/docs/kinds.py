@@ -140,6 +140,8 @@ COMMANDS = [
     (r"\$lab --dir /tmp/\w+ (up|show|cut|heal|down)\b", Run()),
     (r"(build/release/tests|tests)/bench/\w+$", ByHand("minutes on a quiet machine; docs/performance.md has the results")),
     (r"tests/deep/(multi_host|campaign|random_stops) ", ByHand("it breaks real clusters for minutes; `tests/run deep` runs it without arguments")),
+    (r"tests/deep/mistakes --check$", Run()),
+    (r"tests/deep/mistakes [\w-]+$", ByHand("it builds the simulator again; `tests/run deep` runs it without arguments")),
     (r"tests/deep/simulate ", ByHand("it builds the simulator, which the full tier runs on fixed seeds and scenarios")),
     (r"deploy/image/build( --program \S+)?$", Elsewhere("tests/deep/image", '"deploy/image/build")')),
     (r"skopeo copy .* docker://YOUR-REGISTRY/", ByHand("a registry is yours to have")),
