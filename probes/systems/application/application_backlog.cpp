@@ -19,7 +19,7 @@ bool has_current_values(const ApplicationOptions& options, const InstanceState& 
 /// The keys of all queues for which a selector found something.
 std::set<std::string_view> queue_keys(const ApplicationOptions& options, const InstanceState& state) {
   std::set<std::string_view> keys;
-  for (const auto part : {Part::count, Part::age, Part::consumed, Part::produced}) {
+  for (const auto part : {Part::pending, Part::age, Part::consumed, Part::produced}) {
     if (options.selectors[part].stars() != options.queue_selector().stars()) continue;
     for (const auto& [key, value] : state.parts[part]) keys.insert(key);
   }
@@ -43,12 +43,12 @@ std::optional<QueueAndGroup> name_queue(const ApplicationOptions& options, Selec
 
 void measure_queue(const ApplicationOptions& options, SelectedNumbers& values, std::string_view key,
                    Backlog& backlog) {
-  auto waiting = values.count(Part::count, key);
+  auto waiting = values.count(Part::pending, key);
   backlog.added = values.count(Part::produced, key);
   backlog.done = values.count(Part::consumed, key);
   backlog.consumers = values.count(Part::consumers, key);
   // Beside `count`, the two may be counters that started at different times.
-  if (options.selectors[Part::count].empty() && backlog.added && backlog.done) {
+  if (options.selectors[Part::pending].empty() && backlog.added && backlog.done) {
     if (*backlog.added >= *backlog.done) {
       waiting = *backlog.added - *backlog.done;
     } else {
@@ -78,7 +78,7 @@ const Answer<InstanceState>* choose_source(const ApplicationOptions& options,
       return claim.claim == Claim::leader && claim.member == answer->member;
     });
     return std::tuple(has_current_values(options, answer->state),
-                      answer->state.has_value(Part::count, Part::produced), leads);
+                      answer->state.has_value(Part::pending, Part::produced), leads);
   };
   return answers.empty() ? nullptr : *std::ranges::max_element(answers, {}, rank);
 }
@@ -111,9 +111,10 @@ void ApplicationBacklog::add_member(const Answer<InstanceState>* answer, KnownQu
     const auto& state = answer->state;
     SelectedNumbers values(options, *answer, GapPart::queues, into);
     const auto keys = queue_keys(options, state);
-    is_complete = !keys.empty() && state.failures.lower_bound(Part::count) == state.failures.end();
+    is_complete = !keys.empty() && state.failures.lower_bound(Part::pending) == state.failures.end();
     if (keys.empty()) {
-      for (const auto part : {Part::count, Part::age, Part::consumed, Part::produced}) values.text(part, "");
+      for (const auto part : {Part::pending, Part::age, Part::consumed, Part::produced})
+        values.text(part, "");
     }
 
     const bool names_member = !options.shares_queues && (options.access.found || known_.size() > 1);

@@ -33,7 +33,7 @@ struct ApplicationOptions {
     position,
     leader_position,
     lag,
-    count,
+    pending,  // the key `count`
     age,
     consumed,
     produced,  // after the three that list the queues, because it may have fewer wildcards
@@ -76,7 +76,7 @@ struct ApplicationOptions {
   /// The first selector that is set among `from` and the later ones. It is empty if there is none.
   const wire::Selector& first_selector(Part from = leader) const;
   /// The selector whose wildcards list the queues.
-  const wire::Selector& queue_selector() const { return first_selector(count); }
+  const wire::Selector& queue_selector() const { return first_selector(pending); }
 };
 
 /// The key that configures a selector, such as "backlog.count".

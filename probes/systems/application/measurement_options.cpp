@@ -16,7 +16,7 @@ std::string_view inner_key(Part part) {
 void read_number(config::Fields& fields, Part part, std::string_view doc, ApplicationOptions& options,
                  const std::function<void(config::Fields&)>& more = {}) {
   auto& selector = options.selectors[part];
-  const bool is_of_queue = part >= Part::count;
+  const bool is_of_queue = part >= Part::pending;
   fields.object(inner_key(part), doc, [&](config::Fields& inner) {
     read_selector(inner, selector, is_of_queue ? "queue" : "scope", is_of_queue ? 2 : 1);
     inner.check(
@@ -91,7 +91,7 @@ void read_queue_names(config::Fields& fields, ApplicationOptions& options) {
     fields.check("group",
                  group.empty() ? listing.stars() < 2 : label != listing.labels.end() && label->second == "*",
                  "must be the label that names the consumer group, and that label must be set to \"*\"");
-    for (auto& selector : std::span(options.selectors).subspan(Part::count)) selector.second_label = group;
+    for (auto& selector : std::span(options.selectors).subspan(Part::pending)) selector.second_label = group;
     return;
   }
   for (const auto& [part, pointer] : {std::pair(Part::queue, queue), std::pair(Part::group, group)}) {
@@ -103,7 +103,7 @@ void read_queue_names(config::Fields& fields, ApplicationOptions& options) {
 }
 
 void read_backlog(config::Fields& fields, ApplicationOptions& options) {
-  read_number(fields, Part::count, "Number of messages that wait.", options);
+  read_number(fields, Part::pending, "Number of messages that wait.", options);
   read_duration(fields, Part::age, "Age of the oldest waiting message. This is a duration, not a timestamp.",
                 options, options.age_unit);
   read_number(fields, Part::consumed, "Counter or offset of the messages that consumers have finished.",
@@ -118,9 +118,10 @@ void read_backlog(config::Fields& fields, ApplicationOptions& options) {
 
   const auto& selectors = options.selectors;
   const auto is_set = [&selectors](Part part) { return !selectors[part].empty(); };
-  fields.check("count",
-               is_set(Part::count) || is_set(Part::age) || (is_set(Part::produced) && is_set(Part::consumed)),
-               "'count', 'age', or both 'produced' and 'consumed' are required");
+  fields.check(
+      "count",
+      is_set(Part::pending) || is_set(Part::age) || (is_set(Part::produced) && is_set(Part::consumed)),
+      "'count', 'age', or both 'produced' and 'consumed' are required");
   const auto stars = options.queue_selector().stars();
   for (const auto part : {Part::age, Part::consumed, Part::consumers})
     fields.check(inner_key(part), !is_set(part) || selectors[part].stars() == stars,

@@ -226,8 +226,8 @@ TEST(ApplicationMeasurements, AreUnknownWhileOnlyIfIsNotMet) {
 }
 
 TEST(ApplicationMeasurements, ShowWhatEachSelectorFoundButNoSecret) {
-  setenv("QW_MEASUREMENTS_TOKEN", "correct-horse-battery",
-         1);  // NOLINT(concurrency-mt-unsafe): no thread runs
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread runs
+  setenv("QW_MEASUREMENTS_TOKEN", "correct-horse-battery", 1);
   const TextCluster broker(kApplication, {responds(R"({"n":{"a":1,"b":"correct-horse-battery"}})")},
                            "token_file: env:QW_MEASUREMENTS_TOKEN, replication: {lag: {pointer: /lag}}, "
                            "backlog: {count: {pointer: /n/*}}");
