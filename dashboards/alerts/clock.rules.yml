@@ -1,5 +1,5 @@
 # Clock skew. An offset is always an interval that contains the true value. "Proven skewed" and "cannot be proven in sync" are different
-# states, and only the first is urgent. The tolerances come from the target's clock profile.
+# states, and only the first can page. The target's `clock_profile` has the warning threshold and the critical threshold.
 groups:
   - name: quorumwatch-clock
     rules:
@@ -26,87 +26,76 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
-      # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
+      # This rule belongs to the folding rules of daemon.rules.yml. It folds QuorumwatchCertificateRefused.
       - record: quorumwatch:folded:critical
         expr: >-
           quorumwatch_cause_symptom_seconds{kind="clock"}
           and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
         labels: {kind: clock}
-      - record: quorumwatch:scraped:clock_skewed
-        expr: >-
-          quorumwatch_clock_state{state="proved_skewed"} == 1
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_clock_offset_seconds exceeds the critical threshold of `clock_profile`, or 5 minutes if it has none.
       - alert: QuorumwatchClockSkewed
-        expr: quorumwatch:scraped:clock_skewed
-        for: 10s
+        expr: max without (code) (quorumwatch:scraped:clock_problem{code="member_clock_skewed"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Clock offset exceeds the system's tolerance.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is confirmed to differ from the quorumwatch host's
-            clock by more than the clock profile allows.
-            {{- with printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,member=%q,instance=%q,source='all'}"
-            $labels.system $labels.target $labels.member $labels.instance | query }} The measured offset is
-            {{ . | first | value | printf "%+.3f" }} s.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
+            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
-            Do not step the clock under a running database.
+            {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
-      - record: quorumwatch:scraped:clocks_apart
-        expr: >-
-          quorumwatch_clock_skew_state{state="proved_skewed"} == 1
-          unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_clock_skew_seconds exceeds the same threshold of `clock_profile`.
       - alert: QuorumwatchClocksApart
-        expr: quorumwatch:scraped:clocks_apart
-        for: 10s
+        expr: max without (code) (quorumwatch:scraped:clock_problem{code="clocks_apart"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Clock skew between two members exceeds the system's tolerance.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
-            {{- $ends := printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,instance=%q,source='all'}" $labels.system $labels.target $labels.instance
-            | printf "sort_desc(topk(1, %s) or bottomk(1, %[1]s))" | query }}{{ if eq (len $ends) 2 }}
-            By the measured offsets, {{ index $ends 0 | label "member" }} is furthest ahead and {{ index $ends 1 | label "member" }} is furthest behind.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Compare the time sources of the members, for example with `chronyc sources`.
-            Do not step the clock under a running database.
+            {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
+      # quorumwatch_clock_offset_seconds differs from that of most members by more than the warning threshold of `clock_profile`. Without a
+      # majority, the reference is the clock of the quorumwatch host or of another member.
       - alert: QuorumwatchClockOutlier
-        expr: >-
-          quorumwatch_clock_outlier == 1
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="clock"}
-        for: 30s
+        expr: max without (code) (quorumwatch_problem{code="clock_outlier"}) == 2
         labels: {severity: warning}
         annotations:
-          summary: A member's clock disagrees with the majority of members.
+          summary: A member's clock offset exceeds the warning threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is confirmed to be out of sync with every majority of
-            the members.
-            {{- with printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,member=%q,instance=%q,source='all'}"
-            $labels.system $labels.target $labels.member $labels.instance | query }} Its measured offset from the quorumwatch host is
-            {{ . | first | value | printf "%+.3f" }} s.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
+            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
+      # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
       - alert: QuorumwatchOwnClockOutlier
-        expr: >-
-          quorumwatch_clock_own_outlier == 1
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="clock", member=""}
-        for: 30s
+        expr: max without (code) (quorumwatch_problem{code="own_clock_outlier"}) == 2
         labels: {severity: warning}
         annotations:
           summary: The quorumwatch host's clock disagrees with the majority of members.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clock of the quorumwatch host is confirmed to be out of sync with every majority of
-            the members.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not change the clocks of the members.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
       # A long `for` and only a warning, because nothing is known to be wrong.
       - alert: QuorumwatchClockUnproved
@@ -168,3 +157,15 @@ groups:
             Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised
+
+      # Kept for compatibility: no shipped rule reads these series.
+      - record: quorumwatch:scraped:clock_skewed
+        expr: >-
+          quorumwatch_clock_state{state="proved_skewed"} == 1
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:clocks_apart
+        expr: >-
+          quorumwatch_clock_skew_state{state="proved_skewed"} == 1
+          unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)

@@ -3,25 +3,31 @@
 groups:
   - name: quorumwatch-consumers
     rules:
-      - record: quorumwatch:scraped:consumer_stopped
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:consumer_problem
         expr: >-
-          quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
+          quorumwatch_problem == 2 or quorumwatch:scraped:consumer_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:consumer_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:consumer_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
+      # quorumwatch_consumer_status is "stopped". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerStopped
-        expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_stopped{status="stopped"}) == 1
-        for: 1m
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Consumer group has a backlog and no active members.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Check why the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} stopped,
-            and start them. Do not purge the backlog.
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
@@ -36,137 +42,104 @@ groups:
           first_step: >-
             Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
-      # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, or with `causes.explain` for the
-      # minute until QuorumwatchConsumerStopped fires.
+      # quorumwatch_consumer_status is "stalled". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerStalled
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
-          or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
-          unless ignoring (status) (quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} offset 1m == 1
-          and on () quorumwatch_causes_explain))
-        for: 2m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_stalled"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Consumer group is not making progress.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
-          cause: >-
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+          cause: &cause >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
             {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
             {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
           first_step: >-
-            Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
+      # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerBlocked
-        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
-        for: 2m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_blocked"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Consumer group is blocked by an open transaction.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Find the producer that has the open transaction, and read its log.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
+      # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerSlow
-        expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="slow"}) == 1
-        for: 10m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_slow"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Consumer lag keeps growing.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-            {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-            {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-            {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Check whether the producers have become faster or the consumers slower.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
-      # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
-      # With `causes.explain`, a queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
+      # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
+      # usual interval.
       - alert: QuorumwatchConsumerLagging
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
-          or quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
-          unless quorumwatch_consumer_lag_seconds < quorumwatch_consumer_allowed_pause_seconds
-          unless ignoring (status) (quorumwatch_consumer_status{status="ok"} == 1
-          and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0
-          or quorumwatch_consumer_status{status=~"stopped|stalled|poison|unattended|abandoned", system!="kafka"} == 1
-          and on () quorumwatch_causes_explain))
-        for: 5m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_lagging"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Consumer lag exceeds the warning threshold.
           description: >-
-            {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
-            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-            {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
-            {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
-            $labels.system $labels.target | query | sortByLabel "alertname" }}
-            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
-            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+          cause: *cause
           first_step: >-
-            Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
-      # Has no default: only a team knows which lag is worth a page.
-      - record: quorumwatch:scraped:consumer_lag_long
-        expr: >-
-          quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
+      # which lag is worth a page.
       - alert: QuorumwatchConsumerLagLong
-        expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_lag_long)
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_lag_long"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Consumer lag exceeds the critical threshold.
           description: >-
-            {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
-            (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-            {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
-            {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
-            $labels.system $labels.target | query | sortByLabel "alertname" }}
-            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
-            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+          cause: *cause
           first_step: >-
-            Check whether the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} are running
-            and making progress. If they are only too slow, add consumers.
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
-      # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
-      - record: quorumwatch:scraped:retention_overtakes
-        expr: >-
-          (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
-          or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
-          and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
-          or quorumwatch:scraped:retention_overtakes
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
       - alert: QuorumwatchRetentionOvertakes
-        expr: min without (instance, node, pod) (quorumwatch:scraped:retention_overtakes)
-        for: 1m
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="retention_overtakes"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Retention is about to delete unconsumed messages.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in {{ $value | humanizeDuration }}, retention may delete messages of
-            {{ $labels.topic }} that group {{ $labels.consumer_group }} has not consumed.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+            Time left: {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            If there is enough disk space, double the retention of {{ $labels.topic }} to gain time. Then find out why its consumers are
-            behind.
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
       - alert: QuorumwatchMessagesLost
         expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
@@ -219,6 +192,23 @@ groups:
             Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
 
+      # Kept for compatibility: no shipped rule reads these series.
+      - record: quorumwatch:scraped:consumer_stopped
+        expr: >-
+          quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:consumer_lag_long
+        expr: >-
+          quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:retention_overtakes
+        expr: >-
+          (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
+          or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
+          and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+          or quorumwatch:scraped:retention_overtakes
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+
   - name: quorumwatch-kafka
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
@@ -263,25 +253,20 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
+      # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
       - alert: QuorumwatchPartitionsUnderReplicated
-        expr: >-
-          max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) > 0
-        for: 5m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_replicated"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Kafka partitions are under-replicated.
           description: >-
-            kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
-            {{- $listed := false }}{{ range $i, $one := printf `count by (member) (quorumwatch_kafka_broker_up{%s} == 0)
-            or topk(1, quorumwatch_fault_info{%[1]s,what='kafka_partitions_under_replicated'})`
-            (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
-            {{- if .Labels.reason }} Affected: {{ .Labels.reason }}.
-            {{- else if lt $i 5 }}{{ if $listed }},{{ else }} Unavailable brokers:{{ end }} {{ .Labels.member }}{{ $listed = true }}
-            {{- else if eq $i 5 }} and others{{ end }}{{ end }}{{ if $listed }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.text }}
+            This affects {{ .Value }} partition(s).{{ end }}
           first_step: >-
-            Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the
-            meantime.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
+            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
       - alert: QuorumwatchCanaryLost
         expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0

@@ -133,8 +133,8 @@ groups:
       # A warning waits 5.5 minutes for the alert of its cause, so folding never produces silence.
       - record: quorumwatch:folded:warning
         expr: quorumwatch:folded:reported or quorumwatch_cause_symptom_seconds < 330
-      # A page is folded only under another page, except for the lag and the lost packets of a member that is down.
-      # clock.rules.yml records the same for clocks.
+      # A warning reads this series if an override makes it critical. A page is folded only under another page, except for the symptoms of
+      # a member that is down. clock.rules.yml records the same for clocks.
       - record: quorumwatch:folded:critical
         expr: >-
           quorumwatch_cause_symptom_seconds{kind!="clock"}

@@ -15,8 +15,8 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
           unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      # A member that is cut off from its peers is reported by the next alert, which folds its lag and the reduced failure tolerance.
-      # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
+      # A member that is cut off from its peers is reported by the next alert, which folds the reduced failure tolerance.
+      # An override that makes QuorumwatchQuorumAtRisk a page replaces "warning" in this name, so the page is not folded.
       - record: quorumwatch:folded:warning:link
         expr: >-
           group without (text, first_step) (quorumwatch_problem_info{code="link_down", severity!=""})
@@ -42,65 +42,39 @@ groups:
             $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
-      # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
-      # A quorumwatch_threshold_* series exists only if `thresholds` sets it. Otherwise the default applies.
+      # quorumwatch_replication_lag_seconds exceeds `replication_lag` (30 s). Most teams accept losing at most that much of their writes.
       - alert: QuorumwatchReplicationLag
-        expr: >-
-          max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
-          or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
-          unless on (instance, system, target, scope, member) quorumwatch:folded:warning:link
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"})
-        for: 1m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="replication_lag"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Replication lag exceeds the warning threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
-            {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
-            {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
-            or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
-            (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
-            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-            {{- else }}{{ $bound = true }}{{ end }}{{ end }}
-            is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
-            {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
+            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
             and on (system, target, host) quorumwatch_member_up{member=%q})`
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume
-            it. Do not fail over to this replica.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
+            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
-      - record: quorumwatch:scraped:replication_lag_long
-        expr: >-
-          (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
-          or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
       - alert: QuorumwatchReplicationLagLong
-        expr: max without (instance, node, pod) (quorumwatch:scraped:replication_lag_long)
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="replication_lag_long"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Replication lag exceeds the critical threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
-            {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
-            {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
-            or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-            or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
-            (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-            {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
-            {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-            {{- else }}{{ $bound = true }}{{ end }}{{ end }}
-            is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
-            {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
-            Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
-            and do not fail over to it.
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
       # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
@@ -158,20 +132,19 @@ groups:
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
-      - record: quorumwatch:scraped:slot_lost
-        expr: >-
-          quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_postgres_slot_lost is 1. It has no configurable threshold.
       - alert: QuorumwatchSlotLost
-        expr: max without (instance, node, pod) (quorumwatch:scraped:slot_lost) == 1
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="slot_lost"}) == 2
         labels: {severity: critical}
         annotations:
           summary: WAL required by a PostgreSQL replication slot has been removed.
           description: >-
-            postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} has lost WAL that it requires. The standby or
-            subscriber that uses the slot must be rebuilt.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Find the standby or subscriber that uses slot {{ $labels.slot }}. Rebuild it, unless it can fetch the missing WAL from an archive.
+            {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
       # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
@@ -191,26 +164,21 @@ groups:
           first_step: >-
             On the primary, grant pg_monitor to the monitoring role.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-      # A slot retains WAL until the disk is full, so the size is never folded. 10 GiB is more than accumulates during a restart.
-      # Change capture on quiet tables stays connected and confirms no unrelated WAL, so a connected consumer may retain 1 GiB.
+      # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
+      # warns if it stops advancing, and is inactive or retains 1 GiB.
       - alert: QuorumwatchSlotHoldsLog
-        expr: >-
-          max without (instance, node, pod) ((quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
-          or (quorumwatch_postgres_slot_retained_bytes > 10737418240 unless quorumwatch_threshold_slot_retained_bytes))
-          and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
-          or quorumwatch_postgres_slot_retained_bytes >= 1073741824 * min_over_time(quorumwatch_postgres_slot_active[2m])
-          and quorumwatch_postgres_slot_stalled_seconds > 60
-          unless quorumwatch_threshold_slot_retained_bytes
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""})
-        for: 5m
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
         labels: {severity: warning}
         annotations:
           summary: PostgreSQL replication slot is not advancing and retains WAL.
           description: >-
-            postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
-            {{ $value | humanize }}B of WAL.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
+            $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.text }}
+            It retains {{ .Value | humanize }}B of WAL.{{ end }}
           first_step: >-
-            Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
+            $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.first_step }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
@@ -233,3 +201,15 @@ groups:
           first_step: >-
             Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
+
+      # Kept for compatibility: no shipped rule reads these series.
+      - record: quorumwatch:scraped:replication_lag_long
+        expr: >-
+          (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+          or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:slot_lost
+        expr: >-
+          quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)

@@ -3,52 +3,54 @@
 groups:
   - name: quorumwatch-round-trip
     rules:
-      # With `causes.explain`, the alert waits 30 s for the cause of the loss.
-      - alert: QuorumwatchPacketLoss
+      # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+      - record: quorumwatch:scraped:round_trip_problem
         expr: >-
-          quorumwatch_rtt_loss_confirmed{direction="any"} == 1
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}
-          unless (min_over_time(quorumwatch_rtt_loss_confirmed{direction="any"}[30s]) == 0 and on (instance) quorumwatch_causes_explain)
+          quorumwatch_problem == 2 or quorumwatch:scraped:round_trip_problem
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      - record: quorumwatch:scraped:round_trip_text
+        expr: >-
+          quorumwatch_problem_info or quorumwatch:scraped:round_trip_text
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+          unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
+      # quorumwatch_rtt_loss_confirmed is 1. It has no configurable threshold.
+      - alert: QuorumwatchPacketLoss
+        expr: max without (code) (quorumwatch_problem{code="packet_loss"}) == 2
         labels: {severity: warning}
         annotations:
           summary: Packet loss on the network path to a member.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
-            ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
-          effects: >-
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
+          effects: &effects >-
             {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
             and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
             $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
             {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
           first_step: >-
-            Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
-      # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
-      - record: quorumwatch:scraped:heavy_packet_loss
-        expr: >-
-          quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+      # quorumwatch_rtt_loss_ratio exceeds 0.2 over at least 100 packets. It has no configurable threshold.
       - alert: QuorumwatchHeavyPacketLoss
-        expr: quorumwatch:scraped:heavy_packet_loss
-        for: 1m
+        expr: max without (code) (quorumwatch:scraped:round_trip_problem{code="heavy_packet_loss"}) == 2
         labels: {severity: critical}
         annotations:
           summary: Packet loss to a member exceeded 20% in the last minute.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} were lost
-            ({{ $labels.method }}, at least 100 packets in the last minute).
-          effects: >-
-            {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
-            and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
-            $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
-            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}
+            The loss in the last minute was {{ .Value | humanizePercentage }}.{{ end }}
+          effects: *effects
           first_step: >-
-            Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
-            unless clients or other members are affected too.
+            {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
       # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
@@ -141,3 +143,10 @@ groups:
           first_step: >-
             Check the path to the peer with `ping`, with both small and large packets.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
+
+      # Kept for compatibility: no shipped rule reads this series.
+      - record: quorumwatch:scraped:heavy_packet_loss
+        expr: >-
+          quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
+          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
+          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)

@@ -14,13 +14,6 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
           unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      # No shipped rule reads this series. It stays for users' rules and dashboards.
-      - record: quorumwatch:writes:interrupted
-        expr: >-
-          60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
-          and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
-          unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
-
       - alert: QuorumwatchWritesFailing
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
         labels: {severity: critical}
@@ -200,3 +193,10 @@ groups:
             Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
+
+      # Kept for compatibility: no shipped rule reads this series.
+      - record: quorumwatch:writes:interrupted
+        expr: >-
+          60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
+          and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
+          unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1

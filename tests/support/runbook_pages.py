@@ -95,7 +95,7 @@ def pages():
 
 
 def alerts():
-    """What the rules say of each alert: expr, for, severity, summary, runbook_url, file."""
+    """What the rules say of each alert: expr, for, ends, severity, summary, runbook_url, file."""
     found = {}
     for rule in shipped_rules.alerts():
         # A second rule of the same name is the warning for a single member.
@@ -111,7 +111,35 @@ def alerts():
     for rule in found.values():
         if code := re.match(r'[^{<]*quorumwatch_problem\{code=~?"(\w+)', rule["expr"]):
             rule["for"] = total_wait(code[1], rule["for"], codes)
+            rule["ends"] = end_of_problem(code[1], codes)
+        else:
+            rule["ends"] = end_of_rule(rule["expr"])
     return found
+
+
+def short_duration(seconds: int) -> str:
+    return f"{seconds}s" if seconds % 60 else f"{seconds // 60}m"
+
+
+def end_of_problem(code: str, codes: str) -> str:
+    """When the verdict ends a problem, according to the table `codes`."""
+    row = codes.split(f"QW_CODE({code})")[1].split("}")[0]
+    times = {name: short_duration(int(value)) for name, value in re.findall(r"\.(calm|period|shortest) = (\d+)", row)}
+    if "period" in times:
+        return f"{times['period']} after the loss"
+    if "shortest" in times:
+        return f"at recovery, after at least {times['shortest']}"
+    recovery = "the backlog shrinks" if '.what = "stalled"' in row else "recovery"
+    return f"{times['calm']} after {recovery}" if "calm" in times else "at recovery"
+
+
+def end_of_rule(expression: str) -> str:
+    """A plain rule over a range still sees its events after they have stopped."""
+    ranges = re.findall(r"\[(\d+)([smh])[\]:]", expression.split(" unless ")[0])
+    if not ranges:
+        return "at recovery"
+    count, unit = max(ranges, key=lambda found: int(found[0]) * {"s": 1, "m": 60, "h": 3600}[found[1]])
+    return f"up to {count}{unit} after recovery"
 
 
 def total_wait(code: str, period: str, codes: str) -> str:
@@ -119,9 +147,7 @@ def total_wait(code: str, period: str, codes: str) -> str:
     if code in VARYING_WAITS:
         return "varies"
     seconds = int(re.search(rf"QW_CODE\({code}\)[^}}]*\.wait = (\d+)", codes)[1]) + int(period.removesuffix("s") or 0)
-    if not seconds:
-        return ""
-    return f"{seconds}s" if seconds % 60 else f"{seconds // 60}m"
+    return short_duration(seconds) if seconds else ""
 
 
 def metrics_of_verdict() -> set[str]:

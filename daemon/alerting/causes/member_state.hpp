@@ -58,6 +58,7 @@ struct Upstream {
 struct MemberClock {
   bool skewed = false;   ///< from the daemon's clock
   bool outlier = false;  ///< from the majority of the members
+  bool pages = false;    ///< it is skewed beyond the paging threshold of the target's clock profile
   bool rejects_certificate = false;
   std::optional<double> offset_seconds;
 };

@@ -8,6 +8,7 @@
 #include <string_view>
 #include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/causes/member_links.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/round.hpp"
@@ -117,7 +118,16 @@ void read_clocks(TargetState& target, const Round& round) {
                       if (labels.has("source", "all")) member.clock.offset_seconds = value;
                     });
   }
-  target.own_clock_wrong.note(skewed && any_sample(round, metric::kClockOwnOutlier, is_above_zero), round);
+  const auto& profile = clock_profile(round.facts->traits.clock_profile);
+  bool pages = false;
+  for (auto& member : target.members) {
+    auto& clock = member.clock;
+    // Without a critical threshold, a clock counts as skewed long before it pages.
+    clock.pages = clock.skewed && (profile.critical ||
+                                   std::abs(clock.offset_seconds.value_or(0)) > seconds(profile.paging()));
+    pages = pages || clock.pages;
+  }
+  target.own_clock_wrong.note(pages && any_sample(round, metric::kClockOwnOutlier, is_above_zero), round);
 }
 
 void read_paths(TargetState& target, const Round& round) {
@@ -272,7 +282,7 @@ void extend_other_streaks(MemberState& member, const RoundFlags& flags, bool own
   member.unresolved.note(times_out || std::ranges::binary_search(flags.unresolved, member.name), round);
   member.failing_writes.note(std::ranges::binary_search(flags.failing_writes, member.name), round);
   member.joining = member.joining && member.has_problem();
-  member.wrong_clock.note(member.clock.skewed && member.clock.outlier && !own_clock_wrong, round);
+  member.wrong_clock.note(member.clock.pages && member.clock.outlier && !own_clock_wrong, round);
   // A starved peer drops packets itself. It does not make the wire slow: its delay is measured separately.
   const auto& path = member.path;
   member.bad_path.note(path.sent > 0 && (path.slow || (path.lossy && !path.starved)), round);

@@ -25,22 +25,16 @@ std::span<const AlertKind> alert_kinds() {
       {"QuorumwatchEpochRegression", data},
       {"QuorumwatchLeaderWithoutLock", data},
       {"QuorumwatchMessagesLost", data},
-      {"QuorumwatchRetentionOvertakes", data},
-      {"QuorumwatchSlotLost", data},
       {"QuorumwatchTopicTruncated", data},
       {"QuorumwatchUnfencedTakeover", data},
       {"QuorumwatchCertificateInvalid", outage},
       {"QuorumwatchCertificateRefused", outage},
-      {"QuorumwatchConsumerLagLong", outage},
-      {"QuorumwatchConsumerStopped", outage},
       {"QuorumwatchDnsBehind", outage},
       {"QuorumwatchLeaderStalled", outage},
       {"QuorumwatchPathsLost", outage},
       {"QuorumwatchCertificateExpires", degraded},
-      {"QuorumwatchHeavyPacketLoss", degraded},
       {"QuorumwatchNodeUnclean", degraded},
       {"QuorumwatchNotificationsFail", degraded},
-      {"QuorumwatchReplicationLagLong", degraded},
   };
   return kAlerts;
 }

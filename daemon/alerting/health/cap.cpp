@@ -23,20 +23,29 @@ std::pair<const Code*, std::string> quota_key(const Problem& problem) {
 
 }  // namespace
 
-void cap_problems(Problems& found, const Episodes& known) {
+void cap_problems(Problems& found, const Episodes& known, const Policy& policy) {
   if (found.size() <= kMaxProblemsOfCode) return;
   std::map<std::pair<const Code*, std::string>, Quota> quotas;
   std::set<std::pair<const Code*, std::string_view>> tracked;
   for (const auto& [key, episode] : known) {
     for (const auto& problem : episode.problems) tracked.emplace(problem.code, problem.subject);
   }
+  // Routes often select a team by the name of its consumer group.
+  std::set<std::pair<const Code*, std::string>> paging_groups;
+  const auto is_first_page_of_group = [&](const Problem& problem) {
+    const auto group = problem.labels.get("consumer_group");
+    return policy.severity_of(*problem.code) == Severity::critical && !group.empty() &&
+           paging_groups.emplace(problem.code, group).second;
+  };
   for (const auto& problem : found) {
-    if (tracked.contains({problem.code, problem.subject})) ++quotas[quota_key(problem)].kept;
+    if (!tracked.contains({problem.code, problem.subject})) continue;
+    ++quotas[quota_key(problem)].kept;
+    is_first_page_of_group(problem);
   }
   std::erase_if(found, [&](const Problem& problem) {
     if (tracked.contains({problem.code, problem.subject})) return false;
     auto& quota = quotas[quota_key(problem)];
-    const bool is_full = quota.kept >= kMaxProblemsOfCode;
+    const bool is_full = !is_first_page_of_group(problem) && quota.kept >= kMaxProblemsOfCode;
     ++(is_full ? quota.dropped : quota.kept);
     return is_full;
   });

@@ -10,6 +10,8 @@ namespace {
 
 /// Until a restarted daemon has diagnosed a lasting fault again.
 constexpr Nanoseconds kCausesWarmUp = std::chrono::seconds(60);
+/// In seconds. A server may exit as soon as its disk is full, and its last report must still page.
+constexpr double kLastReportCounts = 90;
 
 /// Whether only the responses of a cluster can show the cause, so that it vanishes with them.
 bool needs_responses(const Code& code) {
@@ -24,8 +26,8 @@ Members members_in(Survey& survey) {
   for (const auto& failure : survey.round().facts->unanswered) {
     if (is_lost(failure.error)) out.lost.insert(failure.member);
   }
-  for (const auto* sample : survey.select(metric::kMemberUp))
-    out.responds.emplace(label(sample, "member"), sample->value > 0);
+  for (const auto* sample : survey.select(metric::kMemberUp)) out.all.emplace(label(sample, "member"));
+  out.coverage = survey.coverage();
   if (survey.has_completed("write")) return out;
   for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
     out.unverified_leaders.emplace(label(claim, "member"));
@@ -45,6 +47,30 @@ bool CauseSurvey::needs_disk_page(const causes::Cause& cause) const {
     return std::ranges::any_of(affected.members,
                                [&](const auto& member) { return leaders.contains(member); });
   });
+}
+
+/// The diagnosis remembers what a server reported before it stopped, which is no longer an observation.
+bool CauseSurvey::rests_on_stopped_members(const causes::Cause& cause) const {
+  return std::ranges::all_of(cause.affected, [this](const causes::Affected& affected) {
+    const auto target = subjects_->find(affected.target);
+    const auto is_long_gone = [&](const std::string& member) {
+      return find_problem(*target->second.episodes, [&member](const Problem& problem) {
+               return problem.code->id == ProblemCode::member_unanswered &&
+                      problem.labels.get("member") == member && problem.lasted >= kLastReportCounts;
+             }) != nullptr;
+    };
+    return target != subjects_->end() && std::ranges::all_of(affected.members, is_long_gone);
+  });
+}
+
+const ClockProfile& CauseSurvey::strictest_clock(const causes::Cause& cause) const {
+  const ClockProfile* out = nullptr;
+  for (const auto& affected : cause.affected) {
+    const auto target = subjects_->find(affected.target);
+    if (target != subjects_->end() && (out == nullptr || target->second.clock->paging() < out->paging()))
+      out = target->second.clock;
+  }
+  return out != nullptr ? *out : clock_profile({});
 }
 
 /// Each isolation may be too short for a diagnosis, or for the wait of its alert.
@@ -75,8 +101,9 @@ Problems CauseSurvey::find_problems() const {
   Problems out;
   for (const auto& cause : parts) {
     const bool is_covered =
-        policy_->explain && cause.kind == causes::Kind::disk_fault && !needs_disk_page(cause);
-    auto problem = problem_of(cause, cause.critical && !is_covered);
+        cause.kind == causes::Kind::disk_fault &&
+        ((policy_->explain && !needs_disk_page(cause)) || rests_on_stopped_members(cause));
+    auto problem = problem_of(cause, cause.critical && !is_covered, strictest_clock(cause));
     if (!problem) continue;
     problem->is_recurring = repeated && cause.kind == causes::Kind::monitor_isolated;
     // Each team gets its own alert.
@@ -94,20 +121,21 @@ Problems CauseSurvey::find_problems() const {
 void CauseSurvey::index_targets(SteadyTime now) {
   for (const auto& [id, target] : *subjects_) {
     if (now < target.blind_until && is_in_doubt(target)) still_blinding_.insert(target.blinded_by);
-    for (const auto& [member, responds] : target.members.responds) {
+    const auto& coverage = target.members.coverage;
+    for (const auto& member : target.members.all) {
       auto& probes = probes_[member];
       ++probes.all;
       probes.lost += target.members.lost.count(member);
-      if (responds) ++probes.responding;
+      const auto has_responded = [&] { return coverage.responded && !coverage.unreachable.contains(member); };
+      if (!coverage.is_unknown({{"member", member}}, has_responded)) ++probes.responding;
+      probes.cluster_responds = probes.cluster_responds || coverage.responded;
       probes.has_history = probes.has_history || has_history(target, now);
     }
   }
 }
 
-Presence CauseSurvey::presence_of(const Problem& problem, SteadyTime now) {
+Evidence CauseSurvey::evidence_for(const Problem& problem, SteadyTime now) {
   if (!std::exchange(is_indexed_, true)) index_targets(now);
-  if (still_blinding_.contains(problem.labels)) return Presence::unknown;
-
   Probes sum;
   bool all_respond = !problem.witnesses.empty();
   for (const auto& member : problem.witnesses) {
@@ -115,20 +143,23 @@ Presence CauseSurvey::presence_of(const Problem& problem, SteadyTime now) {
     sum = {.all = sum.all + probes.all,
            .lost = sum.lost + probes.lost,
            .responding = sum.responding + probes.responding,
-           .has_history = sum.has_history || probes.has_history};
+           .has_history = sum.has_history || probes.has_history,
+           .cluster_responds = sum.cluster_responds || probes.cluster_responds};
     all_respond = all_respond && probes.responding > 0;
   }
-  if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return Presence::unknown;
+  const auto unknown = sum.cluster_responds ? Evidence::missing : Evidence::awaited;
+  if (still_blinding_.contains(problem.labels)) return unknown;
+  if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return unknown;
   // Servers exit when their disk is full, and then no longer report it.
-  if (problem.impact == Impact::outage && sum.responding < sum.all) return Presence::unknown;
+  if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.
   if (problem.code->id == ProblemCode::host_unreachable && problem.is_headline && sum.all > 0 &&
       sum.lost == sum.all &&
       std::ranges::count(*causes_, problem.labels.get("host"), &causes::Cause::host) == 0)
-    return Presence::unknown;
+    return unknown;
   const bool is_warm = !problem.is_restored || now - subjects_->at(TargetId()).watched_since >= kCausesWarmUp;
-  return is_warm || (problem.code->proof == Proof::any_response && all_respond) ? Presence::recovered
-                                                                                : Presence::unknown;
+  return is_warm || (problem.code->proof == Proof::any_response && all_respond) ? Evidence::ended
+                                                                                : Evidence::warming_up;
 }
 
 }  // namespace qw::health

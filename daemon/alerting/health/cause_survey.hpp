@@ -14,16 +14,19 @@ class CauseSurvey {
 
   Problems find_problems() const;
   /// For a problem whose cause is no longer diagnosed.
-  Presence presence_of(const Problem& problem, SteadyTime now);
+  Evidence evidence_for(const Problem& problem, SteadyTime now);
 
  private:
   /// The results for one address, which several targets may probe.
   struct Probes {
     std::size_t all = 0, lost = 0, responding = 0;
-    bool has_history = false;  ///< for one of those targets
+    bool has_history = false;       ///< for one of those targets
+    bool cluster_responds = false;  ///< likewise
   };
 
   bool needs_disk_page(const causes::Cause& cause) const;
+  bool rests_on_stopped_members(const causes::Cause& cause) const;
+  const ClockProfile& strictest_clock(const causes::Cause& cause) const;
   std::optional<causes::Cause> find_repeated_isolation() const;
   void index_targets(SteadyTime now);
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "daemon/alerting/health/problem.hpp"
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
 
@@ -122,6 +123,54 @@ std::span<const Code> codes() {
     {QW_CODE(monitoring_incomplete), .alert = "QuorumwatchMonitoringIncomplete",
      .wait = 270, .calm = 15, .bridge = 60, .proof = any_response, .needs_history = true,
      .what = "incomplete"},
+
+    // Replication. The wait for partitions and slots outlasts a restart.
+    {QW_CODE(replication_lag_long), .alert = "QuorumwatchReplicationLagLong", .severity = critical,
+     .wait = 30, .calm = 15, .what = "lag", .metric = metric::kReplicationLagSeconds},
+    {QW_CODE(replication_lag), .alert = "QuorumwatchReplicationLag",
+     .wait = 60, .calm = 15, .what = "lag", .metric = metric::kReplicationLagSeconds},
+    {QW_CODE(under_replicated), .alert = "QuorumwatchPartitionsUnderReplicated",
+     .wait = 300, .calm = 15, .what = "under_replicated", .metric = metric::kKafkaPartitionsUnderReplicated},
+    {QW_CODE(slot_lost), .alert = "QuorumwatchSlotLost", .impact = data, .severity = critical,
+     .wait = 0, .calm = 15, .what = "slot_lost", .metric = metric::kPostgresSlotLost},
+    {QW_CODE(slot_holds_log), .alert = "QuorumwatchSlotHoldsLog",
+     .wait = 300, .calm = 15, .needs_history = true, .what = "slot_holds_log",
+     .metric = metric::kPostgresSlotRetainedBytes},
+
+    // Consumers. A status already covers the `consumer_window`, and a hung consumer its whole pause.
+    {QW_CODE(consumer_stopped), .alert = "QuorumwatchConsumerStopped", .impact = outage, .severity = critical,
+     .wait = 60, .calm = 15, .needs_history = true, .what = "stopped", .metric = metric::kConsumerStatus},
+    {QW_CODE(consumer_hung), .alert = "QuorumwatchConsumerStalled", .impact = outage, .severity = critical,
+     .wait = 0, .calm = 15, .needs_history = true, .what = "stalled", .metric = metric::kConsumerStatus},
+    {QW_CODE(consumer_stalled), .alert = "QuorumwatchConsumerStalled",
+     .wait = 120, .calm = 15, .needs_history = true, .what = "stalled", .metric = metric::kConsumerStatus},
+    {QW_CODE(consumer_blocked), .alert = "QuorumwatchConsumerBlocked",
+     .wait = 120, .calm = 15, .needs_history = true, .what = "blocked", .metric = metric::kConsumerStatus},
+    {QW_CODE(consumer_slow), .alert = "QuorumwatchConsumerSlow",
+     .wait = 600, .calm = 15, .needs_history = true, .what = "slow", .metric = metric::kConsumerStatus},
+    {QW_CODE(consumer_lag_long), .alert = "QuorumwatchConsumerLagLong", .impact = outage, .severity = critical,
+     .wait = 30, .calm = 15, .what = "consumer_lag", .metric = metric::kConsumerLagSeconds},
+    {QW_CODE(consumer_lagging), .alert = "QuorumwatchConsumerLagging",
+     .wait = 300, .calm = 15, .what = "consumer_lag", .metric = metric::kConsumerLagSeconds},
+    {QW_CODE(retention_overtakes), .alert = "QuorumwatchRetentionOvertakes", .impact = data, .severity = critical,
+     .wait = 60, .calm = 15, .needs_history = true, .what = "retention",
+     .metric = metric::kConsumerRetentionSeconds},
+
+    // Clocks. The first readings of a new probe may be too coarse to confirm an offset.
+    {QW_CODE(member_clock_skewed), .alert = "QuorumwatchClockSkewed", .impact = data, .severity = critical,
+     .wait = 10, .calm = 15, .needs_history = true, .what = "skewed", .metric = metric::kClockOffsetSeconds},
+    {QW_CODE(clocks_apart), .alert = "QuorumwatchClocksApart", .impact = data, .severity = critical,
+     .wait = 10, .calm = 15, .needs_history = true, .what = "apart", .metric = metric::kClockSkewSeconds},
+    {QW_CODE(clock_outlier), .alert = "QuorumwatchClockOutlier",
+     .wait = 30, .calm = 15, .needs_history = true, .what = "outlier", .metric = metric::kClockOffsetSeconds},
+    {QW_CODE(own_clock_outlier), .alert = "QuorumwatchOwnClockOutlier",
+     .wait = 30, .calm = 15, .needs_history = true, .what = "own_outlier", .metric = metric::kClockSkewSeconds},
+
+    // The signal has confirmed the loss over counted packets.
+    {QW_CODE(heavy_packet_loss), .alert = "QuorumwatchHeavyPacketLoss", .severity = critical,
+     .wait = 60, .calm = 15, .needs_history = true, .what = "loss", .metric = metric::kRttLossRatio},
+    {QW_CODE(packet_loss), .alert = "QuorumwatchPacketLoss",
+     .wait = 0, .calm = 15, .needs_history = true, .what = "loss", .metric = metric::kRttLossConfirmed},
 
     // Only texts, for the annotations of other rules.
     {QW_CODE(backlog), .alert = "", .proof = any_response},

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/implies.hpp"
 #include "daemon/alerting/health/waits.hpp"
@@ -44,10 +45,9 @@ bool can_hide(const Problem& reported, const Problem& other, const Policy& polic
   return stands_for(reported, other) && policy.covers(reported, *other.code);
 }
 
-bool runs_outage_clock(const Problem& problem) {
-  const auto& code = *problem.code;
-  const bool adds_up = code.calm > 0 && code.group != Group::cause;
-  return adds_up && is_observed(problem) && problem.impact == Impact::outage;
+bool runs_clock(const Problem& problem) {
+  return problem.code->adds_up() && is_observed(problem) && problem.impact != Impact::blind &&
+         !problem.is_excused;
 }
 
 bool runs_blind_clock(const Problem& problem) {
@@ -55,9 +55,22 @@ bool runs_blind_clock(const Problem& problem) {
          problem.code->impact != Impact::degraded;
 }
 
+void count_unknown_time(Problem& problem, double elapsed) {
+  if (problem.evidence == Evidence::warming_up) problem.warmed_up += elapsed;
+  if (problem.evidence == Evidence::missing || problem.evidence == Evidence::unchanged)
+    problem.unconfirmed += elapsed;
+}
+
+/// The one bound: no page is endless, and neither is the alert of a stall whose symptom is gone.
+bool is_given_up(const Problem& problem) {
+  const bool is_page = std::max(problem.severity, problem.code->severity) == Severity::critical;
+  return (is_page || problem.evidence == Evidence::unchanged) &&
+         problem.unconfirmed >= seconds(kLongestUnknown);
+}
+
 /// The state of the previous step is assumed to have lasted until this one.
 void count_time(Episode& episode, double elapsed) {
-  if (std::ranges::any_of(episode.problems, runs_outage_clock)) {
+  if (std::ranges::any_of(episode.problems, runs_clock)) {
     episode.failing += elapsed;
   } else if (std::ranges::any_of(episode.problems, runs_blind_clock)) {
     episode.blind += elapsed;
@@ -69,7 +82,9 @@ void count_time(Episode& episode, double elapsed) {
     episode.calm += elapsed;
   }
   for (auto& problem : episode.problems) {
-    if (problem.presence != Presence::unknown || problem.code->period > 0) problem.lasted += elapsed;
+    const bool counts = problem.presence != Presence::unknown && !problem.is_excused;
+    if (counts || problem.code->period > 0) problem.lasted += elapsed;
+    if (problem.presence == Presence::unknown) count_unknown_time(problem, elapsed);
     if (is_observed(problem)) {
       problem.presence = Presence::unknown;
     } else {
@@ -84,9 +99,16 @@ void continue_problem(Problem& known, Problem found) {
   // Losing sight of a confirmed outage does not make it doubtful.
   if (is_reported(known)) found.impact = std::max(found.impact, known.impact);
   if (is_reported(known) && known.target.name.empty()) found.labels = known.labels;
+  if (is_unbroken) found.is_separate = known.is_separate;
   found.since = known.since;
   found.stage = known.stage;
   found.is_headline = known.is_headline;
+  if (known.wait_reason == WaitReason::lag && known.lasted < known.wait + kLeadOfMemberWarning) {
+    // Its rule is still pending, and fires only if the lag lasts.
+    found.hastened_wait = known.wait;
+    found.stage = Stage::waiting;
+    found.is_headline = false;
+  }
   found.witnesses.merge(known.witnesses);
   known = std::move(found);
 }
@@ -96,6 +118,9 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
   if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
   // The finder already waits for the next failure, so a second wait would only delay the resolution.
   if (found.spans_gaps) episode.longest_gap = 0;
+  // A job that empties its queue on each run does no more harm by running often.
+  found.is_separate = found.built_up_in && *found.built_up_in <= gap + kInterruptedMargin;
+  if (found.is_separate) episode.failing = 0;
   if (found.is_recurring) episode.longest_gap = std::max(episode.longest_gap, found.code->calm);
   if (found.impact != found.code->impact) {
     // The rounds before the diagnosis were blind too.
@@ -128,8 +153,12 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
 
 double calm_needed(const Episode& episode, const Problem& headline) {
   if (headline.code->calm == 0) return episode.blind > 0 && episode.longest_gap > 0 ? kMaxCalm : 0;
+  // Neither of these has lasted long enough to notify anyone.
+  if (headline.wait_reason == WaitReason::lag ||
+      (headline.is_separate && headline.lasted - headline.absent < headline.wait))
+    return 0;
   // One healthy round may be an error of measurement. A longer gap shows flapping, whose next gap is unknown.
-  if (headline.code->severity == Severity::critical &&
+  if ((headline.code->severity == Severity::critical || headline.code->is_measured()) &&
       episode.longest_gap + kJitter >= headline.code->calm / 2)
     return kMaxCalm;
   return std::max(headline.is_restored ? 0 : headline.code->calm,
@@ -170,7 +199,7 @@ bool is_due_by_clock(const Episode& episode, const Problem& problem) {
   }
   if (runs_blind_clock(problem))
     return episode.longest_gap > 0 && episode.blind + episode.failing >= wait + kInterruptedMargin;
-  return runs_outage_clock(problem) && episode.failing >= wait + kInterruptedMargin;
+  return runs_clock(problem) && episode.failing >= wait + kInterruptedMargin;
 }
 
 /// The problems whose alerts might report another problem.
@@ -183,6 +212,7 @@ struct Covers {
 /// The only place that hides a problem.
 std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Covers& covers,
                                    const Policy& policy) {
+  if (problem.is_excused) return problem.hidden_by;
   const bool is_overdue = problem.lasted >= problem.wait;
   // Without `causes.explain`, a problem that has lasted for its whole wait has its own alert.
   const bool may_fold = policy.explain || !is_overdue;
@@ -226,6 +256,21 @@ void choose_headline(Episode& episode, const Pointers& wider, const Problem* bli
       if (other.is_headline && can_hide(problem, other, policy)) other.is_headline = false;
     }
     problem.is_headline = true;
+  }
+}
+
+void excuse_problems(Episodes& episodes, const Step& step, const Policy& policy) {
+  for (auto& [key, episode] : episodes) {
+    for (auto& problem : episode.problems) {
+      if (!problem.code->is_measured() || !is_observed(problem) || is_reported(problem)) continue;
+      const auto excuse = step.excuse_for(problem, episodes);
+      if (!excuse) continue;
+      problem.is_excused = true;
+      problem.hidden_by = *excuse;
+      // What is left when the cause has ended gets a whole wait to recover.
+      if (*excuse == HiddenBy::cause) problem.lasted = episode.failing = 0;
+      if (*excuse == HiddenBy::member) hasten_member_warning(problem, episodes, step.now, policy);
+    }
   }
 }
 
@@ -299,15 +344,19 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   }
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
-      if (problem.presence == Presence::unknown &&
-          (!policy.keep_without_data || step.presence_of(problem) == Presence::recovered))
-        mark_recovered(problem);
+      if (problem.presence != Presence::unknown) continue;
+      problem.evidence = policy.keep_without_data ? step.evidence_for(problem) : Evidence::ended;
+      if (problem.evidence == Evidence::ended || is_given_up(problem)) mark_recovered(problem);
+      // The warnings that it implies must not keep the page.
+      if (is_given_up(problem)) problem.is_headline = false;
     }
     remove_ended(episode);
   }
   std::erase_if(episodes, [](const auto& entry) {
     return entry.second.problems.empty() && entry.second.calm > kRemembered;
   });
+
+  if (step.excuse_for) excuse_problems(episodes, step, policy);
 
   // From the widest outage to the narrowest, so that a part never hides the whole.
   Pointers wider;

@@ -20,8 +20,8 @@ using Episodes = std::map<std::pair<Group, Labels>, Episode>;
 Episodes::key_type episode_key(const Problem& problem);
 /// The labels that distinguish the problems of one code and target.
 inline constexpr std::string_view kIdentityLabels[] = {"alarm",  "backend", "consumer_group", "map",
-                                                       "member", "name",    "part",           "reason",
-                                                       "scope",  "slot",    "topic"};
+                                                       "member", "method",  "name",           "part",
+                                                       "reason", "scope",   "slot",           "topic"};
 Labels identity_of(const Problem& problem);
 
 /// Whether separate periods of blindness have added up to the wait for blindness.
@@ -36,16 +36,19 @@ struct Step {
   Problems observed;
   double elapsed = 0;  ///< since the previous step
   WallTime now;
-  /// For a problem that is not observed: `unknown` or `recovered`.
-  std::function<Presence(const Problem&)> presence_of;
+  /// For a problem that is not observed.
+  std::function<Evidence(const Problem&)> evidence_for;
+  /// For an observed problem: the other fault that explains it, if any. May be null.
+  std::function<std::optional<HiddenBy>(const Problem&, const Episodes&)> excuse_for;
   /// The cause that keeps the daemon from seeing the target, if any.
   const Problem* blinding = nullptr;
 };
 
 /// For each target, code and team.
 inline constexpr std::size_t kMaxProblemsOfCode = 500;
-/// Drops the new problems beyond that limit. The first that remains states their number.
-void cap_problems(Problems& found, const Episodes& known);
+/// Drops the new problems beyond that limit, except for the first page of each consumer group. The first that
+/// remains states their number.
+void cap_problems(Problems& found, const Episodes& known, const Policy& policy);
 
 /// Advances the clocks, and decides which problems are reported.
 void advance(Episodes& episodes, Step step, const Policy& policy);

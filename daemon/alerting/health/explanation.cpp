@@ -25,6 +25,8 @@ std::string_view describe_wait(WaitReason reason) {
       return "because the daemon may have started before its network";
     case WaitReason::overridden:
       return "as set in rules.overrides";
+    case WaitReason::lag:
+      return "because this warning replaces the alert about the member's lag";
   }
   return "because a shorter problem is not reported";
 }
@@ -74,9 +76,21 @@ std::string describe_wait_origin(const Problem& problem, const Tuning* tuning) {
 }
 
 std::string_view describe_hiding(HiddenBy reason) {
-  if (reason == HiddenBy::blindness) return "the daemon cannot see the cluster, and reports that instead";
-  return reason == HiddenBy::headline ? "another alert for the same fault implies it"
-                                      : "a wider outage of the target implies it";
+  switch (reason) {
+    case HiddenBy::headline:
+      break;
+    case HiddenBy::wider_outage:
+      return "a wider outage of the target implies it";
+    case HiddenBy::blindness:
+      return "the daemon cannot see the cluster, and reports that instead";
+    case HiddenBy::cause:
+      return "a diagnosed cause explains it";
+    case HiddenBy::member:
+      return "the member is unreachable, which QuorumwatchMemberUnanswered reports instead";
+    case HiddenBy::status:
+      return "the alert about the consumer's status implies it";
+  }
+  return "another alert for the same fault implies it";
 }
 
 std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<const Episodes>> state,

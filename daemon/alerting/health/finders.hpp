@@ -5,6 +5,9 @@
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/health/survey.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/stalled_owners.hpp"
 
 /// Finders state and word what one round shows. They have no timers and ignore each other's alerts.
 namespace qw::health {
@@ -13,6 +16,7 @@ namespace qw::health {
 struct Memory {
   std::map<std::string, std::string, std::less<>> last_leaders;  ///< by scope
   std::uint64_t failed_rounds = 0;                               ///< in a row
+  std::map<std::string, SteadyTime> inactive_slots;  ///< when each was last inactive, for two minutes
 };
 
 void find_outages(Survey& survey, Memory& memory);
@@ -23,7 +27,15 @@ void describe_ended_split(Problem& problem);
 void find_member_problems(Survey& survey, Memory& memory);
 /// Outages of a single queue, backend, Pacemaker clone or DNS name.
 void find_unavailable_resources(Survey& survey);
-/// Texts for the alerts whose rule reads a measurement.
+/// Lag, under-replicated partitions and replication slots.
+void find_replication_problems(Survey& survey, Memory& memory);
+/// Thousands of consumers can fail at once, so this leaves the texts to describe_consumer_problems().
+void find_consumer_problems(Survey& survey);
+/// Call it after cap_problems().
+void describe_consumer_problems(Survey& survey);
+void find_clock_problems(Survey& survey);
+void find_packet_loss(Survey& survey);
+/// Texts for the alerts whose rule reads a measurement, including the released rules about consumers.
 void find_details(Survey& survey);
 
 inline void find_problems(Survey& survey, Memory& memory) {
@@ -31,15 +43,24 @@ inline void find_problems(Survey& survey, Memory& memory) {
   find_data_risks(survey);
   find_member_problems(survey, memory);
   find_unavailable_resources(survey);
+  find_replication_problems(survey, memory);
+  find_consumer_problems(survey);
+  find_clock_problems(survey);
+  find_packet_loss(survey);
   find_details(survey);
 }
 
 Labels labels_of_cause(const causes::Cause& cause);
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
-std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical);
+std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, const ClockProfile& clock);
 
 /// Which members cannot reach which nodes, in whole sentences. May be empty.
 std::string describe_partitions(Survey& survey);
+using ConsumerName = std::pair<std::string_view, std::string_view>;  ///< the group and the topic
+/// The keys point into `wanted`.
+std::map<ConsumerName, ConsumerRow> consumer_rows(const Survey& survey, const std::set<ConsumerName>& wanted);
+/// A sentence without numbers, about a consumer that is stopped, stalled, blocked or slow.
+std::string describe_backlog(const ConsumerRow& row, const StalledOwners& stalled);
 /// For the requests through one member, or through any.
 std::string step_for_failing_requests(Survey& survey, Operation operation, std::string_view member = {});
 

@@ -30,17 +30,17 @@ constexpr MetricFamily kProblemFamily{
         "exported_code.",
     .labels =
         "code backend consumer_group name status topic scope member operation alarm kind reason part cause "
-        "host peer"};
+        "host peer slot state method direction"};
 constexpr MetricFamily kProblemInfoFamily{
     .name = metric::kProblemInfo,
     .type = MetricType::gauge,
     .help =
         "The texts of a problem, for annotations. severity is present while its alert is sent. The value is "
-        "its size, such as the number of partitions, or else its age in seconds.",
+        "its size, such as a lag in seconds or the number of partitions, or else its age in seconds.",
     .labels =
         "code backend name status text first_step severity consumer_group topic precision scope member "
         "operation alarm kind "
-        "reason part cause host peer"};
+        "reason part cause host peer slot state method direction"};
 
 constexpr std::size_t kMaxProblemText = 2000;
 
@@ -48,10 +48,14 @@ std::string current_text(const Episode& episode, const Problem& problem) {
   auto text = shorten(problem.text, kMaxProblemText);
   const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
   // Otherwise a page for several short failures would show only the age of the last.
-  if (problem.impact == Impact::outage && episode.longest_gap > 0) text += " This is a repeated failure.";
-  if (presence == Presence::unknown)
+  if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0)
+    text += " This is a repeated failure.";
+  if (presence == Presence::unknown && problem.evidence == Evidence::unchanged) {
+    text += " The consumer's status has changed since, but its backlog has not shrunk.";
+  } else if (presence == Presence::unknown) {
     text += describe_unconfirmed(
         std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
+  }
   if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
   return text;
 }
@@ -93,13 +97,15 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       if (!problem.code->alert.empty()) {
         add(kProblemFamily, of_problem, is_reported ? 2 : 1);
         auto& level = levels.at(std::to_underlying(problem.impact));
-        level = std::max(level, problem.stage == Stage::waiting ? 1.0 : 2.0);
+        if (!policy.is_left_to_rule(*problem.code))
+          level = std::max(level, problem.stage == Stage::waiting || problem.is_excused ? 1.0 : 2.0);
       }
       if ((problem.metric == metric::kProbeSuccess && !problem.code->alert.empty()) ||
           (problem.code->inferred && problem.impact == Impact::blind))
         is_visible = is_visible && problem.presence == Presence::recovered;
       if (is_reported && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
         of_problem.set("severity", policy.severity_label(*problem.code));
+      if (!problem.precision.empty()) of_problem.set("precision", problem.precision);
       of_problem.set("text", current_text(episode, problem));
       if (!problem.first_step.empty())
         of_problem.set("first_step", shorten(problem.first_step, kMaxProblemText));

@@ -8,7 +8,7 @@ namespace {
 
 struct CauseWords {
   std::optional<ProblemCode> code;
-  std::string_view effect;
+  std::string effect;
   std::string first_step;
 };
 
@@ -23,7 +23,7 @@ std::string step_for_path(const causes::Cause& cause) {
       is_degraded ? "" : " If there is a split brain, follow that runbook before you repair the network.");
 }
 
-CauseWords words_for(const causes::Cause& cause, bool is_critical) {
+CauseWords words_for(const causes::Cause& cause, bool is_critical, const ClockProfile& clock) {
   using enum causes::Kind;
   const auto& host = cause.host;
   switch (cause.kind) {
@@ -66,7 +66,7 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical) {
     case bad_path:
       return {is_critical ? ProblemCode::link_failing : ProblemCode::link_degraded, "", step_for_path(cause)};
     case clock_skewed:
-      return {ProblemCode::clock_skewed, " Leases, timestamps and TLS on that host are unreliable.",
+      return {ProblemCode::clock_skewed, fmt::format(" At this offset, {}.", clock.harm_of_page()),
               fmt::format("Check the time service on {}, for example with `chronyc tracking`. Do not step "
                           "the clock under a running database.",
                           host)};
@@ -89,10 +89,10 @@ Labels labels_of_cause(const causes::Cause& cause) {
   return out;
 }
 
-std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical) {
+std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, const ClockProfile& clock) {
   // If one target rejects the login, its own alerts state that.
   if (cause.kind == causes::Kind::login_rejected && cause.affected.size() < 2) return std::nullopt;
-  auto words = words_for(cause, is_critical);
+  auto words = words_for(cause, is_critical, clock);
   if (!words.code) return std::nullopt;
   Problem problem;
   problem.code = &code_of(*words.code);

@@ -28,6 +28,14 @@ struct Policy {
   /// Whether another daemon reaches a `one_node` target that this daemon does not. May be null.
   std::function<bool(const TargetId&)> is_relieved;
 
+  bool has_alert(const Code& code) const {
+    return alerts.contains(&code) || (alerts.empty() && !is_left_to_rule(code));
+  }
+  /// Whether the loaded rule of this alert compares the measurement itself, as those up to 0.5.0 do. That
+  /// rule then decides the alert and the target's state alone.
+  bool is_left_to_rule(const Code& code) const {
+    return code.is_measured() && !alerts.contains(&code) && severities.contains(code.alert);
+  }
   std::string_view severity_label(const Code& code) const;
   Severity severity_of(const Code& code) const;
   /// The highest that views may show. The problem of a disabled alert is only a warning.

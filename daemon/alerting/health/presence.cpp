@@ -1,6 +1,9 @@
 #include "daemon/alerting/health/presence.hpp"
 
+#include <cmath>
+
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::health {
 namespace {
@@ -8,6 +11,8 @@ namespace {
 /// Until the signals that compare several rounds find a lasting fault again.
 constexpr Nanoseconds kSignalsWarmUp = std::chrono::seconds(30);
 constexpr std::uint64_t kWarmUpRounds = 3;
+/// In seconds. The windows of the consumer signals and of the loss ratio are this long by default.
+constexpr double kSignalWindow = 60;
 
 bool has_working_leader(const Problem& problem, Survey& survey) {
   const auto scope = problem.labels.get("scope");
@@ -19,7 +24,6 @@ bool has_working_leader(const Problem& problem, Survey& survey) {
 }
 
 bool shows_end_of(const Problem& problem, Survey& survey) {
-  if (!survey.round().success) return false;
   // The write check pauses while there are two leaders.
   if (problem.code->id == ProblemCode::writes_failing && !survey.has_completed("write") &&
       survey.select(metric::kLeaderClaim, "scope", "", is_positive).size() > 1)
@@ -28,32 +32,23 @@ bool shows_end_of(const Problem& problem, Survey& survey) {
   if (proof == Proof::any_response || (proof == Proof::leader && has_working_leader(problem, survey)))
     return true;
 
-  const auto member = problem.labels.get("member");
-  if (!member.empty()) return survey.select(metric::kMemberUp, "member", member, is_zero).empty();
-
-  if (const auto topic = problem.labels.get("topic"); !topic.empty()) {
-    const auto statuses = survey.select(problem.metric, "topic", topic, is_positive);
-    if (statuses.empty()) return survey.select(metric::kTargetIncomplete, "part", "queues").empty();
-    return label(statuses.front(), "status") != "unknown" || survey.round().facts->unanswered.empty();
-  }
-
   const auto scope = problem.labels.get("scope");
+  const auto member = problem.labels.get("member");
   const auto identity = identity_of(problem);
-  const auto measures_it = [&identity](const Sample* sample) {
-    return std::ranges::all_of(
-        identity, [sample](const auto& pair) { return label(sample, pair.first) == pair.second; });
+  const auto is_measured = [&] {
+    // Other members and the signals go on reporting about a member that does not respond.
+    if (!member.empty()) return !survey.coverage().unreachable.contains(member);
+    return std::ranges::any_of(survey.select(problem.metric, "scope", scope), [&](const Sample* sample) {
+      return std::ranges::all_of(
+          identity, [sample](const auto& pair) { return label(sample, pair.first) == pair.second; });
+    });
   };
-  if (std::ranges::any_of(survey.select(problem.metric, "scope", scope), measures_it)) return true;
-  // If nothing is hidden from the daemon, a missing series means that its subject was removed.
-  const auto may_hide_it = [&identity](const Warning& warning) {
-    // A permanent gap elsewhere must not keep the problem of a subject that can be removed.
-    return identity.empty()
-               ? warning.reason != GapReason::none
-               : warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable;
-  };
-  if (std::ranges::any_of(survey.round().facts->warnings, may_hide_it)) return false;
-  return survey.round().facts->unanswered.empty() &&
-         survey.select(metric::kLockUnreadable, "scope", scope).empty();
+  if (survey.coverage().is_unknown(identity, is_measured)) return false;
+  if (is_measured()) return true;
+  // The subject was removed. The cluster itself cannot be, so any gap may hide it.
+  const auto is_gap = [](const Warning& warning) { return warning.reason != GapReason::none; };
+  return survey.select(metric::kLockUnreadable, "scope", scope).empty() &&
+         (!identity.empty() || std::ranges::none_of(survey.round().facts->warnings, is_gap));
 }
 
 /// Whether one round proves the end of a problem that it could not have found.
@@ -64,9 +59,56 @@ bool is_disproved(const Problem& problem, Survey& survey) {
          survey.select(metric::kLeaderClaim, "scope", problem.labels.get("scope"), is_positive).size() == 1;
 }
 
-bool reports_gap(const Problem& problem) {
-  return problem.stage == Stage::reported && (problem.code->id == ProblemCode::monitoring_incomplete ||
-                                              problem.code->id == ProblemCode::member_unanswered);
+/// The threshold of a lag that is only a lower bound in this round, and otherwise nothing.
+std::optional<double> threshold_of_bounded_lag(const Problem& problem, Survey& survey) {
+  const bool is_of_replica = problem.code->metric == metric::kReplicationLagSeconds;
+  if (!is_of_replica && problem.code->metric != metric::kConsumerLagSeconds) return std::nullopt;
+  const auto* const bound = survey.find(
+      is_of_replica ? metric::kReplicationLagIsLowerBound : metric::kConsumerLagErrorSeconds, problem.labels);
+  if (bound == nullptr || !(is_of_replica ? bound->value > 0 : std::isinf(bound->value))) return std::nullopt;
+
+  const auto specs = threshold_specs();
+  const auto threshold = std::ranges::find(specs, problem.code->alert, &ThresholdSpec::alert)->threshold;
+  const auto& tuning = survey.round().tuning;
+  const auto set =
+      tuning ? tuning->thresholds_of(problem.labels.get("consumer_group"), problem.labels.get("topic"))
+             : Thresholds();
+  return std::isinf(set.effective(threshold)) ? std::nullopt : std::optional(set.effective(threshold));
+}
+
+/// For how many seconds a new probe must observe the subject before its silence about the problem counts.
+double warm_up_of(const Problem& problem, Survey& survey, bool is_measured) {
+  // The lag starts again at 0, and a stuck subject passes the threshold only after that time.
+  if (const auto threshold = threshold_of_bounded_lag(problem, survey)) return *threshold + kSignalWindow;
+  if (const auto* backlog = survey.find(metric::kConsumerLagMessages, problem.labels);
+      backlog != nullptr && backlog->value == 0)
+    return 0;
+  if (problem.code->needs_history) return std::max(kSignalWindow, problem.code->wait);
+  return is_measured ? 0 : kSignalWindow;
+}
+
+/// A consumer that is restarted often handles a message or a batch before it hangs again.
+bool has_backlog_shrunk(const Problem& stall, Survey& survey) {
+  const auto* const backlog = survey.find(metric::kConsumerLagMessages, stall.labels);
+  if (!stall.backlog || backlog == nullptr || backlog->value <= *stall.backlog / 2) return true;
+  return backlog->value < *stall.backlog && stall.absent > kSignalWindow;
+}
+
+Evidence evidence_of_measurement(const Problem& problem, Survey& survey) {
+  const bool is_measured = survey.find(problem.code->metric, problem.labels) != nullptr;
+  auto subject = problem.labels;
+  // Without a leader, the lag is absent or only a lower bound, and depends on the members that are missing.
+  const bool lacks_leader =
+      problem.code->metric == metric::kReplicationLagSeconds &&
+      survey.select(metric::kLeaderClaim, "scope", subject.get("scope"), is_positive).empty();
+  if (lacks_leader) subject.set("member", "");
+  // The spread of the clocks leaves out those that cannot be read.
+  const bool is_complete = is_measured && problem.code->id != ProblemCode::clocks_apart &&
+                           !(lacks_leader && threshold_of_bounded_lag(problem, survey));
+  if (survey.coverage().is_unknown(subject, [is_complete] { return is_complete; })) return Evidence::missing;
+  if (problem.is_restored && problem.warmed_up < warm_up_of(problem, survey, is_measured))
+    return Evidence::warming_up;
+  return has_backlog_shrunk(problem, survey) ? Evidence::ended : Evidence::unchanged;
 }
 
 }  // namespace
@@ -76,23 +118,16 @@ bool has_history(const Subject& target, SteadyTime now) {
          target.responding_rounds > kWarmUpRounds;
 }
 
-bool warns_of_gap(const Subject& target, SteadyTime now) {
-  return now - target.last_failed >= kLongestUnknown &&
-         find_problem(*target.episodes, reports_gap) != nullptr;
-}
-
-Presence presence_of(const Problem& problem, Survey& survey, const Subject& target) {
+Evidence evidence_for(const Problem& problem, Survey& survey, const Subject& target) {
   const auto& code = *problem.code;
-  if (code.severity == Severity::critical && problem.absent >= seconds(kLongestUnknown) &&
-      target.warns_of_gap)
-    return Presence::recovered;
   // A restart, or another split brain, makes the signal forget the lost data.
-  if (problem.lasted < code.period) return Presence::unknown;
+  if (!survey.round().success || problem.lasted < code.period) return Evidence::awaited;
+  if (code.is_measured()) return evidence_of_measurement(problem, survey);
 
   if (code.needs_history && problem.is_restored && !has_history(target, survey.round().finished) &&
       !is_disproved(problem, survey))
-    return Presence::unknown;
-  return shows_end_of(problem, survey) ? Presence::recovered : Presence::unknown;
+    return Evidence::missing;
+  return shows_end_of(problem, survey) ? Evidence::ended : Evidence::missing;
 }
 
 }  // namespace qw::health

@@ -52,6 +52,12 @@ struct Code {
   bool needs_history = false;  ///< the first rounds after a restart cannot show it
   bool inferred = false;       ///< a daemon that cannot reach the members finds it in a healthy cluster too
   std::string_view what = {};  ///< of the journal's condition
+  /// For a problem of lag, consumers, clocks or packet loss: the series that shows whether it has ended.
+  std::string_view metric = {};
+
+  bool is_measured() const { return !metric.empty(); }
+  /// Whether separate occurrences add up on the clock of its episode.
+  bool adds_up() const { return calm > 0 && bridge == 0 && group != Group::cause; }
 };
 
 /// Within a group, the most specific code comes first.
@@ -64,7 +70,15 @@ const Code* find_code(std::string_view name);
 
 /// Whether the subject of a problem is failing, unknown or healthy.
 enum class Presence : std::uint8_t { observed, unknown, recovered };
-/// After this time without evidence from a cluster that responds, the warning about the gap replaces a page.
+/// What a round says about a known problem that it does not contain.
+enum class Evidence : std::uint8_t {
+  ended,       ///< the subject is healthy or gone
+  awaited,     ///< the cluster does not respond, or a report of lost data is within its period
+  warming_up,  ///< the signals of a new probe cannot show the problem yet
+  missing,     ///< the cluster responds, but the subject is unknown
+  unchanged,   ///< the symptom is gone, but the backlog behind it has not shrunk
+};
+/// After this much responding time without evidence, the warning about the gap replaces a page.
 inline constexpr Nanoseconds kLongestUnknown = std::chrono::minutes(15);
 
 enum class Stage : std::uint8_t {
@@ -79,12 +93,14 @@ enum class WaitReason : std::uint8_t {
   still_serving,
   blindness,
   starting,
-  overridden
+  overridden,
+  lag,  ///< the member's warning replaces the alert about its lag
 };
 
 /// Which other alert reports a hidden problem.
-enum class HiddenBy : std::uint8_t { headline, wider_outage, blindness };
-inline constexpr std::array<std::string_view, 3> kHiddenByNames{"headline", "wider_outage", "blindness"};
+enum class HiddenBy : std::uint8_t { headline, wider_outage, blindness, cause, member, status };
+inline constexpr std::array<std::string_view, 6> kHiddenByNames{"headline", "wider_outage", "blindness",
+                                                                "cause",    "member",       "status"};
 inline std::string_view name(HiddenBy reason) {
   return kHiddenByNames.at(std::to_underlying(reason));
 }
@@ -92,7 +108,9 @@ inline std::string_view name(HiddenBy reason) {
 /// How the journal, the pages and the command line show an observed problem.
 struct JournalEntry {
   journal::Kind kind = journal::Kind::target;
-  std::string statement;  ///< the main clause of the problem's text, followed by its measurements
+  /// The main clause of the problem's text, followed by its measurements. If it is empty, conditions/ has the
+  /// words.
+  std::string statement;
   std::vector<std::pair<std::string, std::string>> evidence;
   std::optional<double> size;   ///< the journal gets an update when it grows
   double delay = 0;             ///< seconds for which a waiting problem is not shown
@@ -116,6 +134,12 @@ struct Problem {
   bool is_recurring = false;  ///< it has come and gone before it was found
   bool spans_gaps = false;    ///< its finder keeps reporting it between two failures
   JournalEntry entry = {};
+  std::string precision = {};          ///< "about" or "at least", if `value` is a lag or an offset
+  std::string_view symptom = {};       ///< its kind, if a cause can explain it
+  bool has_status_alert = false;       ///< the alert about the consumer's status says the same
+  std::optional<double> backlog = {};  ///< the messages of a stalled consumer
+  /// The harm has built up within this many seconds, so an earlier occurrence has left nothing behind.
+  std::optional<double> built_up_in = {};
 
   // Set by the verdict.
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
@@ -127,9 +151,16 @@ struct Problem {
   WaitReason wait_reason = WaitReason::confirmation;
   Stage stage = Stage::waiting;
   HiddenBy hidden_by = HiddenBy::headline;
-  bool is_headline = false;  ///< it stays reported until all problems that it implies have ended
-  bool is_restored = false;  ///< it has not been observed since the probe was created
-  double absent = 0;         ///< seconds since it was last observed
+  bool is_headline = false;               ///< it stays reported until all problems that it implies have ended
+  bool is_restored = false;               ///< it has not been observed since the probe was created
+  double absent = 0;                      ///< seconds since it was last observed
+  Evidence evidence = Evidence::awaited;  ///< of the last round, while it is unknown
+  double unconfirmed =
+      0;  ///< seconds in which the cluster has responded without evidence, since it was observed
+  double warmed_up = 0;                      ///< seconds for which a new probe has observed its subject
+  bool is_excused = false;                   ///< another fault explains it, so its wait is paused
+  std::optional<double> hastened_wait = {};  ///< of the previous round, if its reason was `lag`
+  bool is_separate = false;                  ///< this occurrence owes nothing to the earlier ones
 };
 using Problems = std::vector<Problem>;
 

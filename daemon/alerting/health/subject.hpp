@@ -4,12 +4,14 @@
 
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/gauges.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 
 namespace qw::health {
 
 /// Only needed while there are causes.
 struct Members {
-  std::map<std::string, bool> responds;
+  std::set<std::string> all;
+  Coverage coverage;
   std::set<std::string> lost;                ///< their probes time out or have no route
   std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
 };
@@ -23,7 +25,7 @@ struct Subject {
   SteadyTime watched_since, published;
   SteadyTime last_failed;               ///< the end of the last round without any response
   std::uint64_t responding_rounds = 0;  ///< consecutive, since `watched_since`
-  bool warns_of_gap = false;
+  const ClockProfile* clock = &clock_profile({});
   SteadyTime blind_until = SteadyTime::min();
   Labels blinded_by;  ///< the labels of that cause's alert
   Memory memory;

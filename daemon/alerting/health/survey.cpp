@@ -7,6 +7,7 @@
 
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -27,6 +28,16 @@ std::string journal_subject(const Reading& reading) {
   for (const auto& [name, value] : reading.labels) out.insert(name == "member" ? 0 : out.size(), value + " ");
   if (!out.empty()) out.pop_back();
   return out;
+}
+
+std::string journal_subject(const Labels& labels) {
+  const auto member = labels.get("member");
+  if (const auto topic = labels.get("topic"); !topic.empty())
+    return name_consumer(labels.get("consumer_group"), topic);
+  if (const auto slot = labels.get("slot"); !slot.empty()) return fmt::format("{} {}", member, slot);
+  if (const auto method = labels.get("method"); !method.empty())
+    return fmt::format("{} by {}", member, method);
+  return name_in_scope(member, labels.get("scope"));
 }
 
 Survey::Selection Survey::select(std::string_view metric, Test test) const {
@@ -60,6 +71,30 @@ Survey::Selection Survey::select(std::string_view metric, std::string_view name,
   auto out = found->second;
   if (test != nullptr) std::erase_if(out, [test](const Sample* sample) { return !test(sample->value); });
   return out;
+}
+
+const Sample* Survey::find(std::string_view metric, const Labels& subject) {
+  // `method` is the precision of a consumer's lag, and no part of its name.
+  const auto key_of = [](const auto& labels) {
+    const auto topic = labels.get("topic");
+    return std::array{
+        labels.get("member"),         labels.get("scope"),
+        labels.get("consumer_group"), topic,
+        labels.get("slot"),           topic.empty() ? labels.get("method") : std::string_view()};
+  };
+  const auto [index, is_new] = by_subject_.try_emplace(metric);
+  if (is_new) {
+    // Of the series for each status, only one is 1.
+    for (const auto* sample : select(metric, metric == metric::kConsumerStatus ? is_positive : nullptr))
+      index->second.try_emplace(key_of(sample->series->labels), sample);
+  }
+  const auto found = index->second.find(key_of(subject));
+  return found == index->second.end() ? nullptr : found->second;
+}
+
+const Coverage& Survey::coverage() {
+  if (!coverage_) coverage_ = Coverage::of(*round_);
+  return *coverage_;
 }
 
 const LeadershipRow& Survey::leadership(std::string_view scope) {
@@ -158,11 +193,13 @@ Problem& Survey::add(ProblemCode code, const Sample* sample, std::string text,
   for (const auto& [name, value] : sample->series->labels) {
     if (!value.empty() && std::ranges::count(without, name) == 0) problem.labels.set(name, value);
   }
-  problem.subject = journal_subject(*sample, problem.labels.get("member"));
+  problem.subject = problem.code->is_measured() ? journal_subject(problem.labels)
+                                                : journal_subject(*sample, problem.labels.get("member"));
   problem.text = std::move(text);
   problem.first_step = profile_->problem(code).first_step;
   problem.metric = sample->series->family->name;
   problem.impact = problem.code->impact;
+  if (problem.text.empty()) return problem;
 
   const auto& fault = sample->series->family->fault;
   const std::string_view full = problem.text;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/alerting/health/problem.hpp"
+#include "daemon/core/model/coverage.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/system_profile.hpp"
@@ -27,6 +28,8 @@ inline bool is_positive(double value) {
 /// members.
 std::string journal_subject(const Sample& sample, std::string_view member);
 std::string journal_subject(const Reading& reading);
+/// The same for a problem of lag, consumers, clocks or packet loss.
+std::string journal_subject(const Labels& labels);
 
 /// Looks up the samples of one round, and collects the problems that the finders see in them.
 class Survey {
@@ -46,6 +49,9 @@ class Survey {
   /// The same for one label value. It uses an index, so it may be called for each member or scope.
   Selection select(std::string_view metric, std::string_view name, std::string_view value,
                    Test test = nullptr);
+  /// The first sample of a metric that has the member, scope, consumer or slot of `subject`. May be null.
+  const Sample* find(std::string_view metric, const Labels& subject);
+  const Coverage& coverage();
   const LeadershipRow& leadership(std::string_view scope);
   /// Whether the daemon's own "read" or "write" succeeded.
   bool has_completed(std::string_view operation);
@@ -81,6 +87,8 @@ class Survey {
   Problems found_;
   std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
   std::optional<std::vector<LeadershipRow>> rows_;
+  std::optional<Coverage> coverage_;
+  std::map<std::string_view, std::map<std::array<std::string_view, 6>, const Sample*>> by_subject_;
   std::optional<std::string> unreachable_;
   std::optional<std::map<std::string_view, std::vector<std::string_view>>> hints_;  ///< by member
   std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "daemon/alerting/health/cause_survey.hpp"
+#include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/presence.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/stable_sort.hpp"
@@ -61,6 +62,7 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
     same->since = std::min(same->since, problem.since);
     same->lasted = std::max(same->lasted, problem.lasted);
     same->stage = std::max(same->stage, problem.stage);
+    same->is_excused = same->is_excused && same->stage != Stage::reported;
     same->is_headline = same->is_headline || problem.is_headline;
   }
 }
@@ -76,6 +78,7 @@ struct Verdict::Impl {
   Policy policy;
   causes::Causes causes;
   bool causes_changed = false;
+  Symptoms symptoms;
   Blindness blindness;
   Subjects subjects;
   std::map<TargetId, LagBounds> lag_bounds;
@@ -103,7 +106,10 @@ bool Verdict::Impl::update(const TargetId& id, Step step) {
 void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
   auto episodes = std::make_shared<Episodes>(*target.episodes);
   for (auto& [key, episode] : *episodes) {
-    for (auto& problem : episode.problems) problem.is_restored = true;
+    for (auto& problem : episode.problems) {
+      problem.is_restored = true;
+      problem.warmed_up = 0;
+    }
   }
   target.episodes = std::move(episodes);
   target.watched_since = at;
@@ -123,7 +129,7 @@ bool Verdict::Impl::update_causes() {
   step.observed = survey.find_problems();
   set_waits(step.observed, {.interval = step.elapsed, .watched = seconds(now - of_causes().watched_since)},
             policy);
-  step.presence_of = [&](const Problem& problem) { return survey.presence_of(problem, now); };
+  step.evidence_for = [&](const Problem& problem) { return survey.evidence_for(problem, now); };
   return update(TargetId(), std::move(step));
 }
 
@@ -137,6 +143,10 @@ Policy& Verdict::policy() {
 void Verdict::on_causes(causes::Causes causes) {
   impl_->causes = std::move(causes);
   impl_->causes_changed = true;
+}
+
+void Verdict::on_symptoms(RoundPtr series) {
+  impl_->symptoms.update(std::move(series));
 }
 
 std::map<TargetId, LagBounds>& Verdict::lag_bounds() {
@@ -167,13 +177,14 @@ bool Verdict::on_round(const Round& round) {
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
-  cap_problems(survey.found(), *target.episodes);
+  cap_problems(survey.found(), *target.episodes, self.policy);
+  describe_consumer_problems(survey);
+  if (round.success) target.clock = &clock_profile(round.facts->traits.clock_profile);
   self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   if (!round.success) target.last_failed = round.finished;
   target.responding_rounds = round.success ? target.responding_rounds + 1 : 0;
-  target.warns_of_gap = health::warns_of_gap(target, round.finished);
   Step step;
   step.elapsed = advance_time(target, round.finished);
   step.blinding = self.blindness.judge(survey, target, self.causes, self.of_causes().episodes);
@@ -182,8 +193,13 @@ bool Verdict::on_round(const Round& round) {
     return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
   });
   step.observed = std::move(survey.found());
-  step.presence_of = [&](const Problem& problem) {
-    return is_relieved && problem.code->inferred ? Presence::recovered : presence_of(problem, survey, target);
+  step.evidence_for = [&](const Problem& problem) {
+    return is_relieved && problem.code->inferred ? Evidence::ended : evidence_for(problem, survey, target);
+  };
+  const Diagnosis diagnosis{
+      .symptoms = &self.symptoms, .causes = &self.causes, .episodes = self.of_causes().episodes.get()};
+  step.excuse_for = [&](const Problem& problem, const Episodes& own) {
+    return find_excuse(problem, own, diagnosis, self.policy);
   };
   const bool changed = self.update(round.target, std::move(step));
   return self.update_causes() || changed;
@@ -257,11 +273,6 @@ Problems Verdict::problems_of(const TargetId& target) const {
     });
   }
   return out;
-}
-
-bool Verdict::warns_of_gap(const TargetId& target) const {
-  const auto found = impl_->subjects.find(target);
-  return found != impl_->subjects.end() && found->second.warns_of_gap;
 }
 
 Problems Verdict::problems() const {

@@ -21,6 +21,8 @@ class Verdict {
   Policy& policy();
   /// Call it when the causes change, before on_round() of the round that changed them.
   void on_causes(causes::Causes causes);
+  /// The series of the causes, which say what they explain. Call it before on_round(), too.
+  void on_symptoms(RoundPtr series);
   /// The round with the lag that was known before its probe was created. Call it before on_round().
   RoundPtr continue_lag(const RoundPtr& round);
   /// In order of time. Returns whether a problem began or ceased to be reported.
@@ -40,8 +42,6 @@ class Verdict {
   /// Of all targets and causes, worst first.
   Problems problems() const;
   Problems problems_of(const TargetId& target) const;
-  /// As of its last round; see presence.hpp.
-  bool warns_of_gap(const TargetId& target) const;
 
   /// The state to save. It is immutable, so a worker may read it.
   std::vector<std::shared_ptr<const Episodes>> state() const;

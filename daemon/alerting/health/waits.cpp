@@ -101,7 +101,9 @@ void set_waits(Problems& problems, const WaitContext& context, const Policy& pol
       allow_own_failover(problem, *context.survey, longest);
       allow_external_failover(problem, context.survey->round());
     }
-    if (code.impact == Impact::outage && problem.labels.get("scope").empty())
+    // The diagnosis of the path takes a few rounds.
+    if (code.id == ProblemCode::packet_loss && policy.explain) problem.wait = kHoldOfWarnings;
+    if (code.impact == Impact::outage && !code.is_measured() && problem.labels.get("scope").empty())
       longest = std::max(longest, problem.wait);
 
     // A warning is due in the round that is nearest to its wait, so that a long interval does not delay it.

@@ -34,6 +34,7 @@ void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
 
   auto& verdict = engine_.verdict();
   if (update.changed) verdict.on_causes(finder_.causes());
+  if (update.series) verdict.on_symptoms(update.series);
   const bool verdict_changed = verdict.on_round(*round);
   publish_verdict(round->finished);
   if (verdict_changed) hurry(rules::groups_of_verdict(engine_), now);
@@ -51,8 +52,7 @@ void Pipeline::note_series(const Round& round, bool has_changes, SteadyTime now)
   auto& target = found->second;
   // An evaluation that began after the round finished can read it, and its alerts must not seem older.
   const auto update = target.observe(round, time_of(round.finished));
-  const bool warns_of_gap = engine_.verdict().warns_of_gap(round.target);
-  if (std::exchange(target.warns_of_gap, warns_of_gap) != warns_of_gap || update.changed) health_ = nullptr;
+  if (update.changed) health_ = nullptr;
   if (update.names) target.groups = engine_.groups_of(round.target, *update.names);
   if (has_changes || update.reachability_changed) hurry(target.groups, now);
 }
@@ -68,6 +68,7 @@ void Pipeline::publish_causes(const causes::Finder::Update& update, SteadyTime n
   if (!update.series) return;
   if (hooks_.on_cause_series) hooks_.on_cause_series(*update.series);
   store_->publish(update.series);
+  engine_.verdict().on_symptoms(update.series);
   if (update.changed && hooks_.journal_causes && hooks_.journal_causes(finder_.causes()))
     hurry(engine_.groups_of(update.series->target, {std::string(metric::kCause)}), now);
 }

@@ -10,20 +10,10 @@
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/policy.hpp"
 #include "daemon/core/model/alert.hpp"
-#include "daemon/core/model/hidden_consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::rules {
 namespace {
-
-/// A round can lack all consumer metrics, because one unreachable member may be the only one to list them.
-bool is_about_consumer(const ActiveAlert& alert, std::span<const RuleSelector> selectors,
-                       const TargetHealth& target) {
-  return alert.system == target.system && alert.target == target.target &&
-         std::ranges::any_of(selectors, [](const RuleSelector& one) {
-           return one.name().starts_with(metric::kConsumerPrefix);
-         });
-}
 
 /// The signal keeps a confirmed split brain at 1 for as long as that is justified, and then reports unchecked
 /// members instead of 0. That is a result, not missing data: one dead host must not keep the alert firing.
@@ -46,16 +36,18 @@ bool is_about_settings(const std::vector<RuleSelector>& selectors) {
 /// The targets that an alert with these labels may concern.
 std::span<const TargetHealth> targets_of(const DataHealth& health, const std::string& system,
                                          const std::string& target) {
-  if (system.empty() || target.empty()) return health.targets;
+  if (system.empty()) return health.targets;
+  if (target.empty()) return std::ranges::equal_range(health.targets, system, {}, &TargetHealth::system);
   return std::ranges::equal_range(health.targets, std::tie(system, target), {},
                                   [](const TargetHealth& one) { return std::tie(one.system, one.target); });
 }
 
-/// No page is endless: the warning about the gap replaces it.
-bool is_replaced_by_gap(const ActiveAlert& alert, Millis at, const DataHealth& data) {
-  return std::chrono::milliseconds(at - alert.unknown_since.value_or(at)) >= health::kLongestUnknown &&
-         health::severity_of_label(alert.labels.get("severity")) == health::Severity::critical &&
-         std::ranges::all_of(targets_of(data, alert.system, alert.target), &TargetHealth::warns_of_gap);
+/// Adds to the time in which the cluster has responded, and returns whether that has reached the bound.
+bool count_unconfirmed(ActiveAlert& alert, Millis elapsed, const DataHealth& data) {
+  const auto responded = [](const TargetHealth& target) { return target.coverage.responded; };
+  if (alert.unknown_since && std::ranges::all_of(targets_of(data, alert.system, alert.target), responded))
+    alert.unconfirmed += elapsed;
+  return std::chrono::milliseconds(alert.unconfirmed) >= health::kLongestUnknown;
 }
 
 }  // namespace
@@ -164,6 +156,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
   }
   while (new_one != added.end()) add_new(*new_one++);
   alerts_ = std::move(next);
+  updated_ = at;
   if (limit > 0 && active > limit) {
     alerts_.clear();
     order_.clear();
@@ -177,6 +170,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
 void AlertStates::discount_pause(Millis paused) {
   const auto pause = paused - std::exchange(paused_, paused).value_or(paused);
   if (pause == 0) return;
+  if (updated_) *updated_ += pause;
   for (auto& entry : alerts_) {
     auto alert = *entry.alert;
     // present() discounts all the time for which an alert was unknown.
@@ -220,6 +214,7 @@ AlertStates::Outcome AlertStates::present(ActiveAlert& alert, Millis at) {
     alert.active_at += at - std::min(alert.unknown_since.value_or(at), at);
   alert.keep_firing_since = std::nullopt;
   alert.unknown_since = std::nullopt;
+  alert.unconfirmed = 0;
   const bool due = at - alert.active_at >= rule_->hold;
   if (alert.state == AlertState::pending && due) {
     alert.state = AlertState::firing;
@@ -268,31 +263,36 @@ void AlertStates::leave_out_unseen(std::vector<Candidate>& candidates, const Dat
     if (candidate.known || place_of(candidate.labels) != alerts_.size()) return false;
     return std::ranges::any_of(
         targets_of(health, candidate.system, candidate.target), [&](const TargetHealth& target) {
-          return !target.watched_since && may_come_from(candidate.system, candidate.target, target);
+          return !target.watched_since && (candidate.target.empty() || candidate.target == target.target) &&
+                 reads_series_of(target);
         });
   });
 }
 
-bool AlertStates::is_unknown(const ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
+bool AlertStates::is_unknown(ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
                              const Look& look, const Lasted& lasted) const {
   // The verdict itself keeps a problem until there is evidence of its end. An expired alert keeps its start
   // while the verdict confirms the problem again.
   if (!selectors_->empty() && selectors_->front().name() == metric::kProblem)
     return alert.is_expired && is_too_new(alert, health.since, at);
-  if (asks_for_absence_ || is_replaced_by_gap(alert, at, health)) {
-    gap = {};
-  } else {
-    gap.update(at, lacks_data(alert, health, look));
+  if (!asks_for_absence_) gap.update(at, lacks_data(alert, health, look));
+  if (gap.is_open()) {
+    // No page is endless, and the events that a rule counts over a range do not stay recent.
+    const bool is_bounded =
+        range_ > 0 || health::severity_of_label(alert.labels.get("severity")) == health::Severity::critical;
+    return !is_bounded || !count_unconfirmed(alert, std::max<Millis>(0, at - updated_.value_or(at)), health);
   }
-  if (gap.is_open()) return true;
   // Not even a rule that asks for absence can say more before we have looked; and what made it true may lie
   // before our start, in history that nobody has any more.
   if (!selectors_->empty() && is_too_new(alert, health.since, at)) return true;
   return std::ranges::any_of(targets_of(health, alert.system, alert.target), [&](const TargetHealth& target) {
     const bool began_here = target.watched_since && alert.active_at >= *target.watched_since;
-    if (began_here) return false;
-    if (!is_about_consumer(alert, *selectors_, target) && !may_come_from(alert.system, alert.target, target))
-      return false;
+    // The metric may be missing from the first rounds after a gap, or until the first listing of consumers.
+    const bool is_of_consumer =
+        !alert.labels.get("topic").empty() || !alert.labels.get("consumer_group").empty();
+    const bool was_hidden = !alert.target.empty() && (is_of_consumer || gap.postpone(0) > 0);
+    if (!alert.target.empty() && alert.target != target.target) return false;
+    if (began_here || !(was_hidden || reads_series_of(target))) return false;
     if (!target.watched_since) return true;
     // The signals of a new probe gather no history while their subject is unobserved.
     const auto since = gap.postpone(*target.watched_since);
@@ -301,21 +301,17 @@ bool AlertStates::is_unknown(const ActiveAlert& alert, DataGap& gap, Millis at, 
 }
 
 bool AlertStates::lacks_data(const ActiveAlert& alert, const DataHealth& health, const Look& look) const {
-  // Looking at the series is not free, and is the same for all targets.
+  // Selecting the series is not free, and is the same for all targets.
   std::optional<SeriesThere> there;
+  const bool is_of_member = !alert.labels.get("member").empty();
   return std::ranges::any_of(targets_of(health, alert.system, alert.target), [&](const TargetHealth& target) {
-    const bool is_consumer = is_about_consumer(alert, *selectors_, target);
-    if (is_consumer && target.hidden_consumers && target.hidden_consumers->contains(alert.labels))
-      return true;
-    if (target.answered && target.silent.empty()) return false;
-    if (!is_consumer && !may_come_from(alert.system, alert.target, target)) return false;
-    if (!target.answered) return true;
-    if (!look || is_withheld(*selectors_, target)) return false;
-    const auto member = alert.labels.get("member");
-    if (!member.empty() && !target.silent.contains(member)) return false;
-    if (!there) there = look(alert);
-    // Somebody is silent: where the alert names no member, it is unknown only if nothing of it is left.
-    return *there == SeriesThere::none || (!member.empty() && *there == SeriesThere::some);
+    if (alert.target.empty() ? !reads_series_of(target) : alert.target != target.target) return false;
+    return target.coverage.is_unknown(alert.labels, [&] {
+      if (!look) return target.coverage.responded;
+      if (!there) there = look(alert);
+      if (*there == SeriesThere::all || !target.coverage.responded) return *there == SeriesThere::all;
+      return is_withheld(*selectors_, target) || (*there == SeriesThere::some && !is_of_member);
+    });
   });
 }
 
@@ -334,10 +330,7 @@ bool AlertStates::may_last_longer(const ActiveAlert& alert, Millis watched, cons
   return duration > 0 && std::abs(duration - watched) < kLeastWatched;
 }
 
-bool AlertStates::may_come_from(std::string_view system, std::string_view name,
-                                const TargetHealth& target) const {
-  if (!system.empty() && system != target.system) return false;
-  if (!name.empty() && name != target.target) return false;
+bool AlertStates::reads_series_of(const TargetHealth& target) const {
   return std::ranges::any_of(*selectors_, [&](const RuleSelector& selector) {
     if (!selector.can_match_target(target.system, target.target)) return false;
     if (!target.names) return true;
@@ -360,7 +353,7 @@ bool AlertStates::any_pending() const {
 
 void AlertStates::restore(std::vector<ActiveAlert> alerts) {
   // A rule without alerts is rarely evaluated, so it may have missed a pause.
-  if (alerts_.empty()) paused_.reset();
+  if (alerts_.empty()) paused_ = updated_ = std::nullopt;
   std::map<Labels, Entry> all;
   for (auto& entry : alerts_) all[entry.alert->labels] = std::move(entry);
   for (auto& alert : alerts) {

@@ -12,11 +12,8 @@
 #include "daemon/alerting/rules/derived_series.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
+#include "daemon/core/model/coverage.hpp"
 #include "daemon/core/model/labels.hpp"
-
-namespace qw {
-class HiddenConsumers;
-}
 
 namespace qw::rules {
 
@@ -41,6 +38,8 @@ struct ActiveAlert {
   std::string system, target;
   /// The daemon was away for longer than kAlertLifetime. The alert is not sent until its condition is seen.
   bool is_expired = false;
+  /// For how long its target has responded without data about it, if that is bounded.
+  Millis unconfirmed = 0;
 
   bool operator==(const ActiveAlert&) const = default;
 };
@@ -58,17 +57,12 @@ inline constexpr Millis kLeastWatched = 60 * 1000;
 struct TargetHealth {
   std::string system;
   std::string target;
-  bool answered = false;
+  Coverage coverage;  ///< of its last round
   /// The metric names of its last good round; null: it may have any.
-  std::shared_ptr<const std::set<std::string, std::less<>>> names;
-  /// Members that its last round asked and that did not answer.
-  std::set<std::string, std::less<>> silent = {};
+  std::shared_ptr<const std::set<std::string, std::less<>>> names = nullptr;
   /// When its first round ended, in this process and under its present configuration: whatever counts from a
   /// first look counts from then. Nothing: it has had none yet.
   std::optional<Millis> watched_since = 0;
-  /// Null if its last round measured all consumers.
-  std::shared_ptr<const HiddenConsumers> hidden_consumers = nullptr;
-  bool warns_of_gap = false;  ///< as health::warns_of_gap()
 };
 
 /// What is known about the data behind a cycle.
@@ -146,12 +140,12 @@ class AlertStates {
   std::size_t place_of(const Labels& labels) const;
   void discount_pause(Millis paused);
   void leave_out_unseen(std::vector<Candidate>& candidates, const DataHealth& health) const;
-  bool is_unknown(const ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
-                  const Look& look, const Lasted& lasted) const;
+  bool is_unknown(ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health, const Look& look,
+                  const Lasted& lasted) const;
   bool lacks_data(const ActiveAlert& alert, const DataHealth& health, const Look& look) const;
   bool is_too_new(const ActiveAlert& alert, std::optional<Millis> watched_since, Millis at) const;
   bool may_last_longer(const ActiveAlert& alert, Millis watched, const Lasted& lasted) const;
-  bool may_come_from(std::string_view system, std::string_view name, const TargetHealth& target) const;
+  bool reads_series_of(const TargetHealth& target) const;
   bool keeps_firing(ActiveAlert& alert, Millis at) const;
   enum class Outcome : std::uint8_t { active, ended, gone };
   void take(Entry& entry, Candidate& candidate, Millis at);
@@ -168,7 +162,8 @@ class AlertStates {
   /// The alert of each candidate of the last update, in their order.
   std::vector<std::uint32_t> order_;
   std::uint64_t transitions_ = 0;
-  std::optional<Millis> paused_;  ///< DataHealth::paused at the last update
+  std::optional<Millis> updated_;  ///< the time of the last update, moved forward by pauses
+  std::optional<Millis> paused_;   ///< DataHealth::paused at the last update
 };
 using AlertStatesPtr = std::shared_ptr<const AlertStates>;
 

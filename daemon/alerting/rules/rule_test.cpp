@@ -69,8 +69,7 @@ std::vector<TargetHealth> health_of(const promql::Source& source, Millis at) {
   for (const auto& series : source.select(matchers, at - 300'000, at)) {
     out.push_back({.system = std::string(series.labels->labels.get("system")),
                    .target = std::string(series.labels->labels.get("target")),
-                   .answered = series.points.back().value == 1,
-                   .names = nullptr});
+                   .coverage = {.responded = series.points.back().value == 1}});
   }
   return out;
 }

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "daemon/core/model/hidden_consumers.hpp"
-
 namespace qw::rules {
 namespace {
 
@@ -33,14 +31,11 @@ SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
     watched_since = now;
     out.reachability_changed = true;
   }
-  auto unreachable_now = round.facts.unreachable_members();
-  out.reachability_changed =
-      out.reachability_changed || answered != round.success || unreachable != unreachable_now;
-  auto hidden = HiddenConsumers::of(round);
-  out.changed = out.reachability_changed || hidden != hidden_consumers;
-  hidden_consumers = std::move(hidden);
-  answered = round.success;
-  unreachable = std::move(unreachable_now);
+  auto seen = Coverage::of(round);
+  out.reachability_changed = out.reachability_changed || seen.responded != coverage.responded ||
+                             seen.unreachable != coverage.unreachable;
+  out.changed = out.reachability_changed || seen != coverage;
+  coverage = std::move(seen);
   if (layout && layout == round.layout.get()) return out;
   auto now_there = names_of(round);
   if (round.success) {
@@ -59,12 +54,9 @@ SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
 TargetHealth SeenTarget::health(const TargetId& id) const {
   return {.system = id.system,
           .target = id.name,
-          .answered = answered,
+          .coverage = coverage,
           .names = names,
-          .silent = unreachable,
-          .watched_since = watched_since,
-          .hidden_consumers = hidden_consumers,
-          .warns_of_gap = warns_of_gap};
+          .watched_since = watched_since};
 }
 
 }  // namespace qw::rules

@@ -13,12 +13,9 @@ namespace qw::rules {
 struct SeenTarget {
   using Names = std::set<std::string, std::less<>>;
 
-  bool answered = false;
+  Coverage coverage;
   std::shared_ptr<const Names> names;  ///< metrics of the last good round; null: there was none
-  std::set<std::string, std::less<>> unreachable;
   std::optional<Millis> watched_since;
-  std::shared_ptr<const HiddenConsumers> hidden_consumers;
-  bool warns_of_gap = false;
   const PageLayout* layout = nullptr;  ///< of which `names` are; compared, never followed
   PageLayoutPtr kept;
 

@@ -20,13 +20,28 @@ constexpr std::size_t kHeader = kMagic.size() + 8 + 1 + 16 + 1;
 /// The two clocks are read in turn and truncated to milliseconds, so a difference this small is not a step.
 constexpr Millis kClockReadingError = 10;
 
-/// The format has no field for ActiveAlert::is_expired, so this annotation stands for it.
-constexpr std::string_view kExpiredAnnotation = "__expired__";
+/// The format has no fields for ActiveAlert::is_expired and ::unconfirmed, so annotations stand for them.
+constexpr std::string_view kExpiredAnnotation = "__expired__", kUnconfirmedAnnotation = "__unconfirmed__";
 
-Labels without_expired_mark(const Labels& annotations) {
-  std::vector<Labels::Pair> pairs(annotations.begin(), annotations.end());
-  std::erase_if(pairs, [](const Labels::Pair& pair) { return pair.first == kExpiredAnnotation; });
-  return Labels(std::move(pairs));
+Labels annotations_to_store(const ActiveAlert& alert) {
+  auto out = alert.annotations;
+  if (alert.is_expired) out.set(kExpiredAnnotation, "1");
+  if (alert.unconfirmed > 0) out.set(kUnconfirmedAnnotation, std::to_string(alert.unconfirmed));
+  return out;
+}
+
+/// Leaves a value that annotations_to_store() would not have written.
+void take_stored_fields(ActiveAlert& alert) {
+  constexpr Millis kLongest = 1LL << 40;
+  std::vector<Labels::Pair> pairs(alert.annotations.begin(), alert.annotations.end());
+  std::erase_if(pairs, [&alert](const Labels::Pair& pair) {
+    if (pair.first == kExpiredAnnotation && pair.second == "1") return alert.is_expired = true;
+    if (pair.first != kUnconfirmedAnnotation) return false;
+    const auto time = parse_int64(pair.second).value_or(0);
+    if (time > 0 && time < kLongest && std::to_string(time) == pair.second) alert.unconfirmed = time;
+    return alert.unconfirmed > 0;
+  });
+  if (alert.is_expired || alert.unconfirmed > 0) alert.annotations = Labels(std::move(pairs));
 }
 
 std::uint32_t crc32c(std::string_view bytes) {
@@ -64,10 +79,8 @@ class Writer {
   }
   void alert(const ActiveAlert& alert) {
     labels(alert.labels);
-    if (alert.is_expired) {
-      auto marked = alert.annotations;
-      marked.set(kExpiredAnnotation, "1");
-      labels(marked);
+    if (alert.is_expired || alert.unconfirmed > 0) {
+      labels(annotations_to_store(alert));
     } else {
       labels(alert.annotations);
     }
@@ -159,8 +172,7 @@ class Reader {
     ActiveAlert out;
     out.labels = labels();
     out.annotations = labels();
-    out.is_expired = out.annotations.get(kExpiredAnnotation) == "1";
-    if (out.is_expired) out.annotations = without_expired_mark(out.annotations);
+    take_stored_fields(out);
     out.value = std::bit_cast<double>(number());
     const auto state = number();
     if (state > static_cast<std::uint64_t>(AlertState::firing)) refuse();

@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/waits.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -15,8 +16,6 @@ namespace qw::rules {
 namespace {
 
 constexpr std::string_view kProblemsRule = "quorumwatch problems";
-/// The shipped warnings about members wait this long for the cause that folds them.
-constexpr Millis kHoldOfWarnings = 30'000;
 /// Later times would overflow a WallTime.
 constexpr Millis kLatestStart = 1LL << 43;
 
@@ -56,7 +55,10 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"lasted", millis(problem.lasted)},
                      {"failing", millis(episode.failing)},
                      {"blind", millis(episode.blind)},
-                     {"longest_gap", millis(episode.longest_gap)}};
+                     {"longest_gap", millis(episode.longest_gap)},
+                     {"unconfirmed", millis(problem.unconfirmed)},
+                     {"precision", problem.precision},
+                     {"backlog", problem.backlog ? fmt::format("{:.0f}", *problem.backlog) : ""}};
   return out;
 }
 
@@ -100,6 +102,10 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   if (!fields.get("reported").empty()) problem.stage = health::Stage::reported;
   problem.is_headline = fields.get("reported") == "headline";
   problem.lasted = duration("lasted");
+  problem.unconfirmed = duration("unconfirmed");
+  problem.precision = fields.get("precision");
+  if (const auto backlog = parse_int64(fields.get("backlog")))
+    problem.backlog = static_cast<double>(*backlog);
   return {.problems = {std::move(problem)},
           .failing = duration("failing"),
           .blind = duration("blind"),
@@ -116,6 +122,14 @@ health::Episode episode_of_alert(const ActiveAlert& alert, const health::Code& c
   problem.last_observed = stored_time(alert.unknown_since.value_or(now));
   problem.is_headline = alert.state == AlertState::firing;
   if (problem.is_headline) problem.stage = health::Stage::reported;
+  if (code.is_measured()) {
+    problem.subject = health::journal_subject(problem.labels);
+    problem.precision = "at least";
+    // The value of these rules was a flag, so only the stored text has the measurement.
+    const bool is_flag = code.metric == metric::kConsumerStatus || code.metric == metric::kRttLossConfirmed ||
+                         code.metric.starts_with(metric::kClockPrefix);
+    problem.value = is_flag ? 0 : alert.value;
+  }
   return {.problems = {std::move(problem)}};
 }
 
@@ -184,8 +198,8 @@ void update_policy(RuleEngine& engine, const GroupSettings& settings) {
     const auto severity = std::ranges::find(rule.labels, "severity", &NamedTemplate::name);
     health::Policy::Alert alert{
         .severity = severity == rule.labels.end() ? "" : std::string(severity->text.text()),
-        .is_prompt =
-            rule.hold <= (codes.front()->severity == health::Severity::warning ? kHoldOfWarnings : 0)};
+        .is_prompt = static_cast<double>(rule.hold) / 1000 <=
+                     (codes.front()->severity == health::Severity::warning ? health::kHoldOfWarnings : 0)};
     if (rule.verdict_wait) alert.wait = static_cast<double>(*rule.verdict_wait) / 1000;
     for (const auto* code : codes) policy.alerts.emplace(code, alert);
   });
@@ -221,13 +235,19 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
     if (stored.is_expired) health::expire(episode, engine.verdict().policy());
     episodes.push_back(std::move(episode));
   };
-  if (const auto packed = std::ranges::find(state.rules, kProblemsRule, &SavedRule::rule);
-      packed != state.rules.end()) {
-    for (const auto& alert : packed->alerts) add(unpack_problem(alert), alert);
+  const auto packed = std::ranges::find(state.rules, kProblemsRule, &SavedRule::rule);
+  std::set<std::string_view> packed_codes;
+  if (packed != state.rules.end()) {
+    for (const auto& alert : packed->alerts) {
+      add(unpack_problem(alert), alert);
+      packed_codes.insert(alert.labels.get("alertname"));
+    }
     unpack_lag(*packed, engine.verdict().lag_bounds());
-    engine.verdict().restore(std::move(episodes));
-    return;
   }
+  // Up to 0.5.0, lag, consumers, clocks and packet loss had alerts, but no problems.
+  const auto stands_for_problem = [&](const health::Code& code) {
+    return packed == state.rules.end() || (code.is_measured() && !packed_codes.contains(code.name));
+  };
   visit_verdict_rules(engine, [&](const Rule& rule, const auto& codes) {
     auto added = settings.scrape_labels ? *settings.scrape_labels : Labels();
     for (const auto& label : rule.labels) added.set(label.name, label.text.text());
@@ -236,7 +256,9 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
       for (const auto& alert : saved.alerts) {
         if (alert.state == AlertState::inactive) continue;
         // An alert does not state its code. The first round ends those that do not apply.
-        for (const auto* code : codes) add(episode_of_alert(alert, *code, added, state.at), alert);
+        for (const auto* code : codes) {
+          if (stands_for_problem(*code)) add(episode_of_alert(alert, *code, added, state.at), alert);
+        }
       }
     }
   });

@@ -15,11 +15,11 @@
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/app/commands/system_pages.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/targets/target_plan.hpp"
 #include "daemon/web/metrics/self_metrics.hpp"
 #include "probes/probe.hpp"
-#include "probes/signals/clock/clock_profiles.hpp"
 #include "probes/target.hpp"
 
 namespace qw {
@@ -185,7 +185,7 @@ std::string print_metrics() {
 
 std::string print_configuration() {
   return fmt::format("{}\n## Clock profiles\n\n{}", config::print_reference(config_kinds()),
-                     signals::describe_clock_profiles());
+                     describe_clock_profiles());
 }
 
 std::string print_probes() {

@@ -238,6 +238,8 @@ struct ReplicaPosition {
   std::string source = {};
   /// The furthest position that the replica knows to exist upstream, whether or not it has applied it.
   std::optional<std::uint64_t> source_position = std::nullopt;
+  /// How far the replica has received the log. `position` is how far it has applied it.
+  std::optional<std::uint64_t> received = std::nullopt;
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -
@@ -381,6 +383,9 @@ struct Traits {
   /// It comes from the configuration, or from a recognised managed service.
   std::optional<Nanoseconds> external_failover_time = std::nullopt;
   bool managed_service = false;  ///< a provider runs all members, so none is on the user's hosts
+  /// The members that respond list every queue and consumer group, unless a gap says otherwise. If false, the
+  /// listing is complete only while all members respond.
+  bool lists_all_consumers = false;
 };
 
 /// All that one look at a target found out.

@@ -38,6 +38,7 @@ struct ServiceResult {
   bool essential = false;
   std::string reason = {};  ///< for people; quotes the server, with secrets masked
   DiskFault disk = DiskFault::none;
+  bool partial = false;  ///< only a part of the server refuses, such as one database
 };
 
 /// Requests that wait inside a server. They are stalled if `progress` stands still.

@@ -34,6 +34,13 @@ Severity IncidentRecord::current_severity() const {
   return out;
 }
 
+const Event& IncidentRecord::headline_event() const {
+  const auto& of_all_time = alert && alert->severity >= worst.severity ? *alert : worst;
+  if (ongoing.empty() || is_among(ongoing, of_all_time)) return of_all_time;
+  const auto firing = std::ranges::find(ongoing, Kind::alert, &Event::kind);
+  return firing != ongoing.end() && firing->severity >= ongoing.front().severity ? *firing : ongoing.front();
+}
+
 std::string IncidentRecord::headline() const {
   const auto& event = headline_event();
   std::string subject(event.kind == Kind::cause ? event.subject : label_of_alert(event, "host"));
@@ -67,6 +74,10 @@ std::vector<const AttachedCause*> IncidentRecord::headline_causes() const {
     const auto end = attached.ended.value_or(WallTime::max());
     if (end < period.since - kSameFault ||
         attached.since - kSameFault > period.ended.value_or(WallTime::max()))
+      continue;
+    // Damage can outlast its cause. A warning that does so has another one.
+    if (!ended && attached.ended && headline_event().severity != Severity::critical &&
+        end < period.since + kSameFault)
       continue;
     // A diagnosis that replaced another is not a second fault.
     if (out.empty() ||

@@ -54,8 +54,9 @@ struct IncidentRecord {
   Severity current_severity() const;
   bool has_paged() const { return alert && alert->severity == Severity::critical; }
   /// "postgres orders: no leader". Once the worst problem has an alert, it is the title of that notification.
+  /// An open incident is named after what is still open.
   std::string headline() const;
-  const Event& headline_event() const { return alert && alert->severity >= worst.severity ? *alert : worst; }
+  const Event& headline_event() const;
   /// Whether related problems began well before the headline's period, or outlasted it.
   bool exceeds_headline() const;
   /// The causes that were present together during the headline's period.

@@ -409,12 +409,9 @@ std::vector<Condition> Watch::conditions() const {
       if (!is_shown(one)) continue;
       out.push_back(one.condition);
       out.back().told = one.told == Told::yes;
-      // Its alert may be paused, or folded under that of its unreachable member. If the alert fires, the
-      // views show that severity.
-      const bool may_not_fire =
-          one.condition.unknown_since || state->open.contains({"member_silent", key.subject});
-      if (may_not_fire && !ends_with_verdict(one) && policy_ != nullptr && !policy_->alerts.empty())
-        out.back().severity = std::min(out.back().severity, Severity::warning);
+      // One that an earlier run left open has yet to be judged by the verdict or by a rule.
+      if (!ends_with_verdict(one) && policy_ != nullptr && !policy_->alerts.empty())
+        out.back().severity = Severity::info;
       if (one.recovered) out.back().text += " (recovering)";
     }
   }

@@ -209,6 +209,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("managed_primary", x.managed_primary);
   io("external_failover_time", x.external_failover_time);
   io("managed_service", x.managed_service);
+  io("lists_all_consumers", x.lists_all_consumers);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
@@ -327,6 +328,7 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io("writes", x.writes);
   io.text("source", x.source, Text::member);
   io("source_position", x.source_position);
+  io("received", x.received);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {
@@ -665,6 +667,7 @@ void fields(auto& io, Is<ServiceResult> auto& x) {
   io("essential", x.essential);
   io.text("reason", x.reason, Text::other);
   io("disk", x.disk);
+  io("partial", x.partial);
 }
 
 void fields(auto& io, Is<PendingWork> auto& x) {

@@ -101,6 +101,8 @@ bool Focus::is_too_narrow_for(const Round& round) const {
 }
 
 void Focus::add(const rules::Rule& rule) {
+  for (const auto* code : rules::codes_of(rule))
+    judges_consumers_ = judges_consumers_ || code->metric.starts_with(metric::kConsumerPrefix);
   for (auto& selector : rules::selectors_of(*rule.expr)) selectors_.push_back(std::move(selector));
   for (const auto& label : rule.labels) {
     if (label.text.queries()) queries_ += label.text.text();
@@ -133,7 +135,8 @@ bool Focus::reads(const MetricFamily& family) const {
 
 bool Focus::needs_consumers() const {
   // The signals' warnings about their size limits count in these two.
-  return reads_metric(metric::kTargetIncomplete) || reads_metric(metric::kTargetWarnings) ||
+  return judges_consumers_ || reads_metric(metric::kTargetIncomplete) ||
+         reads_metric(metric::kTargetWarnings) ||
          std::ranges::any_of(signals::ConsumerLag::families(),
                              [this](const MetricFamily* family) { return reads(*family); });
 }
@@ -148,6 +151,9 @@ std::vector<const MetricFamily*> Focus::omitted() const {
   for (const auto* family : signals::signal_families()) {
     // A new status makes the daemon evaluate at once, and the lag shows which consumers were measured.
     if (family->name == metric::kConsumerStatus || family->name == metric::kConsumerLagMessages) continue;
+    if (judges_consumers_ && is_consumer_family(*family) &&
+        !family->name.starts_with(metric::kConsumerPartitionPrefix))
+      continue;
     if ((is_consumer_family(*family) || family->type == MetricType::histogram) && !reads(*family))
       out.push_back(family);
   }

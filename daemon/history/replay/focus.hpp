@@ -37,7 +37,8 @@ class Focus {
   std::vector<rules::RuleSelector> selectors_;
   /// Label templates that run queries, which are known only when they run. They may read any name in them.
   std::string queries_;
-  std::string absent_;  ///< empty if the alert does not depend on the assumption
+  std::string absent_;             ///< empty if the alert does not depend on the assumption
+  bool judges_consumers_ = false;  ///< a rule reads a problem that the verdict finds in their series
 };
 
 }  // namespace qw::replay

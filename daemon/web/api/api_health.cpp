@@ -106,7 +106,7 @@ std::string_view delivery_of_incident(const journal::IncidentRecord& incident, c
 
 void write_open_incident(const journal::IncidentRecord& incident, const status::View& view, JsonStream& out) {
   out.key("id").text(incident.id);
-  out.key("severity").text(name(incident.worst.severity));
+  out.key("severity").text(name(incident.current_severity()));
   out.key("headline").text(incident.headline());
   out.key("targets").array([&] {
     for (const auto& target : incident.targets) out.text(target.name);

@@ -59,14 +59,14 @@ void write_incident_causes(Html& html, const IncidentRecord& record) {
 
 void write_diagnosis(Html& html, const IncidentRecord& record, const View& view) {
   const auto now = view.wall;
-  const auto section =
-      html.in("section", {{"id", "wrong"},
-                          {"class", record.ended ? "ended" : journal::name(record.worst.severity)},
-                          {"aria-labelledby", "wrong-title"}});
+  const auto severity = record.ended ? record.worst.severity : record.current_severity();
+  const auto section = html.in("section", {{"id", "wrong"},
+                                           {"class", record.ended ? "ended" : journal::name(severity)},
+                                           {"aria-labelledby", "wrong-title"}});
   html.leaf("h2", {{"id", "wrong-title"}}, record.headline());
   {
     const auto line = html.in("p");
-    write_severity(html, record.worst.severity);
+    write_severity(html, severity);
     html.text(" Began ");
     write_period(html, record.headline_period, now);
     html.text(fmt::format(". The incident {}.", describe_notification(record, view.conditions)));

@@ -411,7 +411,7 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
     if (!std::ranges::binary_search(incident.targets, target)) continue;
     summaries.add([&](Html& row) {
       const auto line = row.in("p");
-      write_severity(row, incident.worst.severity);
+      write_severity(row, incident.current_severity());
       const auto title = incident.headline();
       if (title != verdict) row.leaf("b", " " + title + ".");
       row.text(" Began ");

@@ -39,7 +39,6 @@ tests:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",cause="host_partitioned",host="h",kind="redundancy"}', values: "0+15x40"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x38"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="other:1"}', values: "1x1 2x38"}
-      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0x5 700x35"}
       - {series: 'quorumwatch_leader_views{system="etcd",target="a"}', values: "2x40"}
       - {series: 'quorumwatch_problem{code="diverged_writes",system="etcd",target="a",member="h:1"}', values: "2x40"}
     promql_expr_test:
@@ -55,7 +54,6 @@ tests:
       - {series: 'quorumwatch_problem{code="clock_skewed",cause="clock_skewed",host="h"}', values: "2x40"}
       - {series: 'quorumwatch_problem_info{code="clock_skewed",severity="critical",cause="clock_skewed",host="h"}', values: "1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",cause="clock_skewed",host="h",kind="clock"}', values: "0+15x40"}
-      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x40"}
       - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="h",reason="The clock of host h is 5 min ahead."}', values: "1x40"}
     promql_expr_test:
@@ -67,7 +65,6 @@ tests:
     interval: 15s
     input_series:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",cause="clock_skewed",host="h",kind="clock"}', values: "0+15x40"}
-      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x40"}
       - {series: 'quorumwatch_certificate_refused_seconds{system="etcd",target="a",member="h:1",reason="expired"}', values: "1x40"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="clock_skewed",host="h",reason="The clock of host h is 5 min ahead."}', values: "1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",cause="monitor_isolated",instance="1",kind="visibility"}', values: "0+15x40"}
@@ -76,7 +73,6 @@ tests:
       - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
         eval_time: 2m
         exp_samples:
-          - {labels: '{alertname="QuorumwatchClockSkewed",target="a"}', value: 1}
           - {labels: '{alertname="QuorumwatchCertificateRefused",target="a"}', value: 1}
           - {labels: '{alertname="QuorumwatchTargetDown",target="a"}', value: 1}
   - name: the clock of an unreachable member is not reported
@@ -146,7 +142,8 @@ tests:
   - name: consumer lag names missing leaders and the rebalances of its own group
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="a",consumer_group="g",topic="t"}', values: "700x40"}
+      - {series: 'quorumwatch_problem{code="consumer_lagging",system="kafka",target="a",consumer_group="g",topic="t"}', values: "2x40"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lagging",system="kafka",target="a",consumer_group="g",topic="t",precision="about",text="g is more than 10 min behind on t.",first_step="Check on the status page whether the lag is falling."}', values: "700x40"}
       - {series: 'quorumwatch_problem{code="partitions_leaderless",system="kafka",target="a"}', values: "2x40"}
       - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",target="a",consumer_group="g"}', values: "0+1x40"}
       - {series: 'quorumwatch_consumer_rebalances_total{system="kafka",target="a",consumer_group="other"}', values: "0+1x40"}
@@ -157,14 +154,15 @@ tests:
           - exp_labels: {severity: warning, system: kafka, target: a, consumer_group: g, topic: t}
             exp_annotations:
               cause: "The cluster has partitions without a leader. The consumer group keeps rebalancing. "
-              description: "kafka a: g is 11m 40s behind on t."
+              description: "kafka a: g is more than 10 min behind on t. The lag is about 11m 40s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
+              first_step: "Check on the status page whether the lag is falling."
               summary: "Consumer lag exceeds the warning threshold."
   - name: packet loss lists the elections behind the path
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="mesh",member="h",direction="any",method="stamp"}', values: "1x40"}
+      - {series: 'quorumwatch_problem{code="packet_loss",system="nodes",target="mesh",member="h",direction="any",method="stamp"}', values: "2x40"}
+      - {series: 'quorumwatch_problem_info{code="packet_loss",system="nodes",target="mesh",member="h",direction="any",method="stamp",text="about 1% or more of the packets to h are lost (stamp).",first_step="Check whether other paths to the member also lose packets."}', values: "0.02x40"}
       - {series: 'quorumwatch_member_up{system="nodes",target="mesh",member="h",host="h"}', values: "1x40"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="bad_path",host="h",reason="The network path to h is slow."}', values: "1x40"}
       - {series: 'quorumwatch_leader_elections_total{system="etcd",target="a",cause="unplanned"}', values: "0x10 4x70"}
@@ -176,10 +174,10 @@ tests:
           - exp_labels: {severity: warning, system: nodes, target: mesh, member: h, direction: any, method: stamp}
             exp_annotations:
               effects: "etcd a has a member behind this path and had about 4 elections in 15 minutes. "
-              description: "nodes mesh: packet loss of about 1% or more is confirmed to or from h (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
+              description: "nodes mesh: about 1% or more of the packets to h are lost (stamp)."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
-              first_step: "Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops."
+              first_step: "Check whether other paths to the member also lose packets."
               summary: "Packet loss on the network path to a member."
   - name: a stale DNS answer names the failover
     interval: 15s

@@ -1,73 +1,89 @@
-# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
+# An alert that reads quorumwatch_problem fires while that gauge is 2, with the labels and the texts of its own subject. The daemon's tests
+# cover its threshold and its wait. Each other alert fires on the fault, and stays inactive when the system is healthy or its state is
+# unknown (a stale series).
 rule_files: [../clock.rules.yml]
 evaluation_interval: 1m
 tests:
   - name: QuorumwatchClockSkewed
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_clock_state{system="postgres",target="broken",member="db2:5432",state="proved_skewed"}', values: "1x10"}
-      - {series: 'quorumwatch_clock_state{system="postgres",target="fine",member="db2:5432",state="proved_skewed"}', values: "0x10"}
-      - {series: 'quorumwatch_clock_state{system="postgres",target="unknown",member="db2:5432",state="proved_skewed"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="member_clock_skewed",system="postgres",target="broken",member="db2:5432",state="proved_skewed",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="member_clock_skewed",system="postgres",target="broken",member="db2:5432",state="proved_skewed",team="a",instance="a:10979",node="n",pod="p",precision="about",text="the clock of db2:5432 is ahead of that of the quorumwatch host by more than 500 ms.",first_step="Check the time service on the host of db2:5432."}', values: "2.5x1 stale"}
+      - {series: 'quorumwatch_problem{code="member_clock_skewed",system="postgres",target="broken",member="db3:5432",state="proved_skewed",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="member_clock_skewed",system="postgres",target="broken",member="db3:5432",state="proved_skewed",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "5.0x2"}
+      - {series: 'quorumwatch_member_up{system="postgres",target="broken",member="db2:5432",host="node-7"}', values: "1x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchClockSkewed, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchClockSkewed
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken"}
+          - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 is confirmed to differ from the quorumwatch host's clock by more than the clock profile allows."
-              first_step: "Check the time service on the host of db2:5432 and on the quorumwatch host, for example with `chronyc tracking`. Do not step the clock under a running database."
-              host: ""
+              description: "postgres broken: the clock of db2:5432 is ahead of that of the quorumwatch host by more than 500 ms. The offset is about 2.5s."
+              first_step: "Check the time service on the host of db2:5432."
+              host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
               summary: "Clock offset exceeds the system's tolerance."
+      - {alertname: QuorumwatchClockSkewed, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchClocksApart
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_clock_skew_state{system="postgres",target="broken",state="proved_skewed"}', values: "1x10"}
-      - {series: 'quorumwatch_clock_skew_state{system="postgres",target="fine",state="proved_skewed"}', values: "0x10"}
-      - {series: 'quorumwatch_clock_skew_state{system="postgres",target="unknown",state="proved_skewed"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="clocks_apart",system="postgres",target="broken",state="proved_skewed",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="clocks_apart",system="postgres",target="broken",state="proved_skewed",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="the clock of db2:5432 is ahead of that of db1:5432 by more than 500 ms.",first_step="Compare the time sources of the members."}', values: "4x1 stale"}
+      - {series: 'quorumwatch_problem{code="clocks_apart",system="postgres",target="broken",state="proved_skewed",team="a",instance="b:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="clocks_apart",system="postgres",target="broken",state="proved_skewed",team="a",instance="b:10979",node="n",pod="p",text="another subject."}', values: "8x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchClocksApart, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchClocksApart
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "critical", state: "proved_skewed", system: "postgres", target: "broken"}
+          - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clocks of two members are confirmed to differ by more than the clock profile allows."
-              first_step: "Compare the time sources of the members, for example with `chronyc sources`. Do not step the clock under a running database."
+              description: "postgres broken: the clock of db2:5432 is ahead of that of db1:5432 by more than 500 ms. The offset is at least 4s."
+              first_step: "Compare the time sources of the members."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
               summary: "Clock skew between two members exceeds the system's tolerance."
+      - {alertname: QuorumwatchClocksApart, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchClockOutlier
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_clock_outlier{system="postgres",target="broken",member="db2:5432"}', values: "1x10"}
-      - {series: 'quorumwatch_clock_outlier{system="postgres",target="fine",member="db2:5432"}', values: "0x10"}
-      - {series: 'quorumwatch_clock_outlier{system="postgres",target="unknown",member="db2:5432"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="clock_outlier",system="postgres",target="broken",member="db2:5432",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="clock_outlier",system="postgres",target="broken",member="db2:5432",team="a",instance="a:10979",node="n",pod="p",precision="about",text="the clock of db2:5432 differs from the clocks of most members by more than 100 ms.",first_step="Check the time service on the host of db2:5432."}', values: "0.25x1 stale"}
+      - {series: 'quorumwatch_problem{code="clock_outlier",system="postgres",target="broken",member="db3:5432",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="clock_outlier",system="postgres",target="broken",member="db3:5432",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "0.5x2"}
+      - {series: 'quorumwatch_member_up{system="postgres",target="broken",member="db2:5432",host="node-7"}', values: "1x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchClockOutlier, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchClockOutlier
-        eval_time: 2m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
+          - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 is confirmed to be out of sync with every majority of the members."
-              host: ""
+              description: "postgres broken: the clock of db2:5432 differs from the clocks of most members by more than 100 ms. The offset is about 250ms."
+              first_step: "Check the time service on the host of db2:5432."
+              host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier"
-              first_step: "Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database."
-              summary: "A member's clock disagrees with the majority of members."
+              summary: "A member's clock offset exceeds the warning threshold."
+      - {alertname: QuorumwatchClockOutlier, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchOwnClockOutlier
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_clock_own_outlier{system="postgres",target="broken"}', values: "1x10"}
-      - {series: 'quorumwatch_clock_own_outlier{system="postgres",target="fine"}', values: "0x10"}
-      - {series: 'quorumwatch_clock_own_outlier{system="postgres",target="unknown"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="own_clock_outlier",system="postgres",target="broken",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="own_clock_outlier",system="postgres",target="broken",team="a",instance="a:10979",node="n",pod="p",precision="about",text="the clock of the quorumwatch host is behind the clocks of most members by more than 100 ms.",first_step="Check the time service on the quorumwatch host."}', values: "90x1 stale"}
+      - {series: 'quorumwatch_problem{code="own_clock_outlier",system="postgres",target="broken",team="a",instance="b:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="own_clock_outlier",system="postgres",target="broken",team="a",instance="b:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchOwnClockOutlier, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchOwnClockOutlier
-        eval_time: 2m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "postgres", target: "broken"}
+          - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of the quorumwatch host is confirmed to be out of sync with every majority of the members."
+              description: "postgres broken: the clock of the quorumwatch host is behind the clocks of most members by more than 100 ms. The offset is about 1m 30s."
+              first_step: "Check the time service on the quorumwatch host."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier"
-              first_step: "Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not change the clocks of the members."
               summary: "The quorumwatch host's clock disagrees with the majority of members."
+      - {alertname: QuorumwatchOwnClockOutlier, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchClockUnproved
     interval: 1m
     input_series:

@@ -1,25 +1,28 @@
-# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
+# An alert that reads quorumwatch_problem fires while that gauge is 2, with the labels and the texts of its own subject. The daemon's tests
+# cover its threshold and its wait. Each other alert fires on the fault, and stays inactive when the system is healthy or its state is
+# unknown (a stale series).
 rule_files: [../consumers.rules.yml]
 evaluation_interval: 1m
 tests:
   - name: QuorumwatchConsumerStopped
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="the group has no members."}', values: "90x20"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="stopped"}', values: "1x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="stopped"}', values: "0x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="stopped"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_stopped",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stopped",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_stopped",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stopped",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="group shop on orders: the group has no members.",first_step="Check why the consumers of group shop stopped, and start them."}', values: "90x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_stopped",system="kafka",target="broken",consumer_group="shop",topic="refunds",status="stopped",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_stopped",system="kafka",target="broken",consumer_group="shop",topic="refunds",status="stopped",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchConsumerStopped, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchConsumerStopped
-        eval_time: 2m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop on orders: the group has no members. The lag is at least 1m 30s. Backlog: 96 message(s)."
-              first_step: "Check why the consumers of group shop stopped, and start them. Do not purge the backlog."
+              description: "kafka broken: group shop on orders: the group has no members. The lag is at least 1m 30s."
+              first_step: "Check why the consumers of group shop stopped, and start them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
               summary: "Consumer group has a backlog and no active members."
+      - {alertname: QuorumwatchConsumerStopped, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchConsumerForgotten
     interval: 1m
     input_series:
@@ -39,58 +42,61 @@ tests:
   - name: QuorumwatchConsumerStalled
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="2 of 50 partitions (17, 42) have not advanced."}', values: "90x20"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled"}', values: "1x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="stalled"}', values: "0x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="stalled"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_stalled",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_stalled",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="group shop on orders: 2 of 50 partitions (17, 42) have not advanced.",first_step="Read the log of the consumer that is not advancing."}', values: "90x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_stalled",system="kafka",target="broken",consumer_group="mail",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_stalled",system="kafka",target="broken",consumer_group="mail",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchConsumerStalled, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchConsumerStalled
-        eval_time: 3m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced. The lag is at least 1m 30s. Backlog: 96 message(s)."
-              first_step: "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog."
+              description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced. The lag is at least 1m 30s."
+              first_step: "Read the log of the consumer that is not advancing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
               summary: "Consumer group is not making progress."
+      - {alertname: QuorumwatchConsumerStalled, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchConsumerBlocked
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="the backlog is blocked."}', values: "90x20"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="blocked"}', values: "1x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="blocked"}', values: "0x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="blocked"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_blocked",system="kafka",target="broken",consumer_group="shop",topic="orders",status="blocked",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_blocked",system="kafka",target="broken",consumer_group="shop",topic="orders",status="blocked",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="group shop on orders: the backlog is blocked.",first_step="Find the producer that has the open transaction, and read its log."}', values: "90x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_blocked",system="kafka",target="broken",consumer_group="shop",topic="refunds",status="blocked",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_blocked",system="kafka",target="broken",consumer_group="shop",topic="refunds",status="blocked",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchConsumerBlocked, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchConsumerBlocked
-        eval_time: 3m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop on orders: the backlog is blocked. The lag is at least 1m 30s. Backlog: 96 message(s)."
+              description: "kafka broken: group shop on orders: the backlog is blocked. The lag is at least 1m 30s."
               first_step: "Find the producer that has the open transaction, and read its log."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked"
               summary: "Consumer group is blocked by an open transaction."
+      - {alertname: QuorumwatchConsumerBlocked, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchConsumerSlow
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_problem_info{code="backlog",precision="at least",system="kafka",target="broken",consumer_group="shop",topic="orders",text="messages are produced faster than they are consumed."}', values: "90x20"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="broken",consumer_group="shop",topic="orders",status="slow"}', values: "1x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="fine",consumer_group="shop",topic="orders",status="slow"}', values: "0x20"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="unknown",consumer_group="shop",topic="orders",status="slow"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_slow",system="kafka",target="broken",consumer_group="shop",topic="orders",status="slow",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_slow",system="kafka",target="broken",consumer_group="shop",topic="orders",status="slow",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="group shop on orders: messages are produced faster than they are consumed.",first_step="Check whether the producers have become faster or the consumers slower."}', values: "90x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_slow",system="kafka",target="broken",consumer_group="shop",topic="refunds",status="slow",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_slow",system="kafka",target="broken",consumer_group="shop",topic="refunds",status="slow",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchConsumerSlow, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchConsumerSlow
-        eval_time: 11m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop on orders: messages are produced faster than they are consumed. The lag is at least 1m 30s. Backlog: 96 message(s)."
+              description: "kafka broken: group shop on orders: messages are produced faster than they are consumed. The lag is at least 1m 30s."
               first_step: "Check whether the producers have become faster or the consumers slower."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow"
               summary: "Consumer lag keeps growing."
+      - {alertname: QuorumwatchConsumerSlow, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchTopicTruncated
     interval: 1m
     input_series:
@@ -111,42 +117,62 @@ tests:
   - name: QuorumwatchConsumerLagging
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "96x20"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="regular",consumer_group="shop",topic="orders"}', values: "700x20"}
-      - {series: 'quorumwatch_consumer_allowed_pause_seconds{system="kafka",target="regular",consumer_group="shop",topic="orders"}', values: "900x20"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "700x20"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="fine",consumer_group="shop",topic="orders"}', values: "60x20"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="unknown",consumer_group="shop",topic="orders"}', values: "700 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_lagging",system="kafka",target="broken",consumer_group="shop",topic="orders",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lagging",system="kafka",target="broken",consumer_group="shop",topic="orders",team="a",instance="a:10979",node="n",pod="p",precision="about",text="shop is more than 10 min behind on orders.",first_step="Check on the status page whether the lag is falling."}', values: "700x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_lagging",system="kafka",target="broken",consumer_group="shop",topic="refunds",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lagging",system="kafka",target="broken",consumer_group="shop",topic="refunds",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "1400x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchConsumerLagging, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchConsumerLagging
-        eval_time: 6m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: shop is 11m 40s behind on orders. Backlog: 96 message(s)."
+              description: "kafka broken: shop is more than 10 min behind on orders. The lag is about 11m 40s."
+              first_step: "Check on the status page whether the lag is falling."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
               summary: "Consumer lag exceeds the warning threshold."
+      - {alertname: QuorumwatchConsumerLagging, eval_time: 2m, exp_alerts: []}
+  - name: QuorumwatchConsumerLagLong
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_problem{code="consumer_lag_long",system="redis",target="broken",topic="jobs",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lag_long",system="redis",target="broken",topic="jobs",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="the consumer is more than 2 min behind on jobs.",first_step="Check whether the consumers of jobs are running and making progress."}', values: "150x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_lag_long",system="redis",target="broken",topic="jobs",team="a",instance="a:10979",node="n",pod="p",consumer_group="mail"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lag_long",system="redis",target="broken",topic="jobs",team="a",instance="a:10979",node="n",pod="p",consumer_group="mail",text="another subject."}', values: "300x2"}
+    alert_rule_test:
+      - {alertname: QuorumwatchConsumerLagLong, eval_time: 0m, exp_alerts: []}
+      - alertname: QuorumwatchConsumerLagLong
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: "critical", system: "redis", target: "broken", team: "a", topic: "jobs"}
+            exp_annotations:
+              cause: ""
+              description: "redis broken: the consumer is more than 2 min behind on jobs. The lag is at least 2m 30s."
+              first_step: "Check whether the consumers of jobs are running and making progress."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
+              summary: "Consumer lag exceeds the critical threshold."
+      - {alertname: QuorumwatchConsumerLagLong, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchRetentionOvertakes
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "1800x20"}
-      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",target="fine",consumer_group="shop",topic="orders"}', values: "7200x20"}
-      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",target="unknown",consumer_group="shop",topic="orders"}', values: "1800 stale"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="broken",consumer_group="shop",topic="orders"}', values: "5x20"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="fine",consumer_group="shop",topic="orders"}', values: "5x20"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",target="unknown",consumer_group="shop",topic="orders"}', values: "5 stale"}
+      - {series: 'quorumwatch_problem{code="retention_overtakes",system="kafka",target="broken",consumer_group="shop",topic="orders",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="retention_overtakes",system="kafka",target="broken",consumer_group="shop",topic="orders",team="a",instance="a:10979",node="n",pod="p",text="retention may soon delete messages of orders that group shop has not consumed.",first_step="If there is enough disk space, double the retention of orders to gain time."}', values: "1500x1 stale"}
+      - {series: 'quorumwatch_problem{code="retention_overtakes",system="kafka",target="broken",consumer_group="shop",topic="refunds",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="retention_overtakes",system="kafka",target="broken",consumer_group="shop",topic="refunds",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "3000x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchRetentionOvertakes, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchRetentionOvertakes
-        eval_time: 2m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: in 30m 0s, retention may delete messages of orders that group shop has not consumed."
-              first_step: "If there is enough disk space, double the retention of orders to gain time. Then find out why its consumers are behind."
+              description: "kafka broken: retention may soon delete messages of orders that group shop has not consumed. Time left: 25m 0s."
+              first_step: "If there is enough disk space, double the retention of orders to gain time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
               summary: "Retention is about to delete unconsumed messages."
+      - {alertname: QuorumwatchRetentionOvertakes, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchMessagesLost
     interval: 1m
     input_series:
@@ -183,22 +209,22 @@ tests:
   - name: QuorumwatchPartitionsUnderReplicated
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="broken"}', values: "2x10"}
-      - {series: 'quorumwatch_fault_info{system="kafka",target="broken",what="kafka_partitions_under_replicated",reason="orders"}', values: "1x10"}
-      - {series: 'quorumwatch_kafka_broker_up{system="kafka",target="broken",member="a:9092"}', values: "0x10"}
-      - {series: 'quorumwatch_kafka_broker_up{system="kafka",target="broken",member="b:9092"}', values: "0x10"}
-      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="fine"}', values: "0x10"}
-      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="unknown"}', values: "2 stale"}
+      - {series: 'quorumwatch_problem{code="under_replicated",system="kafka",target="broken",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="under_replicated",system="kafka",target="broken",team="a",instance="a:10979",node="n",pod="p",text="partitions are under-replicated. Affected: orders.",first_step="Do not restart another broker in the meantime."}', values: "2x1 stale"}
+      - {series: 'quorumwatch_problem{code="under_replicated",system="kafka",target="waiting",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="under_replicated",system="kafka",target="waiting",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "4x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchPartitionsUnderReplicated, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchPartitionsUnderReplicated
-        eval_time: 6m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
+          - exp_labels: {severity: "warning", system: "kafka", target: "broken", team: "a"}
             exp_annotations:
-              description: "kafka broken: 2 partition(s) have fewer in-sync replicas than assigned replicas. Affected: orders. Unavailable brokers: a:9092, b:9092."
+              description: "kafka broken: partitions are under-replicated. Affected: orders. This affects 2 partition(s)."
+              first_step: "Do not restart another broker in the meantime."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated"
-              first_step: "Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the meantime."
               summary: "Kafka partitions are under-replicated."
+      - {alertname: QuorumwatchPartitionsUnderReplicated, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchCanaryLost
     interval: 1m
     input_series:
@@ -219,8 +245,10 @@ tests:
   - name: QuorumwatchConsumerLagging over a move
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="moves",consumer_group="shop",topic="orders",instance="a:1",pod="a"}', values: "700x6 stale"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="moves",consumer_group="shop",topic="orders",instance="b:1",pod="b"}', values: "_x6 700x10"}
+      - {series: 'quorumwatch_problem{code="consumer_lagging",system="kafka",target="moves",consumer_group="shop",topic="orders",instance="a:1",pod="a"}', values: "2x6 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lagging",system="kafka",target="moves",consumer_group="shop",topic="orders",instance="a:1",pod="a",precision="about",text="shop is more than 10 min behind on orders.",first_step="Check on the status page whether the lag is falling."}', values: "700x6 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_lagging",system="kafka",target="moves",consumer_group="shop",topic="orders",instance="b:1",pod="b"}', values: "_x6 2x10"}
+      - {series: 'quorumwatch_problem_info{code="consumer_lagging",system="kafka",target="moves",consumer_group="shop",topic="orders",instance="b:1",pod="b",precision="about",text="shop is more than 10 min behind on orders.",first_step="Check on the status page whether the lag is falling."}', values: "_x6 700x10"}
     alert_rule_test:
       - alertname: QuorumwatchConsumerLagging
         eval_time: 5m
@@ -228,9 +256,9 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "moves", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka moves: shop is 11m 40s behind on orders."
+              description: "kafka moves: shop is more than 10 min behind on orders. The lag is about 11m 40s."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
+              first_step: "Check on the status page whether the lag is falling."
               summary: "Consumer lag exceeds the warning threshold."
       - {alertname: QuorumwatchConsumerLagging, eval_time: 8m, exp_alerts: *moves}
   - name: QuorumwatchCanaryFails
@@ -250,69 +278,6 @@ tests:
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails"
               first_step: "Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume."
               summary: "Kafka canary cannot produce or consume."
-  - name: QuorumwatchConsumerLagging is quiet between the checkpoints of a job
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",target="k",consumer_group="flink",topic="t"}', values: "0+60x30"}
-      - {series: 'quorumwatch_consumer_status{system="kafka",target="k",consumer_group="flink",topic="t",status="ok"}', values: "1x30"}
-      - {series: 'quorumwatch_consumer_members{system="kafka",target="k",consumer_group="flink"}', values: "0x30"}
-    alert_rule_test:
-      - {alertname: QuorumwatchConsumerLagging, eval_time: 25m, exp_alerts: []}
-  - name: QuorumwatchConsumerLagging with configured thresholds
-    interval: 30s
-    input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "45x40"}
-      - {series: 'quorumwatch_threshold_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "30x40"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "7200x40"}
-      - {series: 'quorumwatch_threshold_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "21600x40"}
-    alert_rule_test:
-      - alertname: QuorumwatchConsumerLagging
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a", topic: "t"}
-            exp_annotations:
-              cause: ""
-              description: "kafka strict: g is 45s behind on t."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
-              summary: "Consumer lag exceeds the warning threshold."
-  - name: QuorumwatchConsumerLagLong with configured thresholds
-    interval: 30s
-    input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "150x40"}
-      - {series: 'quorumwatch_threshold_consumer_lag_critical_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "120x40"}
-      - {series: 'quorumwatch_consumer_lag_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "7200x40"}
-      - {series: 'quorumwatch_threshold_consumer_lag_critical_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "Inf Inf Inf"}
-    alert_rule_test:
-      - alertname: QuorumwatchConsumerLagLong
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {consumer_group: "g", severity: "critical", system: "kafka", target: "strict", team: "a", topic: "t"}
-            exp_annotations:
-              cause: ""
-              description: "kafka strict: g is 2m 30s behind on t."
-              first_step: "Check whether the consumers of group g are running and making progress. If they are only too slow, add consumers."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
-              summary: "Consumer lag exceeds the critical threshold."
-  - name: QuorumwatchRetentionOvertakes with configured thresholds
-    interval: 30s
-    input_series:
-      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "7200x40"}
-      - {series: 'quorumwatch_threshold_retention_margin_seconds{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "10800x40"}
-      - {series: 'quorumwatch_consumer_retention_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "1800x40"}
-      - {series: 'quorumwatch_threshold_retention_margin_seconds{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "600x40"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",consumer_group="g",topic="t",target="strict",team="a"}', values: "5x40"}
-      - {series: 'quorumwatch_consumer_lag_messages{system="kafka",consumer_group="g",topic="t",target="lenient",team="a"}', values: "5x40"}
-    alert_rule_test:
-      - alertname: QuorumwatchRetentionOvertakes
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {consumer_group: "g", severity: "critical", system: "kafka", target: "strict", team: "a", topic: "t"}
-            exp_annotations:
-              description: "kafka strict: in 2h 0m 0s, retention may delete messages of t that group g has not consumed."
-              first_step: "If there is enough disk space, double the retention of t to gain time. Then find out why its consumers are behind."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
-              summary: "Retention is about to delete unconsumed messages."
   - name: QuorumwatchRebalanceStorm with configured thresholds
     interval: 30s
     input_series:
@@ -330,15 +295,11 @@ tests:
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
               first_step: "Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`."
               summary: "Consumer group rebalanced too often in the last 15 minutes."
-  - name: With causes.explain a stopped queue does not also raise QuorumwatchConsumerLagging, and its losses are a lower bound
+  - name: the losses of a queue are a lower bound
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="nats",target="bus",consumer_group="workers",topic="jobs"}', values: "900x20"}
-      - {series: 'quorumwatch_consumer_status{system="nats",target="bus",consumer_group="workers",topic="jobs",status="stopped"}', values: "1x20"}
       - {series: 'quorumwatch_consumer_lost_messages_total{system="nats",target="bus",consumer_group="workers",topic="jobs"}', values: "0x10 10x10"}
-      - {series: 'quorumwatch_causes_explain', values: "1x20"}
     alert_rule_test:
-      - {alertname: QuorumwatchConsumerLagging, eval_time: 20m, exp_alerts: []}
       - alertname: QuorumwatchMessagesLost
         eval_time: 20m
         exp_alerts:
@@ -349,66 +310,3 @@ tests:
               first_step: "Raise the limits of jobs, if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
-  - name: a Redis list without progress pages, and keeps its warning
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stalled"}', values: "1 1 0x40"}
-      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stopped"}', values: "0 0 1x40"}
-    alert_rule_test:
-      - alertname: QuorumwatchConsumerStopped
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: a, topic: jobs, status: stopped}
-            exp_annotations:
-              description: "redis a: jobs: stopped."
-              first_step: "Check why the consumers of jobs stopped, and start them. Do not purge the backlog."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
-              summary: "Consumer group has a backlog and no active members."
-      - alertname: QuorumwatchConsumerStalled
-        eval_time: 2m
-        exp_alerts:
-          - exp_labels: {severity: warning, system: redis, target: a, topic: jobs, status: stalled}
-            exp_annotations:
-              cause: ""
-              description: "redis a: jobs: stalled."
-              first_step: "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
-              summary: "Consumer group is not making progress."
-  - name: with causes.explain, a Redis list without progress only pages
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stalled"}', values: "1 1 0x40"}
-      - {series: 'quorumwatch_consumer_status{system="redis",target="a",topic="jobs",status="stopped"}', values: "0 0 1x40"}
-      - {series: 'quorumwatch_causes_explain', values: "1x42"}
-    promql_expr_test:
-      - expr: count by (alertname, target) (ALERTS{alertname=~"Quorumwatch(ConsumerSt.*)", alertstate="firing"})
-        eval_time: 5m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchConsumerStopped",target="a"}', value: 1}
-  - name: a lower bound of the lag alerts, and is named as one
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_consumer_lag_seconds{system="redis",target="a",topic="jobs"}', values: "700x40"}
-      - {series: 'quorumwatch_consumer_lag_error_seconds{system="redis",target="a",topic="jobs",method="at_least"}', values: "Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf"}
-      - {series: 'quorumwatch_threshold_consumer_lag_critical_seconds{system="redis",target="a",topic="jobs"}', values: "650x40"}
-    alert_rule_test:
-      - alertname: QuorumwatchConsumerLagging
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: {severity: warning, system: redis, target: a, topic: jobs}
-            exp_annotations:
-              cause: ""
-              description: "redis a: the consumer is at least 11m 40s behind on jobs."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
-              first_step: "Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs."
-              summary: "Consumer lag exceeds the warning threshold."
-      - alertname: QuorumwatchConsumerLagLong
-        eval_time: 6m
-        exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: a, topic: jobs}
-            exp_annotations:
-              cause: ""
-              description: "redis a: the consumer is at least 11m 40s behind on jobs."
-              first_step: "Check whether the consumers of jobs are running and making progress. If they are only too slow, add consumers."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
-              summary: "Consumer lag exceeds the critical threshold."

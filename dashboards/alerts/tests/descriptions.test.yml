@@ -1,5 +1,5 @@
 # Descriptions name the members, their hosts and the reason. Member a:1 runs on db-1; the other hosts are named by their address.
-rule_files: [../daemon.rules.yml, ../clock.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../databases.rules.yml]
+rule_files: [../daemon.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../databases.rules.yml]
 evaluation_interval: 15s
 tests:
   - name: daemons that share observations raise one alert for their rival leaders
@@ -43,20 +43,3 @@ tests:
               first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
-  - name: clocks that are apart name the two extremes
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_clock_skew_state{system="redis",target="t",state="proved_skewed"}', values: "1 1"}
-      - {series: 'quorumwatch_clock_offset_seconds{system="redis",target="t",member="a:1",source="all"}', values: "0 0"}
-      - {series: 'quorumwatch_clock_offset_seconds{system="redis",target="t",member="b:1",source="all"}', values: "3 3"}
-      - {series: 'quorumwatch_clock_offset_seconds{system="redis",target="t",member="c:1",source="all"}', values: "-1 -1"}
-    alert_rule_test:
-      - alertname: QuorumwatchClocksApart
-        eval_time: 15s
-        exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: t, state: proved_skewed}
-            exp_annotations:
-              description: "redis t: the clocks of two members are confirmed to differ by more than the clock profile allows. By the measured offsets, b:1 is furthest ahead and c:1 is furthest behind."
-              first_step: "Compare the time sources of the members, for example with `chronyc sources`. Do not step the clock under a running database."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
-              summary: "Clock skew between two members exceeds the system's tolerance."

@@ -1,4 +1,5 @@
 # When a symptom is folded under its cause. Prometheus evaluates groups in any order, so the symptoms come first here, which is the worst case.
+# The daemon itself folds the alerts about lag, clock offsets and packet loss (daemon/alerting/health/excuses.cpp).
 rule_files: [../daemon.rules.yml, ../clock.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../round_trip.rules.yml, ../consumers.rules.yml,
              ../service.rules.yml]
 evaluation_interval: 15s
@@ -71,7 +72,6 @@ tests:
       - {series: 'quorumwatch_problem_info{code="leader_disk_fault",severity="critical",cause="disk_fault",host="g"}', values: "_x2 1x38"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
-      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "700x40"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m45s
@@ -79,8 +79,6 @@ tests:
           - {labels: '{alertname="QuorumwatchLinkFault",severity="critical"}', value: 1}
           - {labels: '{alertname="QuorumwatchDiskFault",severity="critical"}', value: 1}
           - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLag",severity="warning"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLagLong",severity="critical"}', value: 1}
   - name: a cause folds only its own kind of symptom, on its own members and daemon
     interval: 15s
     input_series:
@@ -89,7 +87,7 @@ tests:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",instance="1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1",instance="2"}', values: "1x1 2x38"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="i:1",instance="1"}', values: "1x1 2x38"}
-      - {series: 'quorumwatch_clock_outlier{system="etcd",target="a",member="h:1",instance="1"}', values: "1x40"}
+      - {series: 'quorumwatch_clock_steps_total{system="etcd",target="a",member="h:1",instance="1"}', values: "0 1x40"}
     promql_expr_test:
       - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -97,7 +95,7 @@ tests:
           - {labels: '{alertname="QuorumwatchLinkFault"}', value: 1}
           - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="h:1"}', value: 1}
           - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="i:1"}', value: 1}
-          - {labels: '{alertname="QuorumwatchClockOutlier",member="h:1"}', value: 1}
+          - {labels: '{alertname="QuorumwatchClockStepped",member="h:1"}', value: 1}
   - name: symptoms wait for the 5 minutes of QuorumwatchHostUnreachable
     interval: 15s
     input_series:
@@ -105,9 +103,6 @@ tests:
       - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h"}', values: "_x21 1x20"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_unreachable",host="h"}', values: "_ 0+15x40"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="nodes",target="mesh",member="h",kind="reachability",cause="host_unreachable",host="h"}', values: "_ 0+15x40"}
-      - {series: 'quorumwatch_causes_explain', values: "1x40"}
-      - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="mesh",member="h",direction="any"}', values: "0 1x40"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 30s
@@ -150,86 +145,41 @@ tests:
         eval_time: 13m
         exp_samples:
           - {labels: '{alertname="QuorumwatchMemberUnanswered",severity="warning"}', value: 1}
-  - name: a page is folded under a page, and returns when that page resolves
+  # A warning reads this series if an override makes it critical.
+  - name: a page is folded only while its cause pages, or if its member is down
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_problem{code="link_failing",cause="link_fault",host="g",peer="h"}', values: "1x1 2x11 stale"}
       - {series: 'quorumwatch_problem_info{code="link_failing",severity="critical",cause="link_fault",host="g",peer="h"}', values: "_x2 1x11 stale"}
-      - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="mesh",member="h"}', values: "0.4x40"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="mesh",member="h"}', values: "600x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="nodes",target="mesh",member="h",kind="reachability",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="under a page",member="h:1",kind="reachability",cause="link_fault",host="g",peer="h"}', values: "0+15x20"}
+      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="i"}', values: "1x20"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="under a warning",member="i:1",kind="reachability",cause="link_fault",host="g",peer="i"}', values: "0+15x20"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="down",member="j:1",kind="redundancy",cause="host_unreachable",host="j"}', values: "0+15x20"}
     promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 1m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchLinkFault",severity="critical"}', value: 1}
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 3m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchLinkFault",severity="critical"}', value: 1}
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 4m45s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchHeavyPacketLoss",severity="critical"}', value: 1}
-  - name: a page is not folded under a warning
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x3 2x36"}
-      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="h"}', values: "_x4 1x36"}
-      - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="mesh",member="h"}', values: "0.4x40"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="mesh",member="h"}', values: "600x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="nodes",target="mesh",member="h",kind="reachability",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-    promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchLinkFault",severity="warning"}', value: 1}
-          - {labels: '{alertname="QuorumwatchHeavyPacketLoss",severity="critical"}', value: 1}
-  - name: a page does not wait for the alert of its cause
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_problem{code="host_partitioned",cause="host_partitioned",host="h"}', values: "1x3 2x36"}
-      - {series: 'quorumwatch_problem_info{code="host_partitioned",severity="critical",cause="host_partitioned",host="h"}', values: "_x4 1x36"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_partitioned",host="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "700x40"}
-    promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 30s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchReplicationLagLong",severity="critical"}', value: 1}
-  - name: a skewed clock pages once, even if its cause is scraped after the symptom
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="h:1",state="proved_skewed"}', values: "1x8"}
-      - {series: 'quorumwatch_problem{code="clock_skewed",cause="clock_skewed",host="h"}', values: "_ 2x8"}
-      - {series: 'quorumwatch_problem_info{code="clock_skewed",severity="critical",cause="clock_skewed",host="h"}', values: "_ 1x8"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="clock",cause="clock_skewed",host="h"}', values: "_ 0+15x8"}
-    promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+      - expr: count by (target) (quorumwatch:folded:critical)
         eval_time: 15s
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchHostClockSkewed",severity="critical"}', value: 1}
-      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 1m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchHostClockSkewed",severity="critical"}', value: 1}
-  - name: partitions and shards that lose a replica with a host are folded
+        exp_samples: [{labels: '{target="down"}', value: 1}]
+      - expr: count by (target) (quorumwatch:folded:critical)
+        eval_time: 3m
+        exp_samples: [{labels: '{target="down"}', value: 1}, {labels: '{target="under a page"}', value: 1}]
+      - expr: count by (target) (quorumwatch:folded:critical)
+        eval_time: 4m
+        exp_samples: [{labels: '{target="down"}', value: 1}]
+  - name: shards that lose a replica with a host are folded
     interval: 15s
     input_series:
       - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h"}', values: "1x19 2x40"}
       - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h"}', values: "_x20 1x40"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="kafka",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x60"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="redis",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x60"}
-      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="a"}', values: "3x60"}
-      - {series: 'quorumwatch_kafka_partitions_under_replicated{system="kafka",target="other"}', values: "3x60"}
       - {series: 'quorumwatch_redis_shard_replicas{system="redis",target="a",scope="0-99"}', values: "0x60"}
       - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="a"}', values: "1x60"}
+      - {series: 'quorumwatch_redis_shard_replicas{system="redis",target="other",scope="0-99"}', values: "0x60"}
+      - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="other"}', values: "1x60"}
     promql_expr_test:
       - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
         eval_time: 12m
         exp_samples:
           - {labels: '{alertname="QuorumwatchHostUnreachable"}', value: 1}
-          - {labels: '{alertname="QuorumwatchPartitionsUnderReplicated",target="other"}', value: 1}
+          - {labels: '{alertname="QuorumwatchShardWithoutReplica",target="other"}', value: 1}
   - name: restarts with a flapping host are folded, but later restarts and a crash loop are not
     interval: 15s
     input_series:
@@ -257,7 +207,6 @@ tests:
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "2x28 stale"}
       - {series: 'quorumwatch_problem_info{code="link_down",severity="warning",system="etcd",target="a",member="h:1"}', values: "1x28 stale"}
       - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="a"}', values: "1x17 2x22"}
-      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0+15x40"}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 7m
@@ -267,7 +216,6 @@ tests:
         eval_time: 9m
         exp_samples:
           - {labels: '{alertname="QuorumwatchQuorumAtRisk"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLag"}', value: 1}
   - name: a lost replication link carries its cause
     interval: 15s
     input_series:
@@ -296,15 +244,9 @@ tests:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="reachability",cause="host_unreachable",host="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="certificates",target="c",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
-      - {series: 'quorumwatch_replication_lag_seconds{system="etcd",target="a",member="h:1"}', values: "0+15x80"}
-      - {series: 'quorumwatch_rtt_loss_ratio{system="etcd",target="a",member="h:1"}', values: "1x80"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="etcd",target="a",member="h:1"}', values: "600x80"}
       - {series: 'quorumwatch_rtt_method_degraded{system="etcd",target="a",member="h:1"}', values: "1x80"}
       - {series: 'quorumwatch_placement_silent_peers{system="etcd",target="a"}', values: "1x80"}
       - {series: 'quorumwatch_mysql_semi_sync_active{system="etcd",target="a",member="g:1"}', values: "0x80"}
-      - {series: 'quorumwatch_postgres_slot_retained_bytes{system="etcd",target="a",member="g:1",slot="s"}', values: "1000x80"}
-      - {series: 'quorumwatch_postgres_slot_stalled_seconds{system="etcd",target="a",member="g:1",slot="s"}', values: "0+15x80"}
-      - {series: 'quorumwatch_postgres_slot_active{system="etcd",target="a",member="g:1",slot="s"}', values: "0x80"}
       - {series: 'quorumwatch_tcp_retransmits_total{peer="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_tcp_segments_sent_total{peer="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x3 2x80"}

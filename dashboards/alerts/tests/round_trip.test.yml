@@ -1,48 +1,53 @@
-# Each alert fires on the fault, and stays inactive when the system is healthy or its state is unknown (a stale series).
+# An alert that reads quorumwatch_problem fires while that gauge is 2, with the labels and the texts of its own subject. The daemon's tests
+# cover its threshold and its wait. Each other alert fires on the fault, and stays inactive when the system is healthy or its state is
+# unknown (a stale series).
 rule_files: [../round_trip.rules.yml]
 evaluation_interval: 1m
 tests:
   - name: QuorumwatchPacketLoss
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="broken",member="n2",method="stamp",direction="any"}', values: "1x10"}
-      - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="fine",member="n2",method="stamp",direction="any"}', values: "0x10"}
-      - {series: 'quorumwatch_rtt_loss_confirmed{system="nodes",target="unknown",member="n2",method="stamp",direction="any"}', values: "1 stale"}
+      - {series: 'quorumwatch_problem{code="packet_loss",system="nodes",target="broken",member="n2",method="stamp",direction="any",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="packet_loss",system="nodes",target="broken",member="n2",method="stamp",direction="any",team="a",instance="a:10979",node="n",pod="p",text="about 1% or more of the packets to n2 are lost (stamp).",first_step="Check whether other paths to the member also lose packets."}', values: "0.02x1 stale"}
+      - {series: 'quorumwatch_problem{code="packet_loss",system="nodes",target="broken",member="n2",method="icmp",direction="any",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="packet_loss",system="nodes",target="broken",member="n2",method="icmp",direction="any",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "0.04x2"}
+      - {series: 'quorumwatch_member_up{system="nodes",target="broken",member="n2",host="node-7"}', values: "1x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchPacketLoss, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchPacketLoss
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {direction: "any", member: "n2", method: "stamp", severity: "warning", system: "nodes", target: "broken"}
+          - exp_labels: {direction: "any", instance: "a:10979", member: "n2", method: "stamp", node: "n", pod: "p", severity: "warning", system: "nodes", target: "broken", team: "a"}
             exp_annotations:
+              description: "nodes broken: about 1% or more of the packets to n2 are lost (stamp)."
               effects: ""
-              description: "nodes broken: packet loss of about 1% or more is confirmed to or from n2 (stamp). quorumwatch_rtt_loss_direction_ratio shows the direction."
-              host: ""
+              first_step: "Check whether other paths to the member also lose packets."
+              host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
-              first_step: "Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops."
               summary: "Packet loss on the network path to a member."
+      - {alertname: QuorumwatchPacketLoss, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchHeavyPacketLoss
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="broken",member="n2",method="stamp"}', values: "0.5x10"}
-      - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="fine",member="n2",method="stamp"}', values: "0.1x10"}
-      - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="unknown",member="n2",method="stamp"}', values: "0.5 stale"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="broken",member="n2",method="stamp"}', values: "500x10"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="fine",member="n2",method="stamp"}', values: "500x10"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="unknown",member="n2",method="stamp"}', values: "500 stale"}
-      - {series: 'quorumwatch_rtt_loss_ratio{system="nodes",target="few",member="n2",method="stamp"}', values: "1x10"}
-      - {series: 'quorumwatch_rtt_loss_samples{system="nodes",target="few",member="n2",method="stamp"}', values: "4x10"}
+      - {series: 'quorumwatch_problem{code="heavy_packet_loss",system="nodes",target="broken",member="n2",method="stamp",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="heavy_packet_loss",system="nodes",target="broken",member="n2",method="stamp",team="a",instance="a:10979",node="n",pod="p",text="more than 20% of the packets to n2 are lost (stamp).",first_step="Check the network interfaces and links."}', values: "0.4x1 stale"}
+      - {series: 'quorumwatch_problem{code="heavy_packet_loss",system="nodes",target="broken",member="n2",method="icmp",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="heavy_packet_loss",system="nodes",target="broken",member="n2",method="icmp",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "0.8x2"}
+      - {series: 'quorumwatch_member_up{system="nodes",target="broken",member="n2",host="node-7"}', values: "1x2"}
     alert_rule_test:
+      - {alertname: QuorumwatchHeavyPacketLoss, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchHeavyPacketLoss
-        eval_time: 2m
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "n2", method: "stamp", severity: "critical", system: "nodes", target: "broken"}
+          - exp_labels: {instance: "a:10979", member: "n2", method: "stamp", node: "n", pod: "p", severity: "critical", system: "nodes", target: "broken", team: "a"}
             exp_annotations:
-              description: "nodes broken: 50% of the packets to n2 were lost (stamp, at least 100 packets in the last minute)."
+              description: "nodes broken: more than 20% of the packets to n2 are lost (stamp). The loss in the last minute was 40%."
               effects: ""
-              first_step: "Check the network interfaces and links between the quorumwatch host and n2 for errors and saturation. Do not fail over unless clients or other members are affected too."
-              host: ""
+              first_step: "Check the network interfaces and links."
+              host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeded 20% in the last minute."
+      - {alertname: QuorumwatchHeavyPacketLoss, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchElectionMarginLow
     interval: 1m
     input_series:

@@ -1,7 +1,9 @@
 # Prometheus at 30 s, with daemons that restart, die or cannot be scraped. The scrapes' group comes last, so its series are as old as possible.
-rule_files: [../consumers.rules.yml, ../daemon.rules.yml, ../leadership.rules.yml, ../scrapes.rules.yml]
+rule_files: [../clock.rules.yml, ../consumers.rules.yml, ../daemon.rules.yml, ../leadership.rules.yml, ../replication.rules.yml,
+             ../round_trip.rules.yml, ../scrapes.rules.yml]
 evaluation_interval: 30s
-group_eval_order: [quorumwatch-consumers, quorumwatch-kafka, quorumwatch-daemon, quorumwatch-leadership, quorumwatch-scrapes]
+group_eval_order: [quorumwatch-clock, quorumwatch-consumers, quorumwatch-kafka, quorumwatch-daemon, quorumwatch-leadership,
+                   quorumwatch-replication, quorumwatch-round-trip, quorumwatch-scrapes]
 tests:
   - name: pages outlast a failed scrape, and end with the first scrape after the recovery
     interval: 30s
@@ -9,7 +11,7 @@ tests:
       - {series: 'quorumwatch_targets{job="quorumwatch",instance="a",daemon="a"}', values: "1x3 stale 1x5"}
       - {series: 'process_start_time_seconds{job="quorumwatch",instance="a",daemon="a"}', values: "1x3 stale 1x5"}
       - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",code="target_down"}', values: "2x3 stale 2 stale"}
-      - {series: 'quorumwatch_consumer_status{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",topic="t",status="stopped"}', values: "1x3 stale 1 0x4"}
+      - {series: 'quorumwatch_consumer_status{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",topic="t",status="truncated"}', values: "1x3 stale 1 0x4"}
     promql_expr_test:
       - expr: count by (daemon) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -28,7 +30,7 @@ tests:
       - {series: 'quorumwatch_targets{job="quorumwatch",instance="a",daemon="a"}', values: "1x9"}
       - {series: 'process_start_time_seconds{job="quorumwatch",instance="a",daemon="a"}', values: "1x3 119x5"}
       - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",code="target_down"}', values: "2x3 1 2 2 stale"}
-      - {series: 'quorumwatch_consumer_status{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",topic="t",status="stopped"}', values: "1x3 stale 1 1 0x2"}
+      - {series: 'quorumwatch_consumer_status{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",topic="t",status="truncated"}', values: "1x3 stale 1 1 0x2"}
     promql_expr_test:
       - expr: count by (daemon) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -48,7 +50,7 @@ tests:
       - {series: 'process_start_time_seconds{job="quorumwatch",instance="a",daemon="a"}', values: "1x3 stale"}
       - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",code="target_down"}', values: "2x3 stale"}
       - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",code="target_down",text="No response.",first_step="Start it."}', values: "0x3 stale"}
-      - {series: 'quorumwatch_consumer_status{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",topic="t",status="stopped"}', values: "1x3 stale"}
+      - {series: 'quorumwatch_consumer_status{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",topic="t",status="truncated"}', values: "1x3 stale"}
       - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="redis",target="s",code="split_brain"}', values: "2x2 stale"}
     promql_expr_test:
       - expr: count by (daemon) (ALERTS{alertstate="firing"})
@@ -73,6 +75,118 @@ tests:
               cause: ""
               first_step: "Start it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
+  # The scrapes fail from 2m to 9m30s, and the next scrape shows the recovery.
+  - name: the pages about lag, clocks and packet loss keep their texts and values while scrapes fail
+    interval: 30s
+    input_series:
+      - {series: 'quorumwatch_targets{job="quorumwatch",instance="a",daemon="a"}', values: "1x3 stale _x15 1x3"}
+      - {series: 'process_start_time_seconds{job="quorumwatch",instance="a",daemon="a"}', values: "1x3 stale _x15 1x3"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",state="proved_skewed",code="member_clock_skewed"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",state="proved_skewed",code="member_clock_skewed",precision="about",text="Text of member_clock_skewed.",first_step="Step for member_clock_skewed."}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",state="proved_skewed",code="clocks_apart"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",state="proved_skewed",code="clocks_apart",precision="at least",text="Text of clocks_apart.",first_step="Step for clocks_apart."}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",consumer_group="g",topic="t",status="stopped",code="consumer_stopped"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",consumer_group="g",topic="t",status="stopped",code="consumer_stopped",precision="about",text="Text of consumer_stopped.",first_step="Step for consumer_stopped."}', values: "90x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",consumer_group="g",topic="t",code="consumer_lag_long"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",consumer_group="g",topic="t",code="consumer_lag_long",precision="about",text="Text of consumer_lag_long.",first_step="Step for consumer_lag_long."}', values: "90x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",consumer_group="g",topic="t",code="retention_overtakes"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",consumer_group="g",topic="t",code="retention_overtakes",text="Text of retention_overtakes.",first_step="Step for retention_overtakes."}', values: "90x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",code="replication_lag_long"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",code="replication_lag_long",precision="about",text="Text of replication_lag_long.",first_step="Step for replication_lag_long."}', values: "700x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",slot="s",code="slot_lost"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",slot="s",code="slot_lost",text="Text of slot_lost.",first_step="Step for slot_lost."}', values: "90x3 stale"}
+      - {series: 'quorumwatch_problem{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",method="stamp",code="heavy_packet_loss"}', values: "2x3 stale"}
+      - {series: 'quorumwatch_problem_info{job="quorumwatch",instance="a",daemon="a",system="postgres",target="s",member="m",method="stamp",code="heavy_packet_loss",text="Text of heavy_packet_loss.",first_step="Step for heavy_packet_loss."}', values: "0.4x3 stale"}
+    promql_expr_test:
+      - expr: count by (daemon) (ALERTS{alertstate="firing"})
+        eval_time: 1m30s
+        exp_samples:
+          - {labels: '{daemon="a"}', value: 8}
+      - expr: count by (daemon) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{daemon="a"}', value: 8}
+      - expr: count by (daemon) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: QuorumwatchClockSkewed
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", severity: "critical", state: "proved_skewed", system: "postgres", target: "s"}
+            exp_annotations:
+              description: "postgres s: Text of member_clock_skewed. The offset is about 2s."
+              first_step: "Step for member_clock_skewed."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
+              summary: "Clock offset exceeds the system's tolerance."
+      - alertname: QuorumwatchClocksApart
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", severity: "critical", state: "proved_skewed", system: "postgres", target: "s"}
+            exp_annotations:
+              description: "postgres s: Text of clocks_apart. The offset is at least 2s."
+              first_step: "Step for clocks_apart."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
+              summary: "Clock skew between two members exceeds the system's tolerance."
+      - alertname: QuorumwatchConsumerStopped
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", status: "stopped", system: "postgres", target: "s", topic: "t"}
+            exp_annotations:
+              description: "postgres s: Text of consumer_stopped. The lag is about 1m 30s."
+              first_step: "Step for consumer_stopped."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
+              summary: "Consumer group has a backlog and no active members."
+      - alertname: QuorumwatchConsumerLagLong
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t"}
+            exp_annotations:
+              cause: ""
+              description: "postgres s: Text of consumer_lag_long. The lag is about 1m 30s."
+              first_step: "Step for consumer_lag_long."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
+              summary: "Consumer lag exceeds the critical threshold."
+      - alertname: QuorumwatchRetentionOvertakes
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t"}
+            exp_annotations:
+              description: "postgres s: Text of retention_overtakes. Time left: 1m 30s."
+              first_step: "Step for retention_overtakes."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
+              summary: "Retention is about to delete unconsumed messages."
+      - alertname: QuorumwatchReplicationLagLong
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", system: "postgres", target: "s"}
+            exp_annotations:
+              description: "postgres s: Text of replication_lag_long. The lag is about 11m 40s."
+              first_step: "Step for replication_lag_long."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
+              summary: "Replication lag exceeds the critical threshold."
+      - alertname: QuorumwatchSlotLost
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", slot: "s", system: "postgres", target: "s"}
+            exp_annotations:
+              description: "postgres s: Text of slot_lost."
+              first_step: "Step for slot_lost."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
+              summary: "WAL required by a PostgreSQL replication slot has been removed."
+      - alertname: QuorumwatchHeavyPacketLoss
+        eval_time: 9m30s
+        exp_alerts:
+          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", method: "stamp", severity: "critical", system: "postgres", target: "s"}
+            exp_annotations:
+              description: "postgres s: Text of heavy_packet_loss. The loss in the last minute was 40%."
+              effects: ""
+              first_step: "Step for heavy_packet_loss."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
+              summary: "Packet loss to a member exceeded 20% in the last minute."
   - name: a replaced Pod hands its page over, and does not delay the recovery
     interval: 30s
     input_series:

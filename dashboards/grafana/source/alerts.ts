@@ -69,7 +69,8 @@ export function otherAlerts(chosen: string, severity: Severity, described: strin
 }
 
 const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
-const PROBLEMS = `(${of("quorumwatch_problem_info")} and on (system, target, code) ${REPORTED})`;
+/** The texts of the reported problems. Another member or consumer group can have a problem with the same code that is still waiting. */
+export const PROBLEMS = `(${of("quorumwatch_problem_info")} and ignoring (text, first_step, severity, precision) ${REPORTED})`;
 const OF_TARGET = `${CHOSEN},target!=""`;
 /** A warning never hides a page. */
 const OTHER_ALERTS = `${otherAlerts(OF_TARGET, "critical", problems("", "critical"))} or ${otherAlerts(OF_TARGET, "warning", REPORTED)}`;

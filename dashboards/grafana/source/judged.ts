@@ -1,9 +1,9 @@
 // Panels for measurements whose threshold the user can change. A dashboard cannot know that threshold when it is generated,
 // so a number takes its colour from the firing alert, and a graph reads the threshold from its gauge.
-import { SEVERITIES, type Severity, TARGET, alerts, problems, unlisted } from "./alerts";
+import { SEVERITIES, type Severity, alerts, problems } from "./alerts";
 import { type About, NOT_MONITORED, type Query, asSignal, fixedColour, lines, stat } from "./panels";
 import { CHOSEN, labelled, least, of, worst } from "./query";
-import { type Rule, SEVERITY_COLOURS } from "./rules";
+import { type Find, type Rule, SEVERITY_COLOURS } from "./rules";
 
 interface Threshold {
   measurement: string;
@@ -13,6 +13,7 @@ interface Threshold {
   below?: boolean;
 }
 
+/** The thresholds that graphs show as a line. */
 const THRESHOLDS: Record<string, Threshold> = {
   QuorumwatchReplicationLag: { measurement: "quorumwatch_replication_lag_seconds", gauge: "quorumwatch_threshold_replication_lag_seconds" },
   QuorumwatchReplicationLagLong: { measurement: "quorumwatch_replication_lag_seconds", gauge: "quorumwatch_threshold_replication_lag_critical_seconds" },
@@ -28,6 +29,19 @@ const THRESHOLDS: Record<string, Threshold> = {
 const CODES: Record<string, string> = {
   QuorumwatchNoLeader: "no_leader|lock_not_held",
   QuorumwatchSplitBrain: "split_brain",
+  QuorumwatchReplicationLag: "replication_lag",
+  QuorumwatchReplicationLagLong: "replication_lag_long",
+  QuorumwatchConsumerStopped: "consumer_stopped",
+  QuorumwatchConsumerStalled: "consumer_stalled",
+  QuorumwatchConsumerBlocked: "consumer_blocked",
+  QuorumwatchConsumerSlow: "consumer_slow",
+  QuorumwatchConsumerLagging: "consumer_lagging",
+  QuorumwatchConsumerLagLong: "consumer_lag_long",
+  QuorumwatchRetentionOvertakes: "retention_overtakes",
+  QuorumwatchClockSkewed: "member_clock_skewed",
+  QuorumwatchClocksApart: "clocks_apart",
+  QuorumwatchPacketLoss: "packet_loss",
+  QuorumwatchHeavyPacketLoss: "heavy_packet_loss",
 };
 
 /** The alerts that mean that a consumer is behind. The lag warning is not sent for a consumer that has a more specific alert. */
@@ -38,20 +52,16 @@ export interface Judged extends About {
   judges: Rule[];
   /** Matchers for the dashboard's own variables. */
   matchers?: string;
+  /** Series that make the number red if none of its alerts fires, because they show a fault whose page is pending or folded. */
+  criticalFault?: string;
 }
 
 /** The series that show that one of the panel's alerts fires with this severity. */
 function evidence({ judges, matchers = "" }: Judged, severity: Severity): string {
   const chosen = `${CHOSEN}${matchers && ","}${matchers}`;
   const terms = [alerts(chosen, severity, `alertname=~"${judges.map((rule) => rule.name).join("|")}"`)];
-  for (const rule of judges) {
-    const threshold = THRESHOLDS[rule.name];
-    if (CODES[rule.name]) terms.push(problems(`${chosen},code=~"${CODES[rule.name]}"`, severity));
-    if (threshold && rule.severity === severity) {
-      const exceeded = `${of(threshold.measurement, matchers)} ${threshold.below ? "<" : ">"} ${of(threshold.gauge, matchers)}`;
-      terms.push(`(${exceeded} and on (${TARGET}) ${unlisted("quorumwatch_health == 2")})`);
-    }
-  }
+  const codes = judges.flatMap((rule) => CODES[rule.name] ?? []);
+  if (codes.length > 0) terms.push(problems(`${chosen},code=~"${codes.join("|")}"`, severity));
   return `(${terms.join(" or ")})`;
 }
 
@@ -62,8 +72,9 @@ function evidence({ judges, matchers = "" }: Judged, severity: Severity): string
 export function judged(about: Judged, by: string[], [expression, legend]: Query, otherwise = "") {
   const on = `on (${by.join(", ")})`;
   const terms = SEVERITIES.map((severity) => labelled(`${expression} and ${on} ${evidence(about, severity)}`, "severity", `(${severity})`));
+  if (about.criticalFault) terms.push(labelled(`${expression} and ${on} ${about.criticalFault}`, "severity", "(critical)"));
   const panel = stat(
-    { ...withRunbooks(about), neutral: true, is: `${about.is} The number is red or orange while its alert fires as a page or as a warning.` },
+    { neutral: true, ...withRunbooks(about), is: `${about.is} The number is red or orange while its alert fires as a page or as a warning.` },
     [[...terms, expression, ...(otherwise ? [otherwise] : [])].join(` or ${on} `), `${legend} {{severity}}`],
   );
   for (const severity of SEVERITIES) panel.overrideByRegexp(`/.*\\(${severity}\\)/`, [fixedColour(SEVERITY_COLOURS[severity])]);
@@ -74,6 +85,16 @@ export function judged(about: Judged, by: string[], [expression, legend]: Query,
 export function judgedSignal(about: Judged, query: Query) {
   return asSignal(judged(about, [], query, NOT_MONITORED));
 }
+
+/**
+ * The colours of a count of skewed clocks. In a profile without a critical threshold, a clock counts as skewed from the warning threshold,
+ * so the count is orange until the verdict finds an offset that pages.
+ */
+export const skewedClockColours = (rule: Find, matchers = "") => ({
+  counts: rule("ClockOutlier"),
+  criticalFault: of("quorumwatch_problem", `code="${CODES.QuorumwatchClockSkewed}"${matchers && ","}${matchers}`),
+  matchers,
+});
 
 /** The measurement of the panel's alerts over time, with their configured thresholds. A distant threshold would flatten the graph. */
 export function linesWithThresholds(about: Judged, by: string[], legend: string) {

@@ -16,7 +16,10 @@ export type Find = (name: string) => Rule;
 
 export const SEVERITY_COLOURS: Record<string, string> = { critical: "red", warning: "orange", info: "blue" };
 const GRAVITY = ["blue", "orange", "red"];
-/** Limits that are in the verdict or in a recording rule. The measurement behind any other verdict is bad above 0. */
+/**
+ * Limits that are in the verdict or in a recording rule. The measurement behind any other verdict counts as bad above 0.
+ * That is wrong for a lag, a clock offset or a loss ratio, so their panels use judged.ts instead of `alerts`.
+ */
 const LIMITS: Record<string, string> = {
   QuorumLost: "< 0", TargetDown: "== 0", MemberNotServing: "== 0", ReplicationLinkDown: "== 0",
   SplitBrain: "== 1", ClusterIdentitySplit: "== 1", IsolatedLeader: "== 1", ClusterReset: "== 1", MemberDiverged: "== 1",

@@ -1,6 +1,6 @@
 // The first screen of the overview and of the dashboard for one cluster.
-import { type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, otherAlerts, problems } from "./alerts";
-import { CONSUMER_ALERTS, judgedSignal } from "./judged";
+import { PROBLEMS, type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, otherAlerts, problems } from "./alerts";
+import { CONSUMER_ALERTS, judgedSignal, skewedClockColours } from "./judged";
 import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, link, ranking, stat, verdict } from "./panels";
 import { CHOSEN, labelled, of, worst } from "./query";
 import type { Find } from "./rules";
@@ -39,7 +39,7 @@ const incidents = (chosen: string): string =>
     `3.5 * ${labelled(`${unlisted(chosen)} unless on (${TARGET}) ${problems("", "critical")}`, "text", UNLISTED_TEXT)}`,
     `3 * group by (cluster, text) (label_join(${of("quorumwatch_cause_info")}, "text", "", "reason"))`,
     `2 * ${reasons(chosen, "warning")}`,
-    `2 * group by (${TARGET}, text) (${of("quorumwatch_problem_info")} and on (${TARGET}, code) ${of("quorumwatch_problem", 'target!=""')} == 2)`,
+    `2 * group by (${TARGET}, text) ${PROBLEMS}`,
     `on () ${labelled(`max(${LEVELS})`, "text", "No current alert.")}`,
   ].join(" or ");
 
@@ -96,9 +96,9 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
     judgedSignal(
       {
         title: "Skewed clocks", unit: "short", decimals: 0,
-        is: "Members whose clock offset is confirmed to exceed their system's tolerance. Unverified clocks are not included.",
+        is: "Members whose clock offset is confirmed to exceed their system's tolerance. Unverified clocks are not included. The count is orange if the offsets are too small to page.",
         absent: "no selected target reports its time.",
-        width: 3, counts: rule("ClockSkewed"), judges: [rule("ClockSkewed"), rule("ClocksApart")], more: "clock-skew",
+        width: 3, ...skewedClockColours(rule), judges: [rule("ClockSkewed"), rule("ClocksApart")], more: "clock-skew",
       },
       [`sum(${worst(of("quorumwatch_clock_state", 'state="proved_skewed"'), "member")})`, "clocks"],
     ),

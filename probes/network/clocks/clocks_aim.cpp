@@ -6,8 +6,6 @@
 namespace qw::probes {
 namespace {
 
-using signals::ClockInterval;
-
 constexpr Nanoseconds kSecond = std::chrono::seconds(1);
 /// How much earlier or later than told a timer of ours may wake us.
 constexpr Nanoseconds kTimer = std::chrono::microseconds(200);
@@ -24,7 +22,7 @@ void DateAim::saw(const ClockReading& reading) {
   const auto received = reading.asked.received.time_since_epoch();
   const ClockInterval seen{reading.remote.time_since_epoch() - received,
                            reading.remote.time_since_epoch() + reading.resolution - sent};
-  if (ahead_) *ahead_ = ahead_->wider(signals::drift(reading.asked.received - at_)) & seen;
+  if (ahead_) *ahead_ = ahead_->wider(drift(reading.asked.received - at_)) & seen;
   if (!ahead_ || ahead_->empty()) ahead_ = seen;
   at_ = reading.asked.received;
   resolution_ = reading.resolution;
@@ -35,7 +33,7 @@ void DateAim::saw(const ClockReading& reading) {
 
 std::vector<SteadyTime> DateAim::plan(SteadyTime now, SteadyTime deadline) const {
   if (!ahead_ || !round_trip_) return {now};
-  const auto ahead = ahead_->wider(signals::drift(now - at_));
+  const auto ahead = ahead_->wider(drift(now - at_));
   // What is written lags by the time for which the server keeps it; that shows like a clock that is behind.
   const Nanoseconds width = std::min(ahead.width(), resolution_);
   const Nanoseconds guard = *round_trip_ + kTimer;

@@ -2,8 +2,8 @@
 #include <optional>
 #include <vector>
 
+#include "daemon/core/model/clock_interval.hpp"
 #include "daemon/core/model/facts.hpp"
-#include "probes/signals/clock/clock_interval.hpp"
 
 namespace qw::probes {
 
@@ -20,7 +20,7 @@ class DateAim {
   std::vector<SteadyTime> plan(SteadyTime now, SteadyTime deadline) const;
 
  private:
-  std::optional<signals::ClockInterval> ahead_;  ///< the server's clock minus our monotonic one, at `at_`
+  std::optional<ClockInterval> ahead_;  ///< the server's clock minus our monotonic one, at `at_`
   SteadyTime at_;
   Nanoseconds resolution_{};
   std::optional<Nanoseconds> round_trip_;  ///< the shortest lately

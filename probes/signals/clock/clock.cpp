@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "daemon/core/model/clock_agreement.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/warnings.hpp"
-#include "probes/signals/clock/clock_agreement.hpp"
 #include "probes/signals/clock/clock_own.hpp"
-#include "probes/signals/clock/clock_profiles.hpp"
 #include "probes/signals/clock/clock_samples.hpp"
 #include "probes/signals/clock/clock_source.hpp"
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "daemon/core/model/clock_agreement.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/facts.hpp"
-#include "probes/signals/clock/clock_agreement.hpp"
 #include "probes/signals/clock/clock_own.hpp"
-#include "probes/signals/clock/clock_profiles.hpp"
 
 /// What is exported of clocks, and the judgement against the limits of a profile.
 namespace qw::signals {

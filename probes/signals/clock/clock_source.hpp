@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
+#include "daemon/core/model/clock_interval.hpp"
 #include "daemon/core/model/facts.hpp"
-#include "probes/signals/clock/clock_interval.hpp"
 
 namespace qw::signals {
 

@@ -115,7 +115,7 @@ inline constexpr MetricFamily kPartitions{metric::kConsumerPartitions, gauge,
                                           "status is not ok and applies to only some partitions.",
                                           "consumer_group topic state"};
 inline constexpr MetricFamily kAllowedPause{
-    "quorumwatch_consumer_allowed_pause_seconds", gauge,
+    metric::kConsumerAllowedPauseSeconds, gauge,
     "Lag that is normal for a consumer that commits in slow, regular batches: 1.5 times its period. Absent "
     "for other consumers.",
     "consumer_group topic"};

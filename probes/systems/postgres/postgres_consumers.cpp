@@ -9,7 +9,7 @@
 namespace qw::probes {
 
 const MetricFamily kPostgresSlotStalled{
-    "quorumwatch_postgres_slot_stalled_seconds", MetricType::gauge,
+    metric::kPostgresSlotStalledSeconds, MetricType::gauge,
     "Time for which the replication slot has had a backlog without advancing, since the daemon started. 0 "
     "between the batches of a consumer with a regular rhythm. Absent for an inactive physical slot while a "
     "member is unreachable or disconnected.",

@@ -36,7 +36,7 @@ const MetricFamily kPostgresCommitsHanging{
      .what = "commits_hang",
      .text = "commits are blocked waiting for synchronous standbys"}};
 const MetricFamily kPostgresSlotActive{
-    "quorumwatch_postgres_slot_active", MetricType::gauge,
+    metric::kPostgresSlotActive, MetricType::gauge,
     "1 if the replication slot is in use. Absent for a standby's synchronized copy of a slot on the primary.",
     "member slot"};
 const MetricFamily kPostgresSlotRetained{metric::kPostgresSlotRetainedBytes, MetricType::gauge,

@@ -118,6 +118,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   Facts read(std::span<const NodeAnswer> answers) override {
     Facts facts;
     facts.traits = traits_;
+    facts.traits.lists_all_consumers = true;
     for (const auto& answer : answers) {
       if (answer.state.self.empty()) continue;
       same_.observe(answer.member, answer.state.self);

@@ -202,6 +202,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   }
   if (with_keys && !facts.claims.empty()) co_await ask_keys(facts, deadline);
   set_failover_time(said, facts.traits);
+  facts.traits.lists_all_consumers = true;
   if (question.risks) add_redis_requirements(said, options_, facts);
   if (!second_look && !options_.finds_sentinels)
     warn_of_unlisted_sentinels(said, options_.sentinel_nodes.size(), facts);

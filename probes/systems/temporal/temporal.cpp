@@ -50,6 +50,7 @@ class Temporal final : public MemberProbe<HttpMember, std::string> {
   Facts read(std::span<const FrontendAnswer> /*answers*/) override {
     Facts facts;
     facts.traits = traits_;
+    facts.traits.lists_all_consumers = true;
     return facts;
   }
 

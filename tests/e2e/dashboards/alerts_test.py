@@ -36,7 +36,15 @@ def alert(name, severity, alertstate="firing", **labels):
 def problem(code, severity, text, **labels):
     return [
         sample("quorumwatch_problem", 2, code=code, **labels),
-        sample("quorumwatch_problem_info", 1, code=code, severity=severity, text=text, **labels),
+        sample("quorumwatch_problem_info", 1, code=code, severity=severity, text=text, precision="about", **labels),
+    ]
+
+
+def waiting(code, text, **labels):
+    """A problem whose alert is not due yet, or is folded under its cause."""
+    return [
+        sample("quorumwatch_problem", 1, code=code, **labels),
+        sample("quorumwatch_problem_info", 1, code=code, text=text, **labels),
     ]
 
 
@@ -107,6 +115,27 @@ SCENARIOS |= {
     for name, metric, labels, _ in JUDGED
     for severity in COLOURS
 }
+# The verdict's codes for these alerts. They give the colour if Prometheus lacks ALERTS.
+CODES = {
+    "ConsumerLagLong": "consumer_lag_long",
+    "ConsumerStopped": "consumer_stopped",
+    "RetentionOvertakes": "retention_overtakes",
+    "ReplicationLag": "replication_lag",
+    "NoLeader": "no_leader",
+    "SplitBrain": "split_brain",
+    "HeavyPacketLoss": "heavy_packet_loss",
+    "ClocksApart": "clocks_apart",
+}
+SCENARIOS |= {
+    f"{name} as {severity} without ALERTS": [
+        *daemon(1),
+        sample(f"quorumwatch_{metric}", 0, **labels),
+        *problem(CODES[name], severity, "A problem.", **labels),
+    ]
+    for name, metric, labels, _ in JUDGED
+    if name in CODES
+    for severity in COLOURS
+}
 # A graph, its measurement and threshold gauge, their labels, and the colour of the threshold's line.
 GRAPHS = [
     ("cluster/Consumer lag", "consumer_lag_seconds", "consumer_lag_seconds", BILLING, "orange"),
@@ -142,7 +171,14 @@ SCENARIOS |= {
         alert("ConsumerLagLong", "critical", **BILLING),
         alert("ConsumerLagging", "warning", **BILLING),
     ],
-    "short lag pages without ALERTS": [*daemon(1, outage=2), *lag(12, critical=10)],
+    "one group is reported and one waits": [
+        *daemon(1, degraded=2),
+        alert("ConsumerLagging", "warning", **BILLING),
+        *lag(700),
+        *problem("consumer_lagging", "warning", "billing is behind.", **BILLING),
+        *lag(650, consumer_group="mail"),
+        *waiting("consumer_lagging", "mail is behind.", **BILLING | {"consumer_group": "mail"}),
+    ],
     "short lag is pending": [
         *daemon(0, outage=1),
         *lag(12, critical=10),
@@ -154,6 +190,27 @@ SCENARIOS |= {
         sample("quorumwatch_leaders", 0, **MAIN),
         *problem("no_leader", "critical", "No primary.", **MAIN),
     ],
+}
+
+
+def clock(offset, is_skewed):
+    return [
+        *daemon(0),
+        sample("quorumwatch_clock_state", int(is_skewed), state="proved_skewed", **REPLICA),
+        sample("quorumwatch_clock_offset_seconds", offset, source="all", **REPLICA),
+        sample("quorumwatch_clock_skew_seconds", abs(offset), bound="lower", **MAIN),
+    ]
+
+
+OUTLIER = problem("clock_outlier", "warning", "The clock differs.", **REPLICA)
+SCENARIOS |= {
+    "clock in sync": clock(-0.001, False),
+    "clock between the thresholds": [*clock(0.2, False), *OUTLIER],
+    "skewed clock without a critical threshold": [*clock(2, True), *OUTLIER],
+    "skewed clock pages": [*clock(2, True), *OUTLIER, *problem("member_clock_skewed", "critical", "Ahead.", **REPLICA)],
+    "skewed clock is folded": [*clock(2, True), *waiting("member_clock_skewed", "Ahead.", **REPLICA)],
+    "skewed clock with an override": [*clock(2, True), *problem("member_clock_skewed", "warning", "Ahead.", **REPLICA)],
+    "own clock": [*clock(0.2, False), *problem("own_clock_outlier", "warning", "The clock is behind.", **MAIN)],
 }
 
 
@@ -287,13 +344,42 @@ class Colours(unittest.TestCase):
         self.assertEqual(SHOWN.stat(*panel), [("12 s", "red"), ("2 hours", "text")])
         self.assertEqual(SHOWN.stat(*panel, consumer_group="nightly"), [("2 hours", "text")])
 
-    def test_without_alerts_the_colour_comes_from_the_threshold_or_the_verdict(self):
-        self.assertEqual(
-            SHOWN.stat("short lag pages without ALERTS", "overview", "Max consumer lag"), [("12 s", "red")]
-        )
+    def test_without_alerts_the_colour_comes_from_the_verdict(self):
+        for name, _, _, panels in (row for row in JUDGED if row[0] in CODES):
+            for panel in panels:
+                for severity, colour in COLOURS.items():
+                    with self.subTest(name, panel=panel, severity=severity):
+                        shown = SHOWN.stat(f"{name} as {severity} without ALERTS", *panel.split("/"))
+                        self.assertEqual([one for _, one in shown], [colour])
         self.assertEqual(
             SHOWN.stat("no leader without ALERTS", "overview", "Longest without a leader"), [("12 s", "red")]
         )
+
+    def test_a_waiting_problem_has_no_colour(self):
+        shown = SHOWN.stat("one group is reported and one waits", "consumer-lag", "Oldest unconsumed message")
+        self.assertEqual([colour for _, colour in shown], ["text", "orange"])
+
+    def test_a_skewed_clock_is_red_only_if_its_offset_pages(self):
+        for scenario, colour in {
+            "skewed clock without a critical threshold": "orange",
+            "skewed clock pages": "red",
+            "skewed clock is folded": "red",
+            "skewed clock with an override": "orange",
+        }.items():
+            for board in ("overview", "clock-skew"):
+                with self.subTest(scenario, board=board):
+                    self.assertEqual(SHOWN.stat(scenario, board, "Skewed clocks"), [("1", colour)])
+
+    def test_outliers_are_counted_from_the_warning_threshold(self):
+        none, one = [("0", "green")], [("1", "orange")]
+        titles = ("Skewed clocks", "Clock outliers", "Skewed quorumwatch hosts")
+        for scenario, counts in {
+            "clock in sync": [none, none, none],
+            "clock between the thresholds": [none, one, none],
+            "own clock": [none, none, one],
+        }.items():
+            with self.subTest(scenario):
+                self.assertEqual([SHOWN.stat(scenario, "clock-skew", title) for title in titles], counts)
 
     def test_a_signal_without_a_firing_alert_has_no_colour(self):
         for scenario, text in {"short lag is pending": "12 s", "healthy": "not monitored", "split": "unknown"}.items():
@@ -318,6 +404,7 @@ class Lists(unittest.TestCase):
         for scenario, texts in {
             "two pages": ["Two primaries.", "QuorumwatchConsumerLagLong billing jobs"],
             "lagging replica": ["QuorumwatchReplicationLag b:6379"],
+            "one group is reported and one waits": ["billing is behind."],
         }.items():
             with self.subTest(scenario):
                 rows = SHOWN.rows(scenario, "overview", "Current incidents")

@@ -61,6 +61,7 @@ void Consumers::describe_groups(Poll& poll, const std::string& coordinator, bool
 }
 
 void Consumers::describe_stream(Poll& poll, const std::string& primary) const {
+  poll.facts.traits.lists_all_consumers = true;
   for (Index number = 0; number < groups_.size(); ++number) {
     if (has(FaultKind::group_deleted, number)) continue;
     const auto committed = groups_[number].committed;

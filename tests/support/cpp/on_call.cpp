@@ -49,11 +49,8 @@ void OnCall::hear(const RoundPtr& round) {
   rules::publish_verdict(engine_, store_, round->finished);
   const auto at = std::chrono::floor<std::chrono::milliseconds>(round->finished.time_since_epoch()).count();
   rules::DataHealth health;
-  health.targets = {{.system = round->target.system,
-                     .target = round->target.name,
-                     .answered = round->success,
-                     .names = nullptr}};
-  for (const auto& one : round->facts->unanswered) health.targets[0].silent.insert(one.member);
+  health.targets = {
+      {.system = round->target.system, .target = round->target.name, .coverage = Coverage::of(*round)}};
   const promql::StoreSource source(index_, Nanoseconds{});
   active_.clear();
   Names ended_splits;

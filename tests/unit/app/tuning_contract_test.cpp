@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "config/tuning_fields.hpp"
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
@@ -91,8 +92,8 @@ TEST(TuningContract, AShippedRuleReadsEachThresholdAndFallsBackToItsDefault) {
   const auto shipped = all_shipped_rules();
   for (const auto& spec : threshold_specs()) {
     EXPECT_EQ(&spec_of(spec.threshold), &spec) << spec.key << " is out of order";
-    // The verdict applies this limit, as problem_table/outages.txt shows.
-    if (spec.threshold == Threshold::no_leader) continue;
+    // The verdict applies these, as ConfiguredThresholds in measured_problems_test.cpp shows.
+    if (std::ranges::count(health::codes(), spec.alert, &health::Code::alert) > 0) continue;
     const auto name = spec.family.name.empty() ? spec.metric : spec.family.name;
     const auto fallback = spec.fallback ? fmt::format(" {:.0f} unless ", *spec.fallback) : "";
     const auto reads_it = [&](const rules::RulePtr& rule) {

@@ -53,9 +53,9 @@ class Server {
   Server(double ahead, double round_trip) : ahead_(ahead), round_trip_(round_trip) {}
 
   /// One round; returns the interval that its readings leave, in seconds.
-  signals::ClockInterval round(DateAim& aim, double now) {
+  ClockInterval round(DateAim& aim, double now) {
     if (!asked_) saw(aim, now);
-    signals::ClockInterval left{-std::chrono::hours(1), std::chrono::hours(1)};
+    ClockInterval left{-std::chrono::hours(1), std::chrono::hours(1)};
     const auto planned = aim.plan(at(now + 0.001), at(now + 1.6));
     for (const auto when : planned) {
       const double sent = std::max(seconds(when.time_since_epoch()) + jitter(), last_);
@@ -73,7 +73,7 @@ class Server {
   static SteadyTime at(double time) { return SteadyTime(Nanoseconds(static_cast<std::int64_t>(time * 1e9))); }
   double jitter() { return std::exponential_distribution<double>(1 / 80e-6)(random_); }
 
-  signals::ClockInterval saw(DateAim& aim, double sent) {
+  ClockInterval saw(DateAim& aim, double sent) {
     const double there = sent + round_trip_ * (0.2 + 0.6 * std::uniform_real_distribution<double>()(random_));
     last_ = sent + round_trip_ + jitter();
     ClockReading reading;
@@ -95,7 +95,7 @@ TEST(DateAim, BringsTheWidthBelowTenMillisecondsWithinSixRounds) {
   for (int i = 0; i < 200; ++i) {
     Server server(1000 + i * 0.00513, 0.001);
     DateAim aim;
-    signals::ClockInterval left;
+    ClockInterval left;
     for (int round = 0; round < 6; ++round) left = server.round(aim, 100 + 5 * round);
     EXPECT_LT(seconds(left.width()), 0.006) << server.ahead();
     EXPECT_LE(seconds(left.from), server.ahead());
@@ -111,7 +111,7 @@ TEST(DateAim, AStepShowsInTheNextRoundAndIsFoundAgain) {
     double now = 100;
     for (int round = 0; round < 8; ++round) server.round(aim, now += 5);
     server.step(step);
-    signals::ClockInterval left;
+    ClockInterval left;
     for (int round = 0; round < 8; ++round) left = server.round(aim, now += 5);
     EXPECT_LT(seconds(left.width()), 0.006) << step;
     EXPECT_LE(seconds(left.from), server.ahead()) << step;

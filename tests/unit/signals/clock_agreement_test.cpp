@@ -1,10 +1,10 @@
-#include "probes/signals/clock/clock_agreement.hpp"
+#include "daemon/core/model/clock_agreement.hpp"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-#include "probes/signals/clock/clock_profiles.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 
 namespace qw::signals {
 namespace {

@@ -1,7 +1,5 @@
 #include <fmt/format.h>
 
-#include <cmath>
-
 #include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/member_clocks.hpp"
@@ -20,17 +18,9 @@ Evidence evidence_of(const ClockRow& row, const ClocksRow& all) {
 
 void find_member(const ClockRow& row, const ClocksRow& all, Findings& out) {
   const auto member = subject_of(row.member);
-  if (row.proof == ClockProof::proved_skewed) {
-    out.holds({.kind = Kind::clock,
-               .severity = Severity::critical,
-               .what = "skewed",
-               .subject = member,
-               .text = describe(row, all),
-               .evidence = evidence_of(row, all),
-               .size = std::abs(row.offset_seconds.value_or(0)),
-               .alert = "QuorumwatchClockSkewed"});
-  } else if (row.proof == ClockProof::proved_in_sync && out.is_open("skewed", member)) {
-    out.fine(Kind::clock, "skewed", member, "clock is back in sync", evidence_of(row, all));
+  if (out.is_open("skewed", member) && row.offset_seconds) {
+    out.fine(Kind::clock, "skewed", member,
+             row.proof == ClockProof::proved_in_sync ? "clock is back in sync" : "", evidence_of(row, all));
   }
   const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view text) {
     if (!out.matters(flag, what, member)) return;
@@ -41,7 +31,6 @@ void find_member(const ClockRow& row, const ClocksRow& all, Findings& out) {
                      .text = std::string(text),
                      .evidence = evidence_of(row, all)});
   };
-  judge(row.outlier, "outlier", "clock disagrees with the majority of members");
   judge(row.slewing, "slewing", "clock runs so fast or slow that it is probably being slewed");
   const auto unsynchronised =
       row.synchronised ? std::optional(*row.synchronised == 0 ? 1.0 : 0.0) : std::nullopt;
@@ -100,28 +89,17 @@ void find_own_steps(const Picked& samples, Memory& memory, Findings& out) {
   }
 }
 
-void find_apart(const Picked& samples, const ClocksRow& all, Findings& out) {
-  std::optional<double> apart, together;
+void find_agreement(const Picked& samples, const ClocksRow& all, Findings& out) {
+  if (!out.is_open("apart", "")) return;
   for (const auto& sample : samples.clocks) {
-    if (sample.series->family->name != metric::kClockSkewState) continue;
-    const auto state = sample.series->labels.get("state");
-    if (state == "proved_skewed") apart = sample.value;
-    if (state == "proved_in_sync") together = sample.value;
+    if (sample.series->family->name != metric::kClockSkewState || sample.value != 1 ||
+        !sample.series->labels.has("state", "proved_in_sync"))
+      continue;
+    Evidence evidence;
+    add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "lower"), all.skew_lower_seconds);
+    add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "upper"), all.skew_upper_seconds);
+    out.fine(Kind::clock, "apart", "", "all clocks agree again", std::move(evidence));
   }
-  if (apart != 1.0 && !out.is_open("apart", "")) return;
-  Evidence evidence;
-  add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "lower"), all.skew_lower_seconds);
-  add_evidence(evidence, series_name(metric::kClockSkewSeconds, "bound", "upper"), all.skew_upper_seconds);
-  if (together == 1.0) return out.fine(Kind::clock, "apart", "", "all clocks agree again", evidence);
-  if (apart != 1.0) return;
-  out.holds({.kind = Kind::clock,
-             .severity = Severity::critical,
-             .what = "apart",
-             .subject = "",
-             .text = fmt::format("the clocks of two members are at least {} apart",
-                                 spoken_duration(all.skew_lower_seconds.value_or(0))),
-             .evidence = std::move(evidence),
-             .alert = "QuorumwatchClocksApart"});
 }
 
 }  // namespace
@@ -132,14 +110,8 @@ void find_clocks(const Picked& samples, Memory& memory, Findings& out) {
   const auto all = clocks_of(samples.clocks);
   if (!all) return;
   for (const auto& row : all->members) find_member(row, *all, out);
-  out.judge(all->own_outlier, {.kind = Kind::clock,
-                               .severity = Severity::warning,
-                               .what = "own_outlier",
-                               .subject = "",
-                               .text = "the quorumwatch host's clock disagrees with the members' clocks",
-                               .evidence = {}});
   find_steps(samples, *all, memory, out);
-  find_apart(samples, *all, out);
+  find_agreement(samples, *all, out);
   memory.clock_offset.clear();
   for (const auto& row : all->members) {
     if (row.offset_seconds) memory.clock_offset[subject_of(row.member)] = *row.offset_seconds;

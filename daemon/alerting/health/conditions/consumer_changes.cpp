@@ -11,7 +11,6 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/system_profile.hpp"
-#include "daemon/core/model/tuning.hpp"
 
 namespace qw::journal {
 namespace {
@@ -152,41 +151,20 @@ std::set<Pair> find_lower_bounds(const Picked& samples) {
   return out;
 }
 
-/// Only for configured thresholds. Without them, the consumer's status is the event.
-void find_lag_over_threshold(const Picked& samples, Findings& out) {
+void find_recovered_lag(const Picked& samples, Findings& out) {
   constexpr std::string_view kWhat = "consumer_lag";
-  // As for replication lag, so that lag near the threshold does not flap.
-  constexpr double kEndsBelow = 2.0 / 3;
   const auto open = out.open_subjects(kWhat);
-  std::optional<std::set<Pair>> lower_bounds;
+  if (open.empty()) return;
+  const auto lower_bounds = find_lower_bounds(samples);
   for (const auto* sample : samples.consumers) {
-    if (sample->series->family->name != metric::kConsumerLagSeconds) continue;
     const auto pair = pair_of(*sample);
-    const auto set = samples.tuning ? samples.tuning->thresholds_of(pair.first, pair.second) : Thresholds();
-    const double critical = set.effective(Threshold::consumer_lag_critical);
-    const double threshold = std::min(set[Threshold::consumer_lag].value_or(critical), critical);
-    const bool is_open = !open.empty() && open.contains(name_of(pair));
-    if (!is_open && sample->value <= threshold) continue;
-    Evidence evidence{{std::string(metric::kConsumerLagSeconds), print_number(sample->value)}};
-    if (!lower_bounds) lower_bounds = find_lower_bounds(samples);
-    const bool at_least = lower_bounds->contains(pair);
-    const auto lag = spoken_duration(sample->value);
-    if (sample->value <= threshold * kEndsBelow) {
-      out.fine(Kind::consumer, kWhat, name_of(pair),
-               fmt::format("{}consumer lag is down to {}", at_least ? "the lower bound of the " : "", lag),
-               std::move(evidence));
+    if (sample->series->family->name != metric::kConsumerLagSeconds || !open.contains(name_of(pair)))
       continue;
-    }
-    const bool pages = sample->value > critical;
-    out.holds({.kind = Kind::consumer,
-               .severity = pages ? Severity::critical : Severity::warning,
-               .what = std::string(kWhat),
-               .subject = name_of(pair),
-               .text = fmt::format("{}{} behind; the threshold is {}", at_least ? "at least " : "", lag,
-                                   spoken_duration(pages ? critical : threshold)),
-               .evidence = std::move(evidence),
-               .size = sample->value,
-               .alert = pages ? "QuorumwatchConsumerLagLong" : "QuorumwatchConsumerLagging"});
+    out.fine(Kind::consumer, kWhat, name_of(pair),
+             fmt::format("{}consumer lag is down to {}",
+                         lower_bounds.contains(pair) ? "the lower bound of the " : "",
+                         spoken_duration(sample->value)),
+             {{std::string(metric::kConsumerLagSeconds), print_number(sample->value)}});
   }
 }
 
@@ -242,7 +220,7 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
     for (const auto& row : rows_of(samples, wanted))
       find_status(row, backlogs[{row.group, row.topic}], stalled, out);
   }
-  find_lag_over_threshold(samples, out);
+  find_recovered_lag(samples, out);
   find_counts(samples, memory.counters, out);
 }
 

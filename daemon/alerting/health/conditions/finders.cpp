@@ -6,6 +6,15 @@
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::journal {
+namespace {
+
+Severity severity_in_views(const health::Problem& problem) {
+  const bool may_be_routine = problem.stage == health::Stage::waiting && problem.entry.may_be_routine;
+  return may_be_routine || problem.is_excused ? std::min(problem.severity, Severity::warning)
+                                              : problem.severity;
+}
+
+}  // namespace
 
 void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings) {
   findings.fine(Kind::target, kTargetDown, "", "target is responding again",
@@ -25,11 +34,13 @@ void find_all(const Round& round, Picker& picker, Memory& memory, Findings& find
 }
 
 void apply_severities(const health::Policy& policy, Findings& findings) {
-  for (auto* list : {&findings.wrong(), &findings.events()}) {
-    for (auto& finding : *list) {
-      if (!finding.alert.empty())
-        finding.severity = std::min(finding.severity, policy.severity_of(finding.alert));
-    }
+  for (auto& event : findings.events()) {
+    if (!event.alert.empty()) event.severity = std::min(event.severity, policy.severity_of(event.alert));
+  }
+  for (auto& condition : findings.wrong()) {
+    // Without the shipped rules, nothing else would show what Prometheus alerts on.
+    if (!policy.alerts.empty() || policy.severities.contains(condition.alert))
+      condition.severity = Severity::info;
   }
 }
 
@@ -50,7 +61,18 @@ std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const
                                                        Findings& findings) {
   std::map<ConditionKey, health::Presence> held;
   std::vector<Findings::Finding> observed;
-  for (const auto& problem : problems) {
+  // A page and a warning can share a condition.
+  std::vector<const health::Problem*> worst_first;
+  for (const auto& problem : problems) worst_first.push_back(&problem);
+  sort_stably(worst_first, [](const health::Problem* problem) {
+    return severity_in_views(*problem) != Severity::critical;
+  });
+  std::map<ConditionKey, const Findings::Finding*> worded;
+  for (const auto& finding : findings.wrong()) {
+    if (finding.kind == Kind::consumer) worded.emplace(ConditionKey{finding.what, finding.subject}, &finding);
+  }
+  for (const auto* next : worst_first) {
+    const auto& problem = *next;
     const auto& code = *problem.code;
     const auto& entry = problem.entry;
     const ConditionKey key{std::string(code.what.empty() ? code.name : code.what),
@@ -65,19 +87,22 @@ std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const
     presence = std::min(presence, problem.presence);
     if (presence != health::Presence::observed || (is_waiting && problem.lasted < entry.delay)) continue;
 
-    auto evidence = entry.evidence;
-    evidence.emplace_back("impact", name(problem.impact));
-    if (!problem.first_step.empty()) evidence.emplace_back("first_step", problem.first_step);
-    const auto limit = is_waiting && entry.may_be_routine ? Severity::warning : Severity::critical;
-    observed.push_back({.kind = entry.kind,
-                        .severity = std::min(problem.severity, limit),
-                        .what = key.what,
-                        .subject = key.subject,
-                        .text = entry.statement,
-                        .evidence = std::move(evidence),
-                        .flickers = entry.flickers && is_waiting,
-                        .size = entry.size,
-                        .alert = code.alert});
+    Findings::Finding finding{.kind = entry.kind,
+                              .what = key.what,
+                              .subject = key.subject,
+                              .text = entry.statement,
+                              .evidence = entry.evidence,
+                              .flickers = entry.flickers && is_waiting,
+                              .size = entry.size};
+    if (finding.text.empty()) {
+      if (!worded.contains(key)) continue;
+      finding = *worded.at(key);
+    }
+    finding.severity = severity_in_views(problem);
+    finding.alert = code.alert;
+    finding.evidence.emplace_back("impact", name(problem.impact));
+    if (!problem.first_step.empty()) finding.evidence.emplace_back("first_step", problem.first_step);
+    observed.push_back(std::move(finding));
   }
   // An unavailable queue also has a consumer status.
   auto& wrong = findings.wrong();

@@ -50,7 +50,8 @@ inline std::string_view plural(double count, std::string_view one, std::string_v
   return count == 1 ? one : many;
 }
 
-/// Lowers each finding to the severity that its alert has in the loaded rules.
+/// Lowers each event to the severity of its alert. A condition that is no problem of the verdict only adds
+/// detail to the timeline, because its rule decides the target's state. Call it before apply_verdict().
 void apply_severities(const health::Policy& policy, Findings& findings);
 /// Adds kDisabledAlertEvidence. Call it after apply_verdict().
 void mark_disabled_alerts(const health::Policy& policy, Findings& findings);

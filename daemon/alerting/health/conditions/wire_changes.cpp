@@ -13,7 +13,7 @@ namespace {
 
 /// What the samples of one round say of the way to a member by one method.
 struct Way {
-  std::optional<double> seconds, held, samples, loss, any, forward, backward, wire, peer, self;
+  std::optional<double> seconds, held, samples, loss, confirmed, wire, peer, self;
 };
 using Ways = std::map<std::pair<std::string_view, std::string_view>, Way>;
 
@@ -24,12 +24,7 @@ void take(const Sample& sample, Way& into) {
   if (family == metric::kRttPeerHeldSeconds) into.held = sample.value;
   if (family == metric::kRttLossSamples) into.samples = sample.value;
   if (family == metric::kRttLossRatio) into.loss = sample.value;
-  if (family == metric::kRttLossConfirmed) {
-    const auto direction = labels.get("direction");
-    (direction == "forward"    ? into.forward
-     : direction == "backward" ? into.backward
-                               : into.any) = sample.value;
-  }
+  if (family == metric::kRttLossConfirmed && labels.has("direction", "any")) into.confirmed = sample.value;
   if (family == metric::kRttSlow) {
     const auto part = labels.get("part");
     (part == "wire" ? into.wire : part == "peer" ? into.peer : into.self) = sample.value;
@@ -54,22 +49,11 @@ std::string time_words(const Way& way) {
   return way.seconds ? fmt::format("; round-trip time is {}", spoken_duration(*way.seconds)) : "";
 }
 
-void judge_loss(const Way& way, const std::string& subject, Findings& out) {
-  const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view where) {
-    if (!out.matters(flag, what, subject)) return;
-    out.judge(flag, {.kind = Kind::round_trip,
-                     .severity = Severity::warning,
-                     .what = std::string(what),
-                     .subject = subject,
-                     .text = fmt::format("packet loss{}{}", where, loss_words(way)),
-                     .evidence = evidence_of(way),
-                     .size = way.loss});
-  };
-  judge(way.forward, "loss_forward", " to the peer");
-  judge(way.backward, "loss_backward", " from the peer");
-  // Where the direction is known it says more.
-  const bool directed = way.forward == 1.0 || way.backward == 1.0;
-  judge(directed ? std::optional(0.0) : way.any, "loss", "");
+/// Releases up to 0.5.0 had a condition for each direction, which their journals may leave open.
+void find_end_of_loss(const Way& way, const std::string& subject, Findings& out) {
+  if (way.confirmed != 0.0) return;
+  for (const auto* what : {"loss", "loss_forward", "loss_backward"})
+    out.fine(Kind::round_trip, what, subject);
 }
 
 /// Below this it is what any busy machine takes.
@@ -145,7 +129,7 @@ void find_wires(const Picked& samples, Findings& out) {
   }
   for (const auto& [key, way] : ways) {
     const auto subject = subject_of(fmt::format("{} by {}", key.first, key.second));
-    judge_loss(way, subject, out);
+    find_end_of_loss(way, subject, out);
     judge_slow(way, subject, out);
     judge_answers(way, seconds_by_member[key.first], subject, out);
   }

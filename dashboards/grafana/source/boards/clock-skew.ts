@@ -1,4 +1,5 @@
 import { type Board, choice } from "../board";
+import { judged, skewedClockColours } from "../judged";
 import { type Word, bars, lines, stat, states } from "../panels";
 import { SITE, happened, of, stateOf, worst } from "../query";
 import type { Find } from "../rules";
@@ -14,6 +15,8 @@ const SOURCE_OFFSET = of("quorumwatch_chrony_source_offset_seconds", HERE);
 const SOURCE_ERROR = of("quorumwatch_chrony_source_error_seconds", HERE);
 /** Each daemon has a clock of its own to measure by, so that none of them may be left out. */
 const everyDaemon = (expression: string, ...by: string[]) => `max by (${["instance", "target", ...by].join(", ")}) (${expression})`;
+/** 1 for each problem of the verdict, and 0 for each series of `measured`. The gauges about outliers do not use the warning threshold. */
+const hasProblem = (measured: string, matchers: string) => `0 * abs(${measured}) or sgn(${of("quorumwatch_problem", matchers)})`;
 
 export const clockSkew = (rule: Find): Board => ({
   name: "clock-skew",
@@ -24,13 +27,14 @@ export const clockSkew = (rule: Find): Board => ({
     {
       title: "Current state",
       panels: [
-        stat(
+        judged(
           {
             title: "Skewed clocks", unit: "short", decimals: 0, width: 6,
-            is: "Members of each target whose clock offset from the quorumwatch host is confirmed to exceed the system's tolerance.",
+            is: "Members of each target whose clock offset from the quorumwatch host is confirmed to exceed the system's tolerance. The count is orange if the offsets are too small to page.",
             absent: "no member of the target reports its time.",
-            counts: rule("ClockSkewed"),
+            ...skewedClockColours(rule, HERE), judges: [rule("ClockSkewed")], neutral: false,
           },
+          ["system", "target"],
           [`sum by (system, target) (${worst(of("quorumwatch_clock_state", `state="proved_skewed",${HERE}`), "member")})`, "{{system}} {{target}}"],
         ),
         stat(
@@ -45,20 +49,20 @@ export const clockSkew = (rule: Find): Board => ({
         stat(
           {
             title: "Clock outliers", unit: "short", decimals: 0, width: 6,
-            is: "Members whose clock is confirmed to disagree with every majority of the other members.",
-            absent: "there are fewer than three clocks, or no majority agrees.",
+            is: "Members whose clock is confirmed to differ from the clocks of most members by more than the warning threshold. Without a majority, the reference is the clock of the quorumwatch host or of another member.",
+            absent: "no member of the target reports its time.",
             counts: rule("ClockOutlier"),
           },
-          [`sum by (system, target) (${worst(of("quorumwatch_clock_outlier", HERE), "member")})`, "{{system}} {{target}}"],
+          [`sum by (system, target) (${worst(hasProblem(OFFSET, `code="clock_outlier",${HERE}`), "member")})`, "{{system}} {{target}}"],
         ),
         stat(
           {
             title: "Skewed quorumwatch hosts", unit: "short", decimals: 0, width: 6,
-            is: "Daemons whose own clock is confirmed to disagree with every majority of the members. The offsets that these daemons report include their own error.",
-            absent: "there are fewer than three clocks, or no majority agrees.",
+            is: "Daemons whose own clock is confirmed to differ from the clocks of most members by more than the warning threshold. The offsets that these daemons report include their own error.",
+            absent: "no target has two members that report their time.",
             counts: rule("OwnClockOutlier"),
           },
-          [`sum(max by (instance) (${of("quorumwatch_clock_own_outlier")}))`, "daemons"],
+          [`sum(max by (instance) (${hasProblem(of("quorumwatch_clock_skew_seconds"), 'code="own_clock_outlier"')}))`, "daemons"],
         ),
       ],
     },
@@ -68,7 +72,7 @@ export const clockSkew = (rule: Find): Board => ({
         states(
           {
             title: "Clock state", height: 9,
-            is: "in sync: confirmed within the tolerance. SKEWED: confirmed outside the tolerance. unverified: the measurement allows both. Only SKEWED is urgent.",
+            is: "in sync: confirmed within the tolerance. SKEWED: confirmed outside the tolerance. unverified: the measurement allows both. SKEWED pages, except that a clock profile without a critical threshold only warns below 5 minutes.",
             absent: "the member does not report its time.",
             runbooks: [rule("ClockSkewed"), rule("ClockUnproved")],
           },
@@ -97,7 +101,7 @@ export const clockSkew = (rule: Find): Board => ({
         lines(
           {
             title: "Tolerance", unit: "s",
-            is: "The offset at which the system is affected, according to its clock profile. The clock state uses the critical threshold, or the warning threshold if there is no other.",
+            is: "The offset at which the system is affected, according to its clock profile. An offset beyond the warning threshold raises a warning. An offset beyond the critical threshold pages, or beyond 5 minutes if the profile has none. The clock state uses the critical threshold, or the warning threshold if there is no other.",
             absent: "no member of the target reports its time.",
           },
           [worst(of("quorumwatch_clock_limit_seconds"), "profile", "severity"), "{{system}} {{target}} {{profile}} {{severity}}"],

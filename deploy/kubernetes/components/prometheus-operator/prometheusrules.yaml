@@ -8,7 +8,7 @@ metadata:
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
   # Clock skew. An offset is always an interval that contains the true value. "Proven skewed" and "cannot be proven in sync" are different
-  # states, and only the first is urgent. The tolerances come from the target's clock profile.
+  # states, and only the first can page. The target's `clock_profile` has the warning threshold and the critical threshold.
   groups:
     - name: quorumwatch-clock
       rules:
@@ -35,87 +35,76 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
-        # Belongs to the folding rules of daemon.rules.yml. In that group it would be one evaluation late, and the next two alerts would fire.
+        # This rule belongs to the folding rules of daemon.rules.yml. It folds QuorumwatchCertificateRefused.
         - record: quorumwatch:folded:critical
           expr: >-
             quorumwatch_cause_symptom_seconds{kind="clock"}
             and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
           labels: {kind: clock}
-        - record: quorumwatch:scraped:clock_skewed
-          expr: >-
-            quorumwatch_clock_state{state="proved_skewed"} == 1
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_clock_offset_seconds exceeds the critical threshold of `clock_profile`, or 5 minutes if it has none.
         - alert: QuorumwatchClockSkewed
-          expr: quorumwatch:scraped:clock_skewed
-          for: 10s
+          expr: max without (code) (quorumwatch:scraped:clock_problem{code="member_clock_skewed"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Clock offset exceeds the system's tolerance.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is confirmed to differ from the quorumwatch host's
-              clock by more than the clock profile allows.
-              {{- with printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,member=%q,instance=%q,source='all'}"
-              $labels.system $labels.target $labels.member $labels.instance | query }} The measured offset is
-              {{ . | first | value | printf "%+.3f" }} s.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
+              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Check the time service on the host of {{ $labels.member }} and on the quorumwatch host, for example with `chronyc tracking`.
-              Do not step the clock under a running database.
+              {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed
-        - record: quorumwatch:scraped:clocks_apart
-          expr: >-
-            quorumwatch_clock_skew_state{state="proved_skewed"} == 1
-            unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_clock_skew_seconds exceeds the same threshold of `clock_profile`.
         - alert: QuorumwatchClocksApart
-          expr: quorumwatch:scraped:clocks_apart
-          for: 10s
+          expr: max without (code) (quorumwatch:scraped:clock_problem{code="clocks_apart"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Clock skew between two members exceeds the system's tolerance.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clocks of two members are confirmed to differ by more than the clock profile allows.
-              {{- $ends := printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,instance=%q,source='all'}" $labels.system $labels.target $labels.instance
-              | printf "sort_desc(topk(1, %s) or bottomk(1, %[1]s))" | query }}{{ if eq (len $ends) 2 }}
-              By the measured offsets, {{ index $ends 0 | label "member" }} is furthest ahead and {{ index $ends 1 | label "member" }} is furthest behind.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Compare the time sources of the members, for example with `chronyc sources`.
-              Do not step the clock under a running database.
+              {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
+        # quorumwatch_clock_offset_seconds differs from that of most members by more than the warning threshold of `clock_profile`. Without a
+        # majority, the reference is the clock of the quorumwatch host or of another member.
         - alert: QuorumwatchClockOutlier
-          expr: >-
-            quorumwatch_clock_outlier == 1
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="clock"}
-          for: 30s
+          expr: max without (code) (quorumwatch_problem{code="clock_outlier"}) == 2
           labels: {severity: warning}
           annotations:
-            summary: A member's clock disagrees with the majority of members.
+            summary: A member's clock offset exceeds the warning threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} is confirmed to be out of sync with every majority of
-              the members.
-              {{- with printf "quorumwatch_clock_offset_seconds{system=%q,target=%q,member=%q,instance=%q,source='all'}"
-              $labels.system $labels.target $labels.member $labels.instance | query }} Its measured offset from the quorumwatch host is
-              {{ . | first | value | printf "%+.3f" }} s.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
+              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Check the time service on the member's host, for example with `chronyc tracking`. Do not step the clock under a running database.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
+        # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
         - alert: QuorumwatchOwnClockOutlier
-          expr: >-
-            quorumwatch_clock_own_outlier == 1
-            unless on (instance, system, target) quorumwatch:folded:warning{kind="clock", member=""}
-          for: 30s
+          expr: max without (code) (quorumwatch_problem{code="own_clock_outlier"}) == 2
           labels: {severity: warning}
           annotations:
             summary: The quorumwatch host's clock disagrees with the majority of members.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of the quorumwatch host is confirmed to be out of sync with every majority of
-              the members.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not change the clocks of the members.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
         # A long `for` and only a warning, because nothing is known to be wrong.
         - alert: QuorumwatchClockUnproved
@@ -177,6 +166,18 @@ spec:
               Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised
+
+        # Kept for compatibility: no shipped rule reads these series.
+        - record: quorumwatch:scraped:clock_skewed
+          expr: >-
+            quorumwatch_clock_state{state="proved_skewed"} == 1
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:clocks_apart
+          expr: >-
+            quorumwatch_clock_skew_state{state="proved_skewed"} == 1
+            unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -190,25 +191,31 @@ spec:
   groups:
     - name: quorumwatch-consumers
       rules:
-        - record: quorumwatch:scraped:consumer_stopped
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:consumer_problem
           expr: >-
-            quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
+            quorumwatch_problem == 2 or quorumwatch:scraped:consumer_problem
             and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:consumer_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:consumer_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
+        # quorumwatch_consumer_status is "stopped". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerStopped
-          expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_stopped{status="stopped"}) == 1
-          for: 1m
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Consumer group has a backlog and no active members.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Check why the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} stopped,
-              and start them. Do not purge the backlog.
+              {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
         - alert: QuorumwatchConsumerForgotten
@@ -223,137 +230,104 @@ spec:
             first_step: >-
               Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
-        # A Redis list goes from stalled to stopped. It keeps this alert for routes that rely on it, or with `causes.explain` for the
-        # minute until QuorumwatchConsumerStopped fires.
+        # quorumwatch_consumer_status is "stalled". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerStalled
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_consumer_status{status="stalled"} == 1
-            or label_replace(quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} == 1, "status", "stalled", "", "")
-            unless ignoring (status) (quorumwatch_consumer_status{status="stopped", system="redis", consumer_group=""} offset 1m == 1
-            and on () quorumwatch_causes_explain))
-          for: 2m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_stalled"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Consumer group is not making progress.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
-            cause: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            cause: &cause >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
               {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
               {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
             first_step: >-
-              Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
+        # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerBlocked
-          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="blocked"}) == 1
-          for: 2m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_blocked"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Consumer group is blocked by an open transaction.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Find the producer that has the open transaction, and read its log.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
+        # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerSlow
-          expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="slow"}) == 1
-          for: 10m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_slow"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Consumer lag keeps growing.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.consumer_group }}group {{ . }} on {{ end }}{{ $labels.topic }}:
-              {{- range printf "topk(1, quorumwatch_problem_info{code='backlog',%s}) or max(quorumwatch_consumer_lag_messages{%[1]s})"
-              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query }}
-              {{ or .Labels.text (printf "Backlog: %.0f message(s)." .Value) }}
-              {{- if .Labels.precision }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ else }} {{ $labels.status }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Check whether the producers have become faster or the consumers slower.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
-        # A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its commits is not lag.
-        # With `causes.explain`, a queue whose status raises an alert is not reported twice. A configured threshold applies in both cases.
+        # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
+        # usual interval.
         - alert: QuorumwatchConsumerLagging
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_seconds
-            or quorumwatch_consumer_lag_seconds > 600 unless quorumwatch_threshold_consumer_lag_seconds
-            unless quorumwatch_consumer_lag_seconds < quorumwatch_consumer_allowed_pause_seconds
-            unless ignoring (status) (quorumwatch_consumer_status{status="ok"} == 1
-            and on (system, target, consumer_group) quorumwatch_consumer_members{topic=""} == 0
-            or quorumwatch_consumer_status{status=~"stopped|stalled|poison|unattended|abandoned", system!="kafka"} == 1
-            and on () quorumwatch_causes_explain))
-          for: 5m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_lagging"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Consumer lag exceeds the warning threshold.
             description: >-
-              {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
-              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-              {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
-              {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
-              $labels.system $labels.target | query | sortByLabel "alertname" }}
-              {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
-              {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            cause: *cause
             first_step: >-
-              Check on the status page whether the lag is falling. If it is not, check that the consumers are running, and read their logs.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
-        # Has no default: only a team knows which lag is worth a page.
-        - record: quorumwatch:scraped:consumer_lag_long
-          expr: >-
-            quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
+        # which lag is worth a page.
         - alert: QuorumwatchConsumerLagLong
-          expr: max without (instance, node, pod) (quorumwatch:scraped:consumer_lag_long)
-          for: 30s
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_lag_long"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Consumer lag exceeds the critical threshold.
             description: >-
-              {{ $lag := printf "max(quorumwatch_consumer_lag_messages{%s}) or max by (method) (quorumwatch_consumer_lag_error_seconds{%[1]s,method='at_least'})"
-              (printf "system=%q,target=%q,consumer_group=%q,topic=%q" $labels.system $labels.target $labels.consumer_group $labels.topic) | query -}}
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is
-              {{ range $lag }}{{ if .Labels.method }}at least {{ end }}{{ end }}{{ $value | humanizeDuration }} behind on {{ $labels.topic }}.
-              {{- range $lag }}{{ if not .Labels.method }} Backlog: {{ printf "%.0f" .Value }} message(s).{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
-              $labels.system $labels.target | query | sortByLabel "alertname" }}
-              {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
-              {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            cause: *cause
             first_step: >-
-              Check whether the consumers of {{ with $labels.consumer_group }}group {{ . }}{{ else }}{{ $labels.topic }}{{ end }} are running
-              and making progress. If they are only too slow, add consumers.
+              {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
-        # Does not fire for groups that lag deliberately but stay within retention, because the series is absent for them.
-        - record: quorumwatch:scraped:retention_overtakes
-          expr: >-
-            (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
-            or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
-            and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
-            or quorumwatch:scraped:retention_overtakes
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
         - alert: QuorumwatchRetentionOvertakes
-          expr: min without (instance, node, pod) (quorumwatch:scraped:retention_overtakes)
-          for: 1m
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="retention_overtakes"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Retention is about to delete unconsumed messages.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in {{ $value | humanizeDuration }}, retention may delete messages of
-              {{ $labels.topic }} that group {{ $labels.consumer_group }} has not consumed.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+              Time left: {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              If there is enough disk space, double the retention of {{ $labels.topic }} to gain time. Then find out why its consumers are
-              behind.
+              {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
         - alert: QuorumwatchMessagesLost
           expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
@@ -406,6 +380,23 @@ spec:
               Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
 
+        # Kept for compatibility: no shipped rule reads these series.
+        - record: quorumwatch:scraped:consumer_stopped
+          expr: >-
+            quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:consumer_lag_long
+          expr: >-
+            quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:retention_overtakes
+          expr: >-
+            (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
+            or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
+            and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
+            or quorumwatch:scraped:retention_overtakes
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+
     - name: quorumwatch-kafka
       rules:
         # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
@@ -450,25 +441,20 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
+        # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
         - alert: QuorumwatchPartitionsUnderReplicated
-          expr: >-
-            max without (instance, node, pod) (quorumwatch_kafka_partitions_under_replicated
-            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) > 0
-          for: 5m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_replicated"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Kafka partitions are under-replicated.
             description: >-
-              kafka {{ $labels.target }}: {{ $value }} partition(s) have fewer in-sync replicas than assigned replicas.
-              {{- $listed := false }}{{ range $i, $one := printf `count by (member) (quorumwatch_kafka_broker_up{%s} == 0)
-              or topk(1, quorumwatch_fault_info{%[1]s,what='kafka_partitions_under_replicated'})`
-              (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
-              {{- if .Labels.reason }} Affected: {{ .Labels.reason }}.
-              {{- else if lt $i 5 }}{{ if $listed }},{{ else }} Unavailable brokers:{{ end }} {{ .Labels.member }}{{ $listed = true }}
-              {{- else if eq $i 5 }} and others{{ end }}{{ end }}{{ if $listed }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.text }}
+              This affects {{ .Value }} partition(s).{{ end }}
             first_step: >-
-              Start any broker that is down, or check the disk and network of the one that is out of sync. Do not restart another broker in the
-              meantime.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
+              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
         - alert: QuorumwatchCanaryLost
           expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
@@ -645,8 +631,8 @@ spec:
         # A warning waits 5.5 minutes for the alert of its cause, so folding never produces silence.
         - record: quorumwatch:folded:warning
           expr: quorumwatch:folded:reported or quorumwatch_cause_symptom_seconds < 330
-        # A page is folded only under another page, except for the lag and the lost packets of a member that is down.
-        # clock.rules.yml records the same for clocks.
+        # A warning reads this series if an override makes it critical. A page is folded only under another page, except for the symptoms of
+        # a member that is down. clock.rules.yml records the same for clocks.
         - record: quorumwatch:folded:critical
           expr: >-
             quorumwatch_cause_symptom_seconds{kind!="clock"}
@@ -2289,8 +2275,8 @@ spec:
             and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
             unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-        # A member that is cut off from its peers is reported by the next alert, which folds its lag and the reduced failure tolerance.
-        # An override that makes one of those a page replaces "warning" in this name, so the page is not folded.
+        # A member that is cut off from its peers is reported by the next alert, which folds the reduced failure tolerance.
+        # An override that makes QuorumwatchQuorumAtRisk a page replaces "warning" in this name, so the page is not folded.
         - record: quorumwatch:folded:warning:link
           expr: >-
             group without (text, first_step) (quorumwatch_problem_info{code="link_down", severity!=""})
@@ -2316,65 +2302,39 @@ spec:
               $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
-        # Most teams accept losing at most 30 s of writes. The second threshold, 10 minutes, is where catching up takes a long time.
-        # A quorumwatch_threshold_* series exists only if `thresholds` sets it. Otherwise the default applies.
+        # quorumwatch_replication_lag_seconds exceeds `replication_lag` (30 s). Most teams accept losing at most that much of their writes.
         - alert: QuorumwatchReplicationLag
-          expr: >-
-            max without (instance, node, pod) ((quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_seconds
-            or (quorumwatch_replication_lag_seconds > 30 unless quorumwatch_threshold_replication_lag_seconds))
-            unless on (instance, system, target, scope, member) quorumwatch:folded:warning:link
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"})
-          for: 1m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="replication_lag"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Replication lag exceeds the warning threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
-              {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
-              {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
-              or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
-              (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else }}{{ $bound = true }}{{ end }}{{ end }}
-              is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
-              {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
+              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              Check whether the replica is running and its lag is falling. If its replay is paused or blocked, find out why before you resume
-              it. Do not fail over to this replica.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
+              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
-        - record: quorumwatch:scraped:replication_lag_long
-          expr: >-
-            (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
-            or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
         - alert: QuorumwatchReplicationLagLong
-          expr: max without (instance, node, pod) (quorumwatch:scraped:replication_lag_long)
-          for: 30s
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="replication_lag_long"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Replication lag exceeds the critical threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }}
-              {{- $paused := false }}{{ $down := false }}{{ $bound := false }}
-              {{- range printf `topk(1, max by (member, host) (quorumwatch_member_up{%s}))
-              or max(quorumwatch_replication_lag_is_lower_bound{%[1]s,scope=%q}) == 1
-              or max by (target) (quorumwatch_postgres_replay_paused{%[1]s}) == 1`
-              (printf "system=%q,target=%q,member=%q" $labels.system $labels.target $labels.member) $labels.scope | query -}}
-              {{ if .Labels.target }}{{ $paused = true }}{{ else if .Labels.member }}{{ $down = eq .Value 0.0 }}
-              {{- if and .Labels.host (ne .Labels.host (stripPort .Labels.member)) }} on {{ .Labels.host }}{{ end }}
-              {{- else }}{{ $bound = true }}{{ end }}{{ end }}
-              is {{ if $down }}unreachable, and is {{ end }}{{ if $bound }}at least {{ end -}}
-              {{ $value | humanizeDuration }} behind its leader{{ if $paused }}, and its WAL replay is paused{{ end }}.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
-              Check whether {{ $labels.member }} is running and its lag is falling. Make sure that the leader keeps the log that it needs,
-              and do not fail over to it.
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
         # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
@@ -2432,20 +2392,19 @@ spec:
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback
-        - record: quorumwatch:scraped:slot_lost
-          expr: >-
-            quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_postgres_slot_lost is 1. It has no configurable threshold.
         - alert: QuorumwatchSlotLost
-          expr: max without (instance, node, pod) (quorumwatch:scraped:slot_lost) == 1
+          expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="slot_lost"}) == 2
           labels: {severity: critical}
           annotations:
             summary: WAL required by a PostgreSQL replication slot has been removed.
             description: >-
-              postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} has lost WAL that it requires. The standby or
-              subscriber that uses the slot must be rebuilt.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Find the standby or subscriber that uses slot {{ $labels.slot }}. Rebuild it, unless it can fetch the missing WAL from an archive.
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
         # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
@@ -2465,26 +2424,21 @@ spec:
             first_step: >-
               On the primary, grant pg_monitor to the monitoring role.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-        # A slot retains WAL until the disk is full, so the size is never folded. 10 GiB is more than accumulates during a restart.
-        # Change capture on quiet tables stays connected and confirms no unrelated WAL, so a connected consumer may retain 1 GiB.
+        # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
+        # warns if it stops advancing, and is inactive or retains 1 GiB.
         - alert: QuorumwatchSlotHoldsLog
-          expr: >-
-            max without (instance, node, pod) ((quorumwatch_postgres_slot_retained_bytes > quorumwatch_threshold_slot_retained_bytes
-            or (quorumwatch_postgres_slot_retained_bytes > 10737418240 unless quorumwatch_threshold_slot_retained_bytes))
-            and on (system, target, member, slot) quorumwatch_postgres_slot_active == 0
-            or quorumwatch_postgres_slot_retained_bytes >= 1073741824 * min_over_time(quorumwatch_postgres_slot_active[2m])
-            and quorumwatch_postgres_slot_stalled_seconds > 60
-            unless quorumwatch_threshold_slot_retained_bytes
-            unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""})
-          for: 5m
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
           labels: {severity: warning}
           annotations:
             summary: PostgreSQL replication slot is not advancing and retains WAL.
             description: >-
-              postgres {{ $labels.target }}: slot {{ $labels.slot }} on {{ $labels.member }} is not advancing and retains
-              {{ $value | humanize }}B of WAL.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
+              $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.text }}
+              It retains {{ .Value | humanize }}B of WAL.{{ end }}
             first_step: >-
-              Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot is dropped must be rebuilt.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
+              $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.first_step }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
@@ -2507,6 +2461,18 @@ spec:
             first_step: >-
               Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
+
+        # Kept for compatibility: no shipped rule reads these series.
+        - record: quorumwatch:scraped:replication_lag_long
+          expr: >-
+            (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
+            or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:slot_lost
+          expr: >-
+            quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -2520,52 +2486,54 @@ spec:
   groups:
     - name: quorumwatch-round-trip
       rules:
-        # With `causes.explain`, the alert waits 30 s for the cause of the loss.
-        - alert: QuorumwatchPacketLoss
+        # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
+        - record: quorumwatch:scraped:round_trip_problem
           expr: >-
-            quorumwatch_rtt_loss_confirmed{direction="any"} == 1
-            unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}
-            unless (min_over_time(quorumwatch_rtt_loss_confirmed{direction="any"}[30s]) == 0 and on (instance) quorumwatch_causes_explain)
+            quorumwatch_problem == 2 or quorumwatch:scraped:round_trip_problem
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        - record: quorumwatch:scraped:round_trip_text
+          expr: >-
+            quorumwatch_problem_info or quorumwatch:scraped:round_trip_text
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+            unless ignoring (text, first_step, severity) quorumwatch_problem_info
+
+        # quorumwatch_rtt_loss_confirmed is 1. It has no configurable threshold.
+        - alert: QuorumwatchPacketLoss
+          expr: max without (code) (quorumwatch_problem{code="packet_loss"}) == 2
           labels: {severity: warning}
           annotations:
             summary: Packet loss on the network path to a member.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: packet loss of about 1% or more is confirmed to or from {{ $labels.member }}
-              ({{ $labels.method }}). quorumwatch_rtt_loss_direction_ratio shows the direction.
-            effects: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
+            effects: &effects >-
               {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
               and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
               $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
               {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
             first_step: >-
-              Check whether other paths to the member also lose packets. Then check the network interfaces at both ends for errors and drops.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss
-        # A completely unreachable member is reported by its own target. This alert is for a network path that drops a large share of packets.
-        - record: quorumwatch:scraped:heavy_packet_loss
-          expr: >-
-            quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
-            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
-            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
+        # quorumwatch_rtt_loss_ratio exceeds 0.2 over at least 100 packets. It has no configurable threshold.
         - alert: QuorumwatchHeavyPacketLoss
-          expr: quorumwatch:scraped:heavy_packet_loss
-          for: 1m
+          expr: max without (code) (quorumwatch:scraped:round_trip_problem{code="heavy_packet_loss"}) == 2
           labels: {severity: critical}
           annotations:
             summary: Packet loss to a member exceeded 20% in the last minute.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the packets to {{ $labels.member }} were lost
-              ({{ $labels.method }}, at least 100 packets in the last minute).
-            effects: >-
-              {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
-              and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
-              $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
-              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}
+              The loss in the last minute was {{ .Value | humanizePercentage }}.{{ end }}
+            effects: *effects
             first_step: >-
-              Check the network interfaces and links between the quorumwatch host and {{ $labels.member }} for errors and saturation. Do not fail over
-              unless clients or other members are affected too.
+              {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
         # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
@@ -2658,6 +2626,13 @@ spec:
             first_step: >-
               Check the path to the peer with `ping`, with both small and large packets.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
+
+        # Kept for compatibility: no shipped rule reads this series.
+        - record: quorumwatch:scraped:heavy_packet_loss
+          expr: >-
+            quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
+            unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
+            and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -2747,13 +2722,6 @@ spec:
             quorumwatch_problem_info or quorumwatch:scraped:service_text
             and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
             unless ignoring (text, first_step, severity) quorumwatch_problem_info
-
-        # No shipped rule reads this series. It stays for users' rules and dashboards.
-        - record: quorumwatch:writes:interrupted
-          expr: >-
-            60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
-            and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
-            unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1
 
         - alert: QuorumwatchWritesFailing
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
@@ -2934,3 +2902,10 @@ spec:
               Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
+
+        # Kept for compatibility: no shipped rule reads this series.
+        - record: quorumwatch:writes:interrupted
+          expr: >-
+            60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
+            and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
+            unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1

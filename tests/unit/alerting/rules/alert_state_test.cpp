@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/alerting/promql/parser.hpp"
+#include "daemon/alerting/rules/state_file.hpp"
 
 namespace qw::rules {
 namespace {
@@ -36,14 +37,15 @@ class Story {
   }
   Story& answers(bool answered) {
     if (!health_) health_.emplace();
-    health_->targets = {{.system = "etcd", .target = "x", .answered = answered, .names = nullptr},
-                        {.system = "redis", .target = "y", .answered = true, .names = nullptr}};
+    health_->targets = {{.system = "etcd", .target = "x", .coverage = {.responded = answered}},
+                        {.system = "redis", .target = "y", .coverage = {.responded = true}}};
+    there_ = answered ? SeriesThere::all : SeriesThere::none;
     return *this;
   }
   /// The target answers, but for that member; of the alert's series so many are there.
   Story& silent(const std::string& member, SeriesThere there) {
     answers(true);
-    health_->targets[0].silent = {member};
+    health_->targets[0].coverage.unreachable = {member};
     there_ = there;
     return *this;
   }
@@ -211,22 +213,28 @@ TEST(AlertStates, NoDataNeitherResetsForNorLetsItPass) {
   EXPECT_EQ(story.holds(66).state(), AlertState::firing);
 }
 
-TEST(AlertStates, AWarningAboutTheGapReplacesAPageThatIsUnknownForFifteenMinutes) {
-  for (const bool warns : {false, true}) {
-    Story story(rule("m > 0"));
-    auto page = Story::candidate("x");
-    page.labels.set("severity", "critical");
-    story.answers(true).step(0, {page}).silent("a", SeriesThere::none);
-    story.health().targets[0].warns_of_gap = warns;
-    EXPECT_EQ(story.gone(5).gone(900).states().state(), AlertState::firing);
-    EXPECT_EQ(story.gone(905).states().state(), warns ? AlertState::inactive : AlertState::firing);
-  }
+TEST(AlertStates, APageEndsAfterFifteenMinutesInWhichItsClusterRespondsWithoutData) {
+  auto page = Story::candidate("x");
+  page.labels.set("severity", "critical");
+  Story story(rule("m > 0"));
+  story.answers(true).step(0, {page}).silent("a", SeriesThere::none).gone(5).gone(605);
+  // Time without any response neither counts nor starts the count again.
+  story.answers(false).gone(2000).silent("a", SeriesThere::none);
+  EXPECT_EQ(story.gone(2295).states().state(), AlertState::firing);
+
+  SavedState saved;
+  saved.rules.push_back({"g", "A", "", {*story.states().all().front().alert}});
+  Story restarted(rule("m > 0"));
+  restarted.states().restore(decode_state(encode_state(saved))->rules.front().alerts);
+  restarted.silent("a", SeriesThere::none);
+  EXPECT_EQ(restarted.gone(2400).states().state(), AlertState::firing);
+  EXPECT_EQ(restarted.gone(2405).states().state(), AlertState::inactive);
 }
 
 TEST(AlertStates, NoDataOfAnotherTargetIsNoReason) {
   Story story(rule("m > 0"));
   story.answers(true).holds(0);
-  story.health().targets[1].answered = false;
+  story.health().targets[1].coverage.responded = false;
   EXPECT_EQ(story.gone(5).state(), AlertState::inactive);
 }
 
@@ -283,12 +291,17 @@ TEST(AlertStates, WithoutAMemberWhatIsGoneWhileSomebodyIsSilentIsUnknown) {
   EXPECT_FALSE(after(SeriesThere::all));
 }
 
-TEST(AlertStates, WhatTheTargetNeverHadIsNoReason) {
-  Story story(rule("m > 0"));
-  story.answers(true).holds(0).answers(false);
-  story.health().targets[0].names =
-      std::make_shared<const std::set<std::string, std::less<>>>(std::set<std::string, std::less<>>{"other"});
-  EXPECT_EQ(story.gone(5).state(), AlertState::inactive);
+TEST(AlertStates, AnAlertOfATargetIsUnknownEvenIfItsLastRoundLackedTheMetric) {
+  const auto after = [](bool names_target) {
+    auto candidate = Story::candidate("x");
+    if (!names_target) candidate.system = candidate.target = "";
+    Story story(rule("m > 0"));
+    story.answers(true).step(0, {candidate}).answers(false);
+    story.health().targets[0].names = std::make_shared<const Coverage::Members>(Coverage::Members{"other"});
+    return story.gone(5).state();
+  };
+  EXPECT_EQ(after(true), AlertState::firing);
+  EXPECT_EQ(after(false), AlertState::inactive);
 }
 
 TEST(AlertStates, HistoryFromBeforeTheStartIsUnknownUntilTheRangeIsFull) {

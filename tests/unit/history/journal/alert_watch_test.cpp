@@ -53,7 +53,7 @@ class AlertWatchTest : public testing::Test {
     }
     source.advance(at);
     rules::DataHealth health;
-    health.targets.push_back({.system = "redis", .target = "one", .answered = answered, .names = nullptr});
+    health.targets.push_back({.system = "redis", .target = "one", .coverage = {.responded = answered}});
     engine.group(0).evaluate(source, at, health);
     return watch.on_cycle(engine, wall(second));
   }

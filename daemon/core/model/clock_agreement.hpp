@@ -4,11 +4,11 @@
 #include <span>
 #include <vector>
 
-#include "probes/signals/clock/clock_interval.hpp"
+#include "daemon/core/model/clock_interval.hpp"
 
 /// Which of several intervals can be true at once (Marzullo). Clocks are said to agree when they may lie
 /// within `tolerance` of each other.
-namespace qw::signals {
+namespace qw {
 
 /// The most that agree at one point.
 struct ClockAgreement {
@@ -52,4 +52,4 @@ struct ClockSpread {
 /// Nothing for fewer than two.
 std::optional<ClockSpread> spread(std::span<const ClockInterval> intervals);
 
-}  // namespace qw::signals
+}  // namespace qw

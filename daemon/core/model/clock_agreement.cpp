@@ -1,9 +1,9 @@
-#include "probes/signals/clock/clock_agreement.hpp"
+#include "daemon/core/model/clock_agreement.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace qw::signals {
+namespace qw {
 namespace {
 
 /// An end of an interval.
@@ -91,4 +91,4 @@ std::optional<ClockSpread> spread(std::span<const ClockInterval> intervals) {
   return widest;
 }
 
-}  // namespace qw::signals
+}  // namespace qw

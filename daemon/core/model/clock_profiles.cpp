@@ -1,4 +1,4 @@
-#include "probes/signals/clock/clock_profiles.hpp"
+#include "daemon/core/model/clock_profiles.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <array>
 #include <chrono>
 
-namespace qw::signals {
+namespace qw {
 namespace {
 
 using namespace std::chrono_literals;
@@ -66,9 +66,10 @@ const ClockProfile& clock_profile(std::string_view name) {
 const std::string& describe_clock_profiles() {
   static const std::string text = [] {
     std::string out =
-        "`clock_profile` selects the thresholds for clock offset. A member's clock counts as skewed beyond "
-        "the\n"
-        "critical threshold, or beyond the warning threshold if the profile has no critical one.\n\n"
+        "`clock_profile` selects the thresholds for clock offset. An offset beyond the warning threshold "
+        "raises\n`QuorumwatchClockOutlier`, and an offset beyond the critical one pages. A profile without a "
+        "critical threshold\npages from 5 minutes, where certificates and tokens fail. "
+        "`quorumwatch_clock_state` uses the critical\nthreshold, or else the warning threshold.\n\n"
         "| Profile | Warning | Critical | Effect of a larger offset |\n|---|---|---|---|\n";
     for (const auto& profile : kProfiles) {
       out += fmt::format("| `{}` | {} | {} | {} |\n", profile.name, print(profile.warning),
@@ -79,4 +80,4 @@ const std::string& describe_clock_profiles() {
   return text;
 }
 
-}  // namespace qw::signals
+}  // namespace qw

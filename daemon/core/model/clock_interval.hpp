@@ -6,7 +6,7 @@
 #include "daemon/core/base/time.hpp"
 
 /// How far two clocks are apart is never a number but an interval that holds it (truth rule 7).
-namespace qw::signals {
+namespace qw {
 
 /// How fast two clocks may drift apart: 50 ppm for either of them. The 15 ppm of RFC 5905 are what a quartz
 /// normally does; a bound that is exported has to hold for the warm and the old one too (AWS ClockBound
@@ -46,4 +46,4 @@ inline ClockInterval operator&(const ClockInterval& a, const ClockInterval& b) {
   return {std::max(a.from, b.from), std::min(a.to, b.to)};
 }
 
-}  // namespace qw::signals
+}  // namespace qw

@@ -1,0 +1,245 @@
+#include "daemon/core/model/consumers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/stalled_owners.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::health {
+namespace {
+
+Labels consumer_of(const Sample* sample) {
+  return {{"consumer_group", std::string(label(sample, "consumer_group"))},
+          {"topic", std::string(label(sample, "topic"))}};
+}
+
+Thresholds thresholds_of(const Survey& survey, const auto& labels) {
+  const auto& tuning = survey.round().tuning;
+  return tuning ? tuning->thresholds_of(labels.get("consumer_group"), labels.get("topic")) : Thresholds();
+}
+
+/// Matching every consumer against the configured patterns would cost more than the rest of the round.
+double lowest_lag_threshold(const Tuning* tuning) {
+  const auto lowest_in = [](const Thresholds& set) {
+    return std::min(set.effective(Threshold::consumer_lag), set.effective(Threshold::consumer_lag_critical));
+  };
+  if (tuning == nullptr) return lowest_in({});
+  double lowest = lowest_in(tuning->thresholds);
+  for (const auto& entry : tuning->consumers) lowest = std::min(lowest, lowest_in(entry.thresholds));
+  return lowest;
+}
+
+void find_statuses(Survey& survey) {
+  using enum ProblemCode;
+  for (const auto* sample : survey.select(metric::kConsumerStatus, is_positive)) {
+    const auto status = label(sample, "status");
+    if (status == "stopped") survey.add(consumer_stopped, sample, "");
+    if (status == "stalled") survey.add(consumer_stalled, sample, "");
+    if (status == "blocked") survey.add(consumer_blocked, sample, "");
+    if (status == "slow") survey.add(consumer_slow, sample, "");
+    // A Redis list goes from stalled to stopped, and routes rely on its first alert.
+    if (status == "stopped" && survey.round().target.system == "redis" &&
+        label(sample, "consumer_group").empty()) {
+      auto& stall = survey.add(consumer_stalled, sample, "");
+      stall.labels.set("status", "stalled");
+      stall.has_status_alert = true;
+    }
+  }
+}
+
+/// A job that does not join its group commits at its checkpoints. While it keeps that pace, the age of its
+/// commits is not lag.
+bool keeps_its_pace(Survey& survey, const Sample* lag, std::string_view status) {
+  const auto* const pause = survey.find(metric::kConsumerAllowedPauseSeconds, consumer_of(lag));
+  if (pause != nullptr && lag->value < pause->value) return true;
+  const auto* const members =
+      survey.find(metric::kConsumerMembers, {{"consumer_group", std::string(label(lag, "consumer_group"))}});
+  return status == "ok" && members != nullptr && members->value == 0;
+}
+
+void find_lag(Survey& survey) {
+  const double lowest = lowest_lag_threshold(survey.round().tuning.get());
+  for (const auto* sample : survey.select(metric::kConsumerLagSeconds)) {
+    if (sample->value <= lowest) continue;
+    const auto set = thresholds_of(survey, sample->series->labels);
+    if (sample->value > set.effective(Threshold::consumer_lag_critical))
+      survey.add(ProblemCode::consumer_lag_long, sample, "");
+    if (sample->value <= set.effective(Threshold::consumer_lag)) continue;
+
+    // A configured threshold has no exceptions.
+    const bool is_default = !set[Threshold::consumer_lag];
+    const auto* const current = survey.find(metric::kConsumerStatus, consumer_of(sample));
+    const auto status = current != nullptr ? label(current, "status") : "";
+    if (is_default && keeps_its_pace(survey, sample, status)) continue;
+    constexpr std::string_view kWithAlert[] = {"stopped", "stalled", "poison", "unattended", "abandoned"};
+    survey.add(ProblemCode::consumer_lagging, sample, "").has_status_alert =
+        is_default && survey.round().target.system != "kafka" && std::ranges::count(kWithAlert, status) > 0;
+  }
+}
+
+/// The series is absent for a group that lags deliberately but stays within the retention.
+void find_retention(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kConsumerRetentionSeconds)) {
+    if (sample->value >= thresholds_of(survey, sample->series->labels).effective(Threshold::retention_margin))
+      continue;
+    const auto* const backlog = survey.find(metric::kConsumerLagMessages, consumer_of(sample));
+    if (backlog != nullptr && backlog->value > 0) survey.add(ProblemCode::retention_overtakes, sample, "");
+  }
+}
+
+std::string name_subject(const ConsumerRow& row) {
+  return row.group.empty() ? row.topic : fmt::format("group {} on {}", row.group, row.topic);
+}
+
+std::string name_consumers(const ConsumerRow& row) {
+  return row.group.empty() ? row.topic : "group " + row.group;
+}
+
+void set_lag(Problem& problem, const ConsumerRow& row) {
+  // Without a lag, the value is the problem's age, for which the messages have waited too.
+  const bool is_exact = row.seconds && !std::isinf(row.error_seconds.value_or(0));
+  problem.value = row.seconds;
+  problem.precision = is_exact ? "about" : "at least";
+}
+
+std::string step_for_status(const Problem& problem, const ConsumerRow& row) {
+  if (problem.code->id == ProblemCode::consumer_stopped)
+    return fmt::format("Check why the consumers of {} stopped, and start them. Do not purge the backlog.",
+                       name_consumers(row));
+  if (problem.code->id == ProblemCode::consumer_blocked)
+    return "Find the producer that has the open transaction, and read its log.";
+  if (problem.code->id == ProblemCode::consumer_slow)
+    return "Check whether the producers have become faster or the consumers slower.";
+  return "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.";
+}
+
+void describe_status(Problem& problem, const ConsumerRow& row, const StalledOwners& stalled) {
+  problem.text.insert(0, fmt::format("{}: {}", name_subject(row), describe_backlog(row, stalled)));
+  problem.first_step = step_for_status(problem, row);
+  set_lag(problem, row);
+  if (problem.precision == "about") problem.built_up_in = row.seconds;
+  if (problem.labels.get("status") == "stalled") problem.backlog = row.messages;
+}
+
+/// Rounded down to one digit, because each new text is a new series.
+std::string describe_backlog_size(const ConsumerRow& row) {
+  if (row.messages.value_or(0) < 1) return "";
+  const double unit = std::pow(10, std::floor(std::log10(row.messages.value_or(1))));
+  return fmt::format(" Backlog: {}{:.0f} message(s).", unit > 1 ? "at least " : "",
+                     std::floor(row.messages.value_or(0) / unit) * unit);
+}
+
+void describe_lag(Problem& problem, const ConsumerRow& row, const Thresholds& set) {
+  const bool pages = problem.code->id == ProblemCode::consumer_lag_long;
+  const auto threshold =
+      spoken_duration(set.effective(pages ? Threshold::consumer_lag_critical : Threshold::consumer_lag));
+  problem.text.insert(
+      0, fmt::format("{} is more than {} behind on {}.{}", row.group.empty() ? "the consumer" : row.group,
+                     threshold, row.topic, describe_backlog_size(row)));
+  problem.first_step =
+      pages ? fmt::format(
+                  "Check whether the consumers of {} are running and making progress. If they are "
+                  "only too slow, add consumers.",
+                  name_consumers(row))
+            : "Check on the status page whether the lag is falling. If it is not, check that the consumers "
+              "are running, and read their logs.";
+  set_lag(problem, row);
+  const double lag = row.seconds.value_or(0);
+  problem.entry = {.kind = journal::Kind::consumer,
+                   .statement = fmt::format("{}{} behind; the threshold is {}",
+                                            problem.precision == "about" ? "" : "at least ",
+                                            spoken_duration(lag), threshold),
+                   .evidence = {{problem.metric, journal::print_number(lag)}},
+                   .size = lag};
+}
+
+void describe_retention(Problem& problem, const ConsumerRow& row) {
+  const double left = std::max(0.0, row.retention_seconds.value_or(0));
+  problem.text.insert(0, fmt::format("retention may soon delete messages of {} that {} has not consumed.",
+                                     row.topic, row.group.empty() ? "its consumer" : "group " + row.group));
+  problem.first_step = fmt::format(
+      "If there is enough disk space, double the retention of {} to gain time. Then find out why its "
+      "consumers are behind.",
+      row.topic);
+  problem.value = left;
+  problem.entry = {.kind = journal::Kind::consumer,
+                   .statement = "retention may delete unconsumed messages in " + spoken_duration(left),
+                   .evidence = {{problem.metric, journal::print_number(left)}},
+                   .size = std::nullopt};
+}
+
+bool is_of_consumer(const Problem& problem) {
+  return problem.code->metric.starts_with(metric::kConsumerPrefix);
+}
+
+}  // namespace
+
+std::map<ConsumerName, ConsumerRow> consumer_rows(const Survey& survey,
+                                                  const std::set<ConsumerName>& wanted) {
+  std::vector<Sample> samples;
+  const auto add = [&](const Survey::Selection& selection) {
+    for (const auto* sample : selection) {
+      const auto topic = label(sample, "topic");
+      if (topic.empty() || wanted.contains({label(sample, "consumer_group"), topic}))
+        samples.push_back(*sample);
+    }
+  };
+  add(survey.select(metric::kConsumerStatus, is_positive));
+  for (const auto name :
+       {metric::kConsumerLagMessages, metric::kConsumerLagSeconds, metric::kConsumerLagErrorSeconds,
+        metric::kConsumerMembers, metric::kConsumerPartitions, metric::kConsumerPartitionStatus,
+        metric::kConsumerPurpose, metric::kConsumerUnacknowledgedMessages, metric::kConsumerRetentionSeconds})
+    add(survey.select(name));
+
+  std::map<ConsumerName, ConsumerRow> out;
+  for (auto& row : consumers_of(samples)) {
+    if (const auto name = wanted.find({row.group, row.topic}); name != wanted.end())
+      out.emplace(*name, std::move(row));
+  }
+  return out;
+}
+
+std::string describe_backlog(const ConsumerRow& row, const StalledOwners& stalled) {
+  const auto owners = describe_owners(stalled.of(row.group, row.topic));
+  return fmt::format("{}{}{}.", describe_without_counts(row), owners.empty() ? "" : "; stalled ", owners);
+}
+
+void find_consumer_problems(Survey& survey) {
+  find_statuses(survey);
+  find_lag(survey);
+  find_retention(survey);
+}
+
+void describe_consumer_problems(Survey& survey) {
+  const auto name_of = [](const Problem& problem) {
+    return ConsumerName(problem.labels.get("consumer_group"), problem.labels.get("topic"));
+  };
+  std::set<ConsumerName> wanted;
+  for (const auto& problem : survey.found()) {
+    if (is_of_consumer(problem)) wanted.insert(name_of(problem));
+  }
+  if (wanted.empty()) return;
+
+  auto rows = consumer_rows(survey, wanted);
+  const StalledOwners stalled(survey.round());
+  for (auto& problem : survey.found()) {
+    if (!is_of_consumer(problem)) continue;
+    const auto& row = rows[name_of(problem)];
+    if (problem.code->metric == metric::kConsumerStatus) {
+      describe_status(problem, row, stalled);
+    } else if (problem.code->metric == metric::kConsumerLagSeconds) {
+      describe_lag(problem, row, thresholds_of(survey, problem.labels));
+    } else {
+      describe_retention(problem, row);
+    }
+  }
+}
+
+}  // namespace qw::health

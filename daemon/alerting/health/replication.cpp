@@ -1,0 +1,144 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/alerting/causes/symptoms.hpp"
+#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/replicas.hpp"
+#include "daemon/core/model/tuning.hpp"
+
+namespace qw::health {
+namespace {
+
+/// Change capture on quiet tables stays connected and confirms no unrelated WAL.
+constexpr double kRetainedWhileActive = 1U << 30U;
+/// In seconds. A consumer that confirms its position in batches does so more often.
+constexpr double kStalledSlot = 60;
+/// A consumer that keeps crashing is connected in most rounds.
+constexpr Nanoseconds kRecentlyInactive = std::chrono::minutes(2);
+
+void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const ReplicaRow& row,
+             double threshold) {
+  const bool is_down = !survey.select(metric::kMemberUp, "member", row.member, is_zero).empty();
+  const bool is_paused =
+      !survey.select(metric::kPostgresReplayPaused, "member", row.member, is_positive).empty();
+  auto& problem = survey.add(code, sample,
+                             fmt::format("{} is {}more than {} behind its leader{}.",
+                                         name_in_scope(survey.with_host(row.member), row.scope),
+                                         is_down ? "unreachable, and is " : "", spoken_duration(threshold),
+                                         is_paused ? ", and its WAL replay is paused" : ""));
+  problem.value = sample->value;
+  problem.precision = row.lower_bound == 1.0 ? "at least" : "about";
+  problem.symptom = name(causes::Symptom::redundancy);
+  problem.entry = {.kind = journal::Kind::replication,
+                   .statement = describe(row),
+                   .evidence = journal::evidence_of_replica(row),
+                   .size = sample->value};
+  advise(
+      problem,
+      "Check whether the replica's lag is falling. If its replay is paused or blocked, find out why before "
+      "you resume it. Make sure that the leader keeps the log that it needs, and do not fail over to it.");
+}
+
+void find_lagging_replicas(Survey& survey) {
+  const auto* const tuning = survey.round().tuning.get();
+  const double warning = threshold_of(tuning, Threshold::replication_lag);
+  const double critical = threshold_of(tuning, Threshold::replication_lag_critical);
+  std::map<std::string, ReplicaRow> rows;
+  for (const auto* sample : survey.select(metric::kReplicationLagSeconds)) {
+    if (sample->value <= std::min(warning, critical)) continue;
+    if (rows.empty()) {
+      for (const auto& row : replicas_of(survey.round().samples))
+        rows[name_in_scope(row.member, row.scope)] = row;
+    }
+    const auto& row = rows[name_in_scope(label(sample, "member"), label(sample, "scope"))];
+    if (sample->value > critical) add_lag(survey, ProblemCode::replication_lag_long, sample, row, critical);
+    if (sample->value > warning) add_lag(survey, ProblemCode::replication_lag, sample, row, warning);
+  }
+}
+
+void find_under_replicated_partitions(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kKafkaPartitionsUnderReplicated, is_positive)) {
+    const auto down = survey.select(metric::kKafkaBrokerUp, is_zero);
+    auto& problem = survey.add(ProblemCode::under_replicated, sample,
+                               "partitions are under-replicated." +
+                                   survey.reason("Affected:", metric::kKafkaPartitionsUnderReplicated) +
+                                   survey.members("Unavailable brokers:", down));
+    problem.value = sample->value;
+    problem.symptom = name(causes::Symptom::redundancy);
+    // The brokers of a rolling restart must not add up.
+    if (!down.empty()) problem.built_up_in = 0;
+    problem.first_step = fmt::format(
+        "{} Do not restart another broker in the meantime.",
+        down.empty() ? "Check the disk and the network of the broker that is out of sync."
+                     : "Read the logs of the unavailable brokers, and start those that are down.");
+  }
+}
+
+std::string name_slot(const Survey& survey, const Sample* sample) {
+  return fmt::format("slot {} on {}", label(sample, "slot"), survey.with_host(label(sample, "member")));
+}
+
+void find_lost_slots(Survey& survey) {
+  for (const auto* sample : survey.select(metric::kPostgresSlotLost, is_positive)) {
+    auto& problem = survey.add(
+        ProblemCode::slot_lost, sample,
+        name_slot(survey, sample) +
+            " has lost WAL that it requires. The standby or subscriber that uses the slot must be rebuilt.");
+    problem.entry.statement = sample->series->family->fault.text;
+    problem.first_step = fmt::format(
+        "Find the standby or subscriber that uses slot {}. Rebuild it, unless it can fetch the missing WAL "
+        "from an archive.",
+        label(sample, "slot"));
+  }
+}
+
+void find_slots_holding_log(Survey& survey, Memory& memory) {
+  const auto now = survey.round().finished;
+  const auto& tuning = survey.round().tuning;
+  const bool is_configured = tuning && tuning->thresholds[Threshold::slot_retained_bytes];
+  std::erase_if(memory.inactive_slots,
+                [now](const auto& slot) { return now - slot.second > kRecentlyInactive; });
+  for (const auto* sample : survey.select(metric::kPostgresSlotRetainedBytes)) {
+    const Labels slot{{"member", std::string(label(sample, "member"))},
+                      {"slot", std::string(label(sample, "slot"))}};
+    const auto* const active = survey.find(metric::kPostgresSlotActive, slot);
+    if (active == nullptr) continue;
+    if (active->value == 0) memory.inactive_slots[journal_subject(slot)] = now;
+
+    const bool is_large =
+        active->value == 0 && sample->value > threshold_of(tuning.get(), Threshold::slot_retained_bytes);
+    const auto* const stalled = survey.find(metric::kPostgresSlotStalledSeconds, slot);
+    const bool is_stalled =
+        !is_configured && stalled != nullptr && stalled->value > kStalledSlot &&
+        (sample->value >= kRetainedWhileActive || memory.inactive_slots.contains(journal_subject(slot)));
+    if (!is_large && !is_stalled) continue;
+
+    auto& problem =
+        survey.add(ProblemCode::slot_holds_log, sample, name_slot(survey, sample) + " is not advancing.");
+    problem.value = problem.entry.size = sample->value;
+    problem.entry.kind = journal::Kind::replication;
+    problem.entry.statement =
+        fmt::format("the slot is not advancing, and retains {}", print_bytes(sample->value));
+    // A slot retains WAL until the disk is full, so no cause excuses its size.
+    if (!is_large) problem.symptom = name(causes::Symptom::redundancy);
+    problem.first_step =
+        "Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot "
+        "is dropped must be rebuilt.";
+  }
+}
+
+}  // namespace
+
+void find_replication_problems(Survey& survey, Memory& memory) {
+  find_lagging_replicas(survey);
+  find_under_replicated_partitions(survey);
+  find_lost_slots(survey);
+  find_slots_holding_log(survey, memory);
+}
+
+}  // namespace qw::health

@@ -1,0 +1,37 @@
+#pragma once
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "daemon/core/model/labels.hpp"
+#include "daemon/core/model/round.hpp"
+
+namespace qw {
+
+/// Which members and listings one probe round observed completely, according to its probe. Problems, causes
+/// and plain rules all ask this whether a subject is unknown, so that they agree on what ends an alert.
+struct Coverage {
+  using Members = std::set<std::string, std::less<>>;
+
+  bool responded = false;  ///< at least one member
+  Members unreachable = {};
+  /// The members with a request that timed out or failed. The empty name stands for the whole target.
+  Members incomplete = {};
+
+  // The consumers are sorted hashes of their group and topic.
+  std::vector<std::size_t> unmeasured_consumers = {};  ///< listed without their numbers
+  std::vector<std::size_t> measured_consumers = {};    ///< filled only if the listing is partial
+  bool is_listing_partial = false;                     ///< consumers that are not listed may still exist
+
+  static Coverage of(const Round& round);
+
+  /// Whether the round says nothing about the subject with these labels: a consumer, a member, or else the
+  /// whole cluster. `is_measured` says whether the round has the caller's series for it. A subject that is
+  /// neither measured nor unknown is gone.
+  bool is_unknown(const Labels& subject, const std::function<bool()>& is_measured) const;
+
+  bool operator==(const Coverage&) const = default;
+};
+
+}  // namespace qw

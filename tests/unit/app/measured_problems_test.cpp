@@ -1,0 +1,201 @@
+// Lag, consumers, clocks and packet loss from a probe round to what Alertmanager gets, with the shipped
+// rules. problem_table/ has the cases that need no rules.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "daemon/alerting/rules/builtin_rules.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "daemon/history/replay/rule_player.hpp"
+
+namespace qw::measured_problems {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+constexpr MetricFamily gauge(std::string_view name) {
+  return {.name = name, .type = MetricType::gauge, .help = "x", .labels = ""};
+}
+constexpr auto kReplicaLag = gauge(metric::kReplicationLagSeconds),
+               kGroupLag = gauge(metric::kConsumerLagSeconds), kStatus = gauge(metric::kConsumerStatus),
+               kMessages = gauge(metric::kConsumerLagMessages),
+               kRetention = gauge(metric::kConsumerRetentionSeconds),
+               kSlotSize = gauge(metric::kPostgresSlotRetainedBytes),
+               kSlotActive = gauge(metric::kPostgresSlotActive);
+
+std::vector<rules::RuleGroup> shipped_groups() {
+  std::vector<rules::RuleGroup> out;
+  for (const auto& [name, text] : builtin_rule_files())
+    std::ranges::move(rules::read_rule_file(text, std::string(name)).groups, std::back_inserter(out));
+  std::erase_if(out, [](const rules::RuleGroup& group) {
+    return group.name != "quorumwatch-replication" && group.name != "quorumwatch-consumers";
+  });
+  return out;
+}
+
+rules::GroupSettings settings() {
+  rules::GroupSettings out;
+  out.interval = 15'000;
+  out.external_labels = std::make_shared<const Labels>();
+  return out;
+}
+
+/// One target, which is probed every 15 s.
+class Installation {
+ public:
+  explicit Installation(std::vector<rules::RuleGroup> groups = shipped_groups())
+      : player_(std::move(groups), settings()) {}
+
+  Tuning tuning;
+  std::function<void(Samples&)> measure;
+
+  /// Returns the names of the firing alerts, without their prefix.
+  std::multiset<std::string> run(Nanoseconds length) {
+    for (const auto end = now_ + length; now_ < end;) {
+      auto round = std::make_shared<Round>();
+      round->target = id();
+      round->number = ++number_;
+      round->started = round->finished = now_ += 15s;
+      round->at = WallTime(now_.time_since_epoch());
+      round->success = true;
+      round->tuning = std::make_shared<const Tuning>(tuning);
+      measure(samples_);
+      round->samples = samples_.take();
+      round->layout = samples_.layout();
+      player_.observe(round);
+    }
+    std::multiset<std::string> out;
+    for (const auto& alert : firing()) out.emplace(alert->labels.get("alertname").substr(11));
+    return out;
+  }
+
+  std::vector<AlertPtr> firing() const {
+    auto out = player_.engine().alerts(now_.time_since_epoch() / 1ms, {});
+    std::erase_if(out, [](const AlertPtr& alert) { return alert->ends_at.has_value(); });
+    return out;
+  }
+  static TargetId id() { return {.system = "postgres", .name = "orders"}; }
+  const replay::RulePlayer& player() const { return player_; }
+
+ private:
+  replay::RulePlayer player_;
+  Samples samples_{"postgres", "orders"};
+  SteadyTime now_{1h};
+  std::uint64_t number_ = 0;
+};
+
+void add_all_measurements(Samples& out) {
+  out.add(kReplicaLag, 100, {{"member", "a"}});
+  out.add(kGroupLag, 100, {{"consumer_group", "g"}, {"topic", "t"}});
+  out.add(kMessages, 10, {{"consumer_group", "g"}, {"topic", "t"}});
+  out.add(kRetention, 7200, {{"consumer_group", "g"}, {"topic", "t"}});
+  out.add(kSlotSize, 1e6, {{"member", "p"}, {"slot", "s"}});
+  out.add(kSlotActive, 0, {{"member", "p"}, {"slot", "s"}});
+}
+
+TEST(MeasuredProblems, ConfiguredThresholdsApplyInBothDirections) {
+  Installation site;
+  site.measure = add_all_measurements;
+  EXPECT_THAT(site.run(6min), ElementsAre("ReplicationLag"));
+
+  auto& set = site.tuning.thresholds;
+  set[Threshold::replication_lag] = 200;
+  set[Threshold::replication_lag_critical] = 50;
+  set[Threshold::retention_margin] = 8000;
+  set[Threshold::slot_retained_bytes] = 1000;
+  auto& of_group = site.tuning.consumers.emplace_back().thresholds;
+  of_group[Threshold::consumer_lag] = 20;
+  of_group[Threshold::consumer_lag_critical] = 60;
+  EXPECT_THAT(site.run(6min), ElementsAre("ConsumerLagLong", "ConsumerLagging", "ReplicationLagLong",
+                                          "RetentionOvertakes", "SlotHoldsLog"));
+
+  site.tuning = {};
+  set[Threshold::replication_lag] = 200;
+  EXPECT_THAT(site.run(45s), IsEmpty());
+}
+
+TEST(MeasuredProblems, AnAlertHasTheLabelsOfItsMeasurementAndItsValueInTheText) {
+  Installation site;
+  site.measure = add_all_measurements;
+  ASSERT_THAT(site.run(2min), ElementsAre("ReplicationLag"));
+  const auto alert = site.firing().front();
+  EXPECT_EQ(alert->labels, (Labels{{"alertname", "QuorumwatchReplicationLag"},
+                                   {"member", "a"},
+                                   {"severity", "warning"},
+                                   {"system", "postgres"},
+                                   {"target", "orders"}}));
+  EXPECT_THAT(alert->annotations.get("description"), HasSubstr("The lag is about 1m 40s."));
+}
+
+TEST(MeasuredProblems, EveryConsumerGroupPagesBeyondTheCap) {
+  health::Verdict verdict;
+  Samples samples("kafka", "events");
+  for (int topic = 0; topic < 600; ++topic)
+    samples.add(kStatus, 1,
+                {{"consumer_group", "big"}, {"topic", std::to_string(topic)}, {"status", "stopped"}});
+  samples.add(kStatus, 1, {{"consumer_group", "payments"}, {"topic", "t"}, {"status", "stopped"}});
+  Round round;
+  round.target = {.system = "kafka", .name = "events"};
+  round.success = true;
+  round.samples = samples.take();
+  verdict.on_round(round);
+
+  const auto problems = verdict.problems();
+  EXPECT_EQ(problems.size(), health::kMaxProblemsOfCode + 1);
+  EXPECT_EQ(std::ranges::count(problems, "payments on t", &health::Problem::subject), 1);
+}
+
+TEST(MeasuredProblems, ARuleThatComparesTheMeasurementDecidesAlone) {
+  Installation site(rules::read_rule_file(R"(groups:
+- name: copy
+  rules:
+  - {alert: QuorumwatchReplicationLag, expr: quorumwatch_replication_lag_seconds > 150, labels: {severity: warning}}
+)",
+                                          "copy.yml")
+                        .groups);
+  double lag = 100;
+  site.measure = [&lag](Samples& out) { out.add(kReplicaLag, lag, {{"member", "a"}}); };
+  const auto worst_health = [&site] {
+    double worst = 0;
+    for (const auto& round : site.player().series().snapshot()->derived) {
+      for (const auto& [series, value] : round->samples) {
+        if (series->family->name == metric::kHealth) worst = std::max(worst, value);
+      }
+    }
+    return worst;
+  };
+  EXPECT_THAT(site.run(3min), IsEmpty());
+  EXPECT_EQ(worst_health(), 0);
+  EXPECT_THAT(site.player().watch().conditions(),
+              testing::Each(testing::Field(&journal::Condition::severity, journal::Severity::info)));
+  lag = 200;
+  EXPECT_THAT(site.run(30s), ElementsAre("ReplicationLag"));
+  EXPECT_EQ(worst_health(), 2);
+}
+
+TEST(MeasuredProblems, AStoredAlertWithoutAProblemBecomesOne) {
+  Installation before;
+  before.measure = add_all_measurements;
+  ASSERT_THAT(before.run(2min), ElementsAre("ReplicationLag"));
+  // As 0.5.0 stored it: its list of problems has only other codes.
+  auto saved = before.player().engine().save((1h + 2min) / 1ms);
+  for (auto& rule : saved.rules) {
+    if (rule.rule == "quorumwatch problems") rule.alerts.clear();
+  }
+
+  rules::RuleEngine after;
+  after.replace(shipped_groups(), settings(), saved.at);
+  after.restore(saved, saved.at);
+  const auto problems = after.verdict().problems();
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_EQ(problems.front().stage, health::Stage::reported);
+  EXPECT_EQ(problems.front().labels, (Labels{{"member", "a"}, {"system", "postgres"}, {"target", "orders"}}));
+}
+
+}  // namespace
+}  // namespace qw::measured_problems
