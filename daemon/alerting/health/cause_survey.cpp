@@ -3,6 +3,7 @@
 #include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/health/presence.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
@@ -28,6 +29,8 @@ Members members_in(Survey& survey) {
   }
   for (const auto* sample : survey.select(metric::kMemberUp)) out.all.emplace(label(sample, "member"));
   out.coverage = survey.coverage();
+  for (const auto* sample : survey.select(metric::kMemberDiskFault))
+    out.faulty_disks.emplace(machine_of(survey.round().tuning.get(), label(sample, "member")));
   if (survey.has_completed("write")) return out;
   for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
     out.unverified_leaders.emplace(label(claim, "member"));
@@ -51,16 +54,18 @@ bool CauseSurvey::needs_disk_page(const causes::Cause& cause) const {
 
 /// The diagnosis remembers what a server reported before it stopped, which is no longer an observation.
 bool CauseSurvey::rests_on_stopped_members(const causes::Cause& cause) const {
-  return std::ranges::all_of(cause.affected, [this](const causes::Affected& affected) {
+  const auto is_long_gone = [&cause](const Problem& problem) {
+    return problem.code->id == ProblemCode::member_unanswered && problem.labels.get("host") == cause.host &&
+           problem.lasted >= kLastReportCounts;
+  };
+  bool has_stopped = false;
+  for (const auto& affected : cause.affected) {
     const auto target = subjects_->find(affected.target);
-    const auto is_long_gone = [&](const std::string& member) {
-      return find_problem(*target->second.episodes, [&member](const Problem& problem) {
-               return problem.code->id == ProblemCode::member_unanswered &&
-                      problem.labels.get("member") == member && problem.lasted >= kLastReportCounts;
-             }) != nullptr;
-    };
-    return target != subjects_->end() && std::ranges::all_of(affected.members, is_long_gone);
-  });
+    if (target == subjects_->end()) continue;
+    if (target->second.members.faulty_disks.contains(cause.host)) return false;
+    has_stopped = has_stopped || find_problem(*target->second.episodes, is_long_gone) != nullptr;
+  }
+  return has_stopped;
 }
 
 const ClockProfile& CauseSurvey::strictest_clock(const causes::Cause& cause) const {

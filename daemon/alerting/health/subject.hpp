@@ -12,6 +12,7 @@ namespace qw::health {
 struct Members {
   std::set<std::string> all;
   Coverage coverage;
+  std::set<std::string> faulty_disks;        ///< the hosts whose servers report one in this round
   std::set<std::string> lost;                ///< their probes time out or have no route
   std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
 };
