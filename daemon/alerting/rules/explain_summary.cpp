@@ -172,7 +172,7 @@ class AlertSummary {
     const auto all = find_comparisons(expr, *source_, *context_);
     if (const auto* closest = closest_comparison(all, alert_ != nullptr ? alert_->labels : Labels())) {
       describe_comparison(*closest);
-      outlook_ = outlook_of(*closest);
+      outlook_ = outlook_of(*closest, rule().hold);
     } else if (alert_ != nullptr) {
       clauses_.push_back(fmt::format("its last value was {}{}", promql::print_value(alert_->value),
                                      name_subject(alert_->labels)));
@@ -187,7 +187,7 @@ class AlertSummary {
   }
 
   /// For a series that has no alert.
-  std::string outlook_of(const Comparison& comparison) const {
+  std::string outlook_of(const Comparison& comparison, Millis wait) const {
     if (!comparison.limit || (std::isinf(*comparison.limit) && !comparison.is_met()))
       return "this comparison cannot raise the alert";
     if (comparison.is_met()) {
@@ -197,19 +197,24 @@ class AlertSummary {
     }
     return fmt::format(
         "the alert is waiting for the value to be {}{}{}", describe_relation(comparison.op),
-        rule().hold > 0 ? " for " + spoken_millis(rule().hold) : "",
+        wait > 0 ? " for " + spoken_millis(wait) : "",
         comparison.removed_by != nullptr ? "; " + describe_removal(*comparison.removed_by) : "");
   }
 
   void describe_absent_problem() {
     const auto expr = threshold_expression(rule());
     const auto all = expr ? find_comparisons(*expr, *source_, *context_) : Comparisons();
-    if (const auto* closest = closest_comparison(all, alert_ != nullptr ? alert_->labels : Labels()))
-      describe_comparison(*closest);
+    const auto* const closest = closest_comparison(all, alert_ != nullptr ? alert_->labels : Labels());
+    if (closest != nullptr) describe_comparison(*closest);
+    const auto& code = *codes_of(rule()).front();
+    const auto& overridden = rule().verdict_wait;
+    const double wait = overridden ? static_cast<double>(*overridden) / 1000 : code.wait;
+    if (closest != nullptr && code.is_measured() && !closest->is_met()) {
+      outlook_ = outlook_of(*closest, std::llround(wait * 1000));
+      return;
+    }
     clauses_.push_back("the daemon observes no problem of this kind" + for_target());
     if (!all.found.empty()) return;
-    const auto& overridden = rule().verdict_wait;
-    const double wait = overridden ? static_cast<double>(*overridden) / 1000 : codes_of(rule()).front()->wait;
     outlook_ = fmt::format(
         "the alert is waiting for one {} ({}){}",
         wait == 0 ? "of any duration" : "that lasts " + spoken_duration(wait),

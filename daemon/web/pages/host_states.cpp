@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -67,6 +68,8 @@ HostCell* find_cell(const CellsByMember& cells, std::string_view subject) {
   const auto found = cells.find(subject.substr(0, subject.find(' ')));
   return found == cells.end() ? nullptr : found->second;
 }
+
+constexpr std::string_view kPrefixOfAlerts = "Quorumwatch";
 
 void add_condition(const Condition& condition, const CellsByMember& cells) {
   const auto title = title_of(beginning_of(condition));
@@ -135,6 +138,16 @@ std::vector<HostState> host_states(const View& view) {
     const auto target = targets.find(condition.target);
     if (target != targets.end() && condition.severity != Severity::info)
       add_condition(condition, target->second);
+  }
+  for (const auto& alert : view.alerts.shown) {
+    const auto target = targets.find(alert.target);
+    // The verdict's alerts have conditions.
+    if (target == targets.end() || !alert.firing || alert.severity == Severity::info ||
+        std::ranges::count(health::codes(), alert.name, &health::Code::alert) > 0)
+      continue;
+    if (auto* cell = find_cell(target->second, std::string(alert.labels.get("member"))))
+      worsen(cell->state, alert.severity,
+             alert.name.substr(health::is_built_in(alert.name) ? kPrefixOfAlerts.size() : 0));
   }
   for (const auto& cause : view.causes) {
     const auto* incident = journal::incident_of(*view.incidents, cause);

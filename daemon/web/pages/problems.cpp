@@ -66,6 +66,11 @@ class Grouping {
   void add(const Condition& condition) {
     take(condition.target, "", condition.severity, condition.since).conditions.push_back(&condition);
   }
+  /// A condition without a severity only explains the problems and alerts of its target.
+  void add_detail(const Condition& condition) {
+    if (const auto found = problems_.find({condition.target, ""}); found != problems_.end())
+      found->second.conditions.push_back(&condition);
+  }
   void add(const AlertView& alert) {
     const auto host = alert.target.name.empty() ? alert.labels.get("host") : "";
     take(alert.target, host, alert.severity, alert.since).alerts.push_back(&alert);
@@ -165,6 +170,13 @@ Problems group(const View& view, const causes::Causes& all) {
     } else {
       groups[cause_of_symptom(all, alert)].add(alert);
     }
+  }
+
+  for (const auto& condition : view.conditions) {
+    // The page lists the hints about a target apart.
+    if (condition.severity == Severity::info && condition.kind != Kind::target &&
+        condition.kind != Kind::cause && !is_own_load(condition))
+      groups[nullptr].add_detail(condition);
   }
 
   out.unexplained = std::move(groups[nullptr]).sorted();
