@@ -77,6 +77,10 @@ class QueueWriter {
         {"method", age.error ? method : "at_least"});
     if (queue_.allowed_pause() > Nanoseconds{})
       add(consumer_metrics::kAllowedPause, seconds(queue_.allowed_pause()));
+    if (const auto pause = queue_.pause()) {
+      add(consumer_metrics::kPause, seconds(pause->length));
+      add(consumer_metrics::kPauseLimit, seconds(pause->limit));
+    }
     const auto pace = queue_.pace();
     // Reserves two series for the rates, which first appear in the second poll.
     if (!pace && queue_.last().done && queue_.last().counted) written_ += 2;

@@ -1,6 +1,7 @@
 #include "probes/signals/consumers/consumer_evidence.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "probes/signals/consumers/consumer_status.hpp"
 
@@ -65,6 +66,18 @@ bool in_vain(ConsumerStatus status) {
   return status == lossy || status == stopped || status == stalled || status == slow;
 }
 
+void update_pause(const Group& group, Consumer& consumer, ConsumerWindow window) {
+  std::uint64_t backlog = 0;
+  bool are_all_stalled = consumer.status == ConsumerStatus::stalled;
+  for (const auto& place : consumer.places) {
+    backlog += place.lag;
+    are_all_stalled = are_all_stalled && (place.status == ConsumerStatus::stalled || place.lag == 0 ||
+                                          perhaps_nothing_waits(group, consumer, place));
+  }
+  consumer.pace.observe(group.asked.received, std::exchange(consumer.has_committed, false), backlog);
+  consumer.pause = are_all_stalled ? consumer.pace.pause(window.length) : std::nullopt;
+}
+
 }  // namespace
 
 bool perhaps_no_message(const Group& group, const Consumer& consumer, const Place& place, std::uint64_t from,
@@ -116,6 +129,7 @@ void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow wi
   consumer.status = evaluated ? worst : uncommitted;
   if (recreated_now && consumer.status >= uncommitted && consumer.status != unsubscribed)
     consumer.status = recreated;
+  update_pause(group, consumer, window);
 }
 
 }  // namespace qw::signals

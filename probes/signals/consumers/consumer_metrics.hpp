@@ -119,6 +119,22 @@ inline constexpr MetricFamily kAllowedPause{
     "Lag that is normal for a consumer that commits in slow, regular batches: 1.5 times its period. Absent "
     "for other consumers.",
     "consumer_group topic"};
+inline constexpr MetricFamily kPause{
+    .name = metric::kConsumerPauseSeconds,
+    .type = gauge,
+    .help =
+        "Time without progress of a consumer that is stalled on every partition with a backlog. "
+        "Present only "
+        "while that backlog grows, and once the daemon has seen four of its commits.",
+    .labels = "consumer_group topic"};
+inline constexpr MetricFamily kPauseLimit{
+    .name = metric::kConsumerPauseLimitSeconds,
+    .type = gauge,
+    .help =
+        "The pause beyond which a stalled consumer pages: the longest of 5 minutes, consumer_window and "
+        "three of "
+        "its usual gaps between commits. Present with quorumwatch_consumer_pause_seconds.",
+    .labels = "consumer_group topic"};
 inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
                                                     &kSeconds,
                                                     &kError,
@@ -144,6 +160,8 @@ inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
                                                     &kDropped,
                                                     &kPurpose,
                                                     &kPartitions,
-                                                    &kAllowedPause};
+                                                    &kAllowedPause,
+                                                    &kPause,
+                                                    &kPauseLimit};
 
 }  // namespace qw::signals::consumer_metrics

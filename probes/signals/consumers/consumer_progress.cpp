@@ -49,6 +49,7 @@ class Step {
   /// After all places: what this look says of the consumer's habits.
   void learn(Nanoseconds window) {
     if (!moved_) return;
+    consumer_.has_committed = true;
     consumer_.learn_gap(std::min(longest_, window / 2), in_trouble_);
     if (group_.had_no_members && group_.has_no_members() && longest_ > Nanoseconds{}) {
       // What was unread at the first commit that we see came after the one before it.

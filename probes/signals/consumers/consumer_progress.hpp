@@ -7,6 +7,7 @@
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "probes/signals/common/rhythm.hpp"
+#include "probes/signals/consumers/commit_pace.hpp"
 #include "probes/signals/consumers/commit_waits.hpp"
 #include "probes/signals/consumers/offset_search.hpp"
 #include "probes/signals/consumers/partition_logs.hpp"
@@ -68,6 +69,9 @@ struct Consumer {
   Nanoseconds allowed_pause{};  ///< the longest that the rhythm of any partition allows
   std::uint16_t moves = 0;
   CommitWaits waits = {};  ///< of somebody who is no member
+  CommitPace pace = {};
+  bool has_committed = false;                   ///< since `pace` was last updated
+  std::optional<CommitPace::Pause> pause = {};  ///< only while every partition with a backlog is stalled
   // Sums over all partitions, half a window ago and up to a window ago.
   struct Sums {
     SteadyTime at{};

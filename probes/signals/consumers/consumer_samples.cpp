@@ -51,6 +51,10 @@ class Writer {
     write_extent(*report.consumer);
     if (report.consumer->allowed_pause > Nanoseconds{})
       add(consumer_metrics::kAllowedPause, seconds(report.consumer->allowed_pause));
+    if (const auto& pause = report.consumer->pause) {
+      add(consumer_metrics::kPause, seconds(pause->length));
+      add(consumer_metrics::kPauseLimit, seconds(pause->limit));
+    }
     const auto& sum = report.sum;
     add(consumer_metrics::kUnknown, static_cast<double>(sum.unknown));
     add(consumer_metrics::kMessages, sum.messages);

@@ -48,6 +48,8 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   arrivals_.add(at, out_ + depth(), most_points);
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
   status_ = evaluate(backlog, window);
+  window_ = window.length;
+  commits_.observe(at, moved_at_ == at, due());
 }
 
 /// The history starts again when the queue is back, because its consumers need time to reconnect.
@@ -58,6 +60,7 @@ void QueueProgress::suspend(const Backlog& backlog) {
   const auto before = std::exchange(last_, QueueReading(backlog));
   last_.lost = before.lost;
   arrivals_ = {};
+  commits_.observe(last_.asked.received, /*has_committed=*/false, 0);
   failures_ = {};
 }
 

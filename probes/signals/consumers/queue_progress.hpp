@@ -4,6 +4,7 @@
 #include "daemon/core/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/common/rhythm.hpp"
+#include "probes/signals/consumers/commit_pace.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
 #include "probes/signals/consumers/queue_failures.hpp"
 #include "probes/signals/consumers/queue_reading.hpp"
@@ -23,6 +24,10 @@ class QueueProgress {
   std::uint64_t redelivered() const { return redelivered_; }
   /// Zero unless connected consumers acknowledge in slow, regular batches.
   Nanoseconds allowed_pause() const { return in_batches_ ? rhythm_.allowed_pause({}) : Nanoseconds{}; }
+  /// Only while the queue is stalled.
+  std::optional<CommitPace::Pause> pause() const {
+    return status_ == ConsumerStatus::stalled ? commits_.pause(window_) : std::nullopt;
+  }
   bool is_purpose_inferred() const {
     return last_.basis == UseBasis::name || last_.basis == UseBasis::settings;
   }
@@ -81,6 +86,8 @@ class QueueProgress {
   bool abandoned_ = false;
   bool in_batches_ = false;
   Rhythm rhythm_;
+  CommitPace commits_;
+  Nanoseconds window_{};
 };
 
 }  // namespace qw::signals
