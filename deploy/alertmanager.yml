@@ -7,7 +7,8 @@ route:
   receiver: tickets
   # `cluster` is the usual external label of a site. If you use another one, replace `cluster` in every `group_by`.
   # Do not add `daemon`, `instance`, `node`, `pod` or `sender`: each daemon's copy of an alert would page separately.
-  group_by: [cluster, system, target]
+  # Keep `worsened`: it starts a new group when the harm outgrows a page that you may have acknowledged.
+  group_by: [cluster, system, target, worsened]
   # Warnings wait for related alerts, and for the copies of other daemons. Pages have a shorter wait below.
   group_wait: 10s
   # Do not shorten this. It is also the timeout of a notification, and each further Alertmanager of a cluster waits 15 s longer
@@ -68,7 +69,7 @@ route:
       group_by: [cluster, host]
       routes: *receivers
     # Any other alert.
-    - group_by: [cluster, alertname, system, target, host]
+    - group_by: [cluster, alertname, system, target, host, worsened]
       routes: *receivers
 
 receivers:

@@ -62,6 +62,22 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
+      # quorumwatch_consumer_pause_seconds exceeds 5 minutes, `consumer_window` and three usual gaps between commits.
+      - alert: QuorumwatchConsumerStalled
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_hung"}) == 2
+        labels: {severity: critical}
+        annotations:
+          summary: Consumer group hangs, and its backlog grows.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+          cause: *cause
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerBlocked
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_blocked"}) == 2

@@ -197,7 +197,8 @@ class Alerting(unittest.TestCase):
         self.configure(
             "",
             "rules:\n  external_url: https://watch.example/\n  overrides:\n"
-            "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n",
+            "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n"
+            "    QuorumwatchRoundTripSlow: {for: 7m}\n",
         )
         printed = self.command(0, "rules").stdout
         self.write("effective.yml", printed)
@@ -209,7 +210,9 @@ class Alerting(unittest.TestCase):
         alerts = {rule.get("alert"): rule for group in yaml.safe_load(printed)["groups"] for rule in group["rules"]}
         self.assertNotIn("QuorumwatchClockUnproved", alerts)
         lag = alerts["QuorumwatchReplicationLag"]
-        self.assertEqual(("5m", "critical"), (lag["for"], lag["labels"]["severity"]))
+        # The verdict applies the wait of this alert, so Prometheus must not wait again.
+        self.assertEqual((None, "critical"), (lag.get("for"), lag["labels"]["severity"]))
+        self.assertEqual("7m", alerts["QuorumwatchRoundTripSlow"]["for"])
         self.assertIn(
             "https://watch.example/runbooks/QuorumwatchReplicationLag?{{ with $labels.target }}system=",
             lag["annotations"]["runbook_url"],

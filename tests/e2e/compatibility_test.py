@@ -52,6 +52,13 @@ class Release:
     def setUp(self):
         self.site = self.enterContext(Installation(self.name))
         self.stored = json.loads((self.site.folder / "alerts.json").read_text())
+        # The verdict now counts the wait of these, so they continue as its problems.
+        self.waiting = [
+            alert
+            for alert in self.stored["alerts"]
+            if alert["state"] == "pending" and alert["labels"]["alertname"].startswith("QuorumwatchConsumer")
+        ]
+        self.stored["alerts"] = [alert for alert in self.stored["alerts"] if alert not in self.waiting]
 
     def start(self, events=()):
         self.site.start_redis()
@@ -107,7 +114,7 @@ class Release:
             self.alerts,
             {
                 (alert["labels"]["alertname"], alert["labels"].get("target"), alert["state"])
-                for alert in self.stored["alerts"]
+                for alert in self.stored["alerts"] + self.waiting
             },
         )
         earliest = time.time()
@@ -127,6 +134,12 @@ class Release:
                 self.assertLess(start, earliest, "the alert started again")
                 self.assertGreater(start, self.expected_start(stored, earliest) - refresh - SLACK)
                 self.assertLess(start, self.expected_start(stored, latest) + SLACK)
+        for stored in self.waiting:
+            status = stored["labels"]["status"]
+            self.assertRegex(
+                self.site.get("/metrics"),
+                rf'(?m)^quorumwatch_problem{{code="consumer_{status}",.*status="{status}",.*topic="jobs".*}} 1$',
+            )
         self.assertEqual(self.site.metric("quorumwatch_alert_state_corrupt_total"), 0)
         self.assertEqual(self.site.stop(), 0, self.site.log())
 

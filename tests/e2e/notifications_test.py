@@ -445,6 +445,27 @@ class Notifications(unittest.TestCase):
         self.assertEqual(keys["NoLeader orders@node-1"], keys["NoLeader orders@node-2"])
         self.assertEqual(len(set(keys.values())), 3)
 
+    def test_worse_harm_rings_a_pager_that_ignores_acknowledged_keys(self):
+        for case, first, worse, label in (
+            ("whole", "ReadsFailing orders", "TargetDown orders", "outage"),
+            ("same name", "TargetDown orders", "TargetDown orders", "outage"),
+            ("doubled", "PartitionsLeaderless orders", "PartitionsLeaderless orders", "24"),
+            ("queues", "QueueUnavailable orders", "QueueUnavailable orders", "2"),
+        ):
+            with self.subTest(case):
+                self.post(case, [alert(first)])
+                self.delivered(case, [first])
+                acknowledged = {body["groupKey"] for body in self.webhooks(case)}
+                self.post(case, [alert(worse, worsened=label)])
+                (rung,) = self.wait(
+                    lambda case=case, known=acknowledged: [
+                        b for b in self.webhooks(case) if b["groupKey"] not in known
+                    ],
+                    lambda: "the pager did not ring again",
+                )
+                self.assertEqual((rung["receiver"], rung["groupLabels"]["worsened"]), ("pager", label))
+                self.assertEqual({body["status"] for body in self.webhooks(case)}, {"firing"})
+
     def test_a_pause_of_the_daemon_is_one_ticket_for_all_targets(self):
         self.post("pause", alerts("RoundsMissed control", "RoundsMissed orders"))
         (body,) = self.wait(lambda: self.webhooks("pause"), lambda: "no notification")

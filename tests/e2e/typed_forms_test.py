@@ -72,13 +72,13 @@ class TypedForms(unittest.TestCase):
     def test_alert_names_need_no_prefix(self):
         config = Path(self.folder, "q.yml")
         config.write_text(
-            "targets: []\nrules: {overrides: {ClockUnproved: {enabled: false}, SlotLost: {for: 7m}}}",
+            "targets: []\nrules: {overrides: {ClockUnproved: {enabled: false}, TopicTruncated: {for: 7m}}}",
             encoding="utf-8",
         )
         printed = yaml.safe_load(self.command("rules", "--config.file=q.yml").stdout)
         rules = {rule.get("alert"): rule for group in printed["groups"] for rule in group["rules"]}
         self.assertNotIn("QuorumwatchClockUnproved", rules)
-        self.assertEqual(rules["QuorumwatchSlotLost"]["for"], "7m")
+        self.assertEqual(rules["QuorumwatchTopicTruncated"]["for"], "7m")
         daemon = LocalDaemon(self.folder, config)
         self.addCleanup(daemon.stop)
         address = "--web.listen-address=" + daemon.url.removeprefix("http://")

@@ -35,8 +35,10 @@ class HostSilence(unittest.TestCase):
     def test_only_the_outage_escapes_the_silence(self):
         self.assertEqual(unsilenced_alerts(explain=True), [("QuorumwatchNoLeader", "orders")])
 
-    def test_the_dead_member_lags_enough_for_a_page(self):
-        self.assertIn(("QuorumwatchReplicationLagLong", "control"), unsilenced_alerts(explain=False))
+    def test_without_explain_the_symptoms_escape_but_not_the_lag_of_the_dead_member(self):
+        alerts = unsilenced_alerts(explain=False)
+        self.assertIn(("QuorumwatchQuorumAtRisk", "control"), alerts)
+        self.assertEqual([name for name, _ in alerts if name.startswith("QuorumwatchReplicationLag")], [])
 
 
 if __name__ == "__main__":

@@ -1,6 +1,11 @@
 #include "daemon/alerting/health/alerts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/replicas.hpp"
 
 namespace qw::health {
 
@@ -45,6 +50,16 @@ Impact impact_of(std::string_view alert, Severity severity) {
     return code->impact;
   const auto kind = std::ranges::find(alert_kinds(), alert, &AlertKind::alert);
   return kind == alert_kinds().end() ? Impact::degraded : kind->impact;
+}
+
+std::string journal_subject(const Labels& labels) {
+  const auto member = labels.get("member");
+  if (const auto topic = labels.get("topic"); !topic.empty())
+    return name_consumer(labels.get("consumer_group"), topic);
+  if (const auto slot = labels.get("slot"); !slot.empty()) return fmt::format("{} {}", member, slot);
+  if (const auto method = labels.get("method"); !method.empty())
+    return fmt::format("{} by {}", member, method);
+  return name_in_scope(member, labels.get("scope"));
 }
 
 bool reports_lost_data(std::string_view alert) {

@@ -3,6 +3,9 @@
 
 namespace qw::health {
 
+/// In seconds. The `for` of the shipped warnings about members, in which a cause can fold them.
+inline constexpr double kHoldOfWarnings = 30;
+
 enum class Topic : std::uint8_t { other, split_brain, clock, latency };
 
 /// What a built-in alert is about.
@@ -22,6 +25,8 @@ inline bool is_built_in(std::string_view alert) {
 /// The impact of any alert, including those whose rule compares a measurement with a threshold.
 Impact impact_of(std::string_view alert, Severity severity);
 Topic topic_of_alert(std::string_view alert);
+/// The subject of the journal's condition for an alert about lag, a consumer, a clock or packet loss.
+std::string journal_subject(const Labels& labels);
 /// Whether the alert reports a past loss, which a repair does not undo.
 bool reports_lost_data(std::string_view alert);
 

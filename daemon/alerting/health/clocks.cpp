@@ -55,7 +55,8 @@ class ClockSurvey {
     if (blames_own) add_own_outlier();
     if (clocks_.size() > 2 && majority.agreed()) {
       for (const auto& clock : clocks_) {
-        if (majority.guilty(clock.interval())) add_outlier(clock, "the clocks of most members");
+        if (majority.guilty(clock.interval()))
+          add_outlier(clock, "the clocks of most members", clock.offset() - median_offset());
       }
     } else if (!blames_own) {
       find_warnings_without_majority();
@@ -72,9 +73,9 @@ class ClockSurvey {
       // The page says more.
       if (std::max(distance(clock), apart) > profile_->paging()) continue;
       if (distance(clock) > profile_->warning) {
-        add_outlier(clock, "the clock of the quorumwatch host");
+        add_outlier(clock, "the clock of the quorumwatch host", clock.offset());
       } else if (&clock == &*furthest && apart > profile_->warning) {
-        add_outlier(clock, "the clock of another member");
+        add_outlier(clock, "the clock of another member", std::copysign(seconds(apart), clock.offset()));
       }
     }
   }
@@ -128,10 +129,18 @@ class ClockSurvey {
                                 journal::print_number(seconds(profile_->paging())));
   }
 
-  void add_outlier(const MeasuredClock& clock, std::string_view reference) {
-    add_of_member(ProblemCode::clock_outlier, clock,
-                  fmt::format("differs from {} {}", reference, describe_warning()))
-        .entry.statement = fmt::format("clock differs from {}", reference);
+  void add_outlier(const MeasuredClock& clock, std::string_view reference, double distance) {
+    auto& problem =
+        add_of_member(ProblemCode::clock_outlier, clock,
+                      fmt::format("is {} {} {}", direction(distance), reference, describe_warning()));
+    problem.value = problem.entry.size = std::abs(distance);
+    problem.entry.statement = fmt::format("clock differs from {}", reference);
+  }
+
+  double median_offset() const {
+    auto sorted = clocks_;
+    std::ranges::sort(sorted, {}, &MeasuredClock::offset);
+    return sorted[sorted.size() / 2].offset();
   }
 
   void add_apart(double distance) {
@@ -143,6 +152,7 @@ class ClockSurvey {
                           survey_->with_host(behind.member()), describe_paging()),
               distance);
       problem.precision = "at least";
+      problem.witnesses = {std::string(ahead.member()), std::string(behind.member())};
       problem.entry.statement =
           fmt::format("the clocks of two members are at least {} apart", spoken_duration(distance));
       problem.first_step =
@@ -153,9 +163,7 @@ class ClockSurvey {
   }
 
   void add_own_outlier() {
-    auto sorted = clocks_;
-    std::ranges::sort(sorted, {}, &MeasuredClock::offset);
-    const double offset = -sorted[sorted.size() / 2].offset();
+    const double offset = -median_offset();
     for (const auto* sample : survey_->select(metric::kClockSkewSeconds, "bound", "lower")) {
       auto& problem = add(
           ProblemCode::own_clock_outlier, sample,

@@ -120,20 +120,21 @@ std::string step_for_status(const Problem& problem, const ConsumerRow& row) {
   return "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.";
 }
 
-void describe_status(Problem& problem, const ConsumerRow& row, const StalledOwners& stalled) {
-  problem.text.insert(0, fmt::format("{}: {}", name_subject(row), describe_backlog(row, stalled)));
-  problem.first_step = step_for_status(problem, row);
-  set_lag(problem, row);
-  if (problem.precision == "about") problem.built_up_in = row.seconds;
-  if (problem.labels.get("status") == "stalled") problem.backlog = row.messages;
-}
-
 /// Rounded down to one digit, because each new text is a new series.
 std::string describe_backlog_size(const ConsumerRow& row) {
   if (row.messages.value_or(0) < 1) return "";
   const double unit = std::pow(10, std::floor(std::log10(row.messages.value_or(1))));
   return fmt::format(" Backlog: {}{:.0f} message(s).", unit > 1 ? "at least " : "",
                      std::floor(row.messages.value_or(0) / unit) * unit);
+}
+
+void describe_status(Problem& problem, const ConsumerRow& row, const StalledOwners& stalled) {
+  problem.text.insert(0, fmt::format("{}: {}{}", name_subject(row), describe_backlog(row, stalled),
+                                     describe_backlog_size(row)));
+  problem.first_step = step_for_status(problem, row);
+  set_lag(problem, row);
+  if (problem.precision == "about") problem.built_up_in = row.seconds;
+  if (problem.labels.get("status") == "stalled") problem.backlog = row.messages;
 }
 
 void describe_lag(Problem& problem, const ConsumerRow& row, const Thresholds& set) {
@@ -215,6 +216,26 @@ void find_consumer_problems(Survey& survey) {
   find_statuses(survey);
   find_lag(survey);
   find_retention(survey);
+}
+
+void find_hung_consumers(Survey& survey, const Episodes& known) {
+  std::set<const Sample*> statuses;
+  for (const auto* pause : survey.select(metric::kConsumerPauseSeconds)) {
+    const auto* const limit = survey.find(metric::kConsumerPauseLimitSeconds, consumer_of(pause));
+    if (limit != nullptr && pause->value > limit->value)
+      statuses.insert(survey.find(metric::kConsumerStatus, consumer_of(pause)));
+  }
+  for (const auto& [key, episode] : known) {
+    for (const auto& page : episode.problems) {
+      if (page.code->id == ProblemCode::consumer_hung && page.stage == Stage::reported &&
+          page.presence != Presence::recovered)
+        statuses.insert(survey.find(metric::kConsumerStatus, page.labels));
+    }
+  }
+  for (const auto* status : statuses) {
+    if (status != nullptr && label(status, "status") == "stalled")
+      survey.add(ProblemCode::consumer_hung, status, "");
+  }
 }
 
 void describe_consumer_problems(Survey& survey) {

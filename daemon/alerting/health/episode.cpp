@@ -7,6 +7,7 @@
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/implies.hpp"
 #include "daemon/alerting/health/waits.hpp"
+#include "daemon/alerting/health/worsening.hpp"
 
 namespace qw::health {
 namespace {
@@ -39,6 +40,7 @@ bool is_reported(const Problem& problem) {
 }
 
 bool stands_for(const Problem& reported, const Problem& other) {
+  if (reported.is_partial && !other.is_partial) return false;
   return &reported == &other || implies(*reported.code, *other.code) != Implied::no;
 }
 bool can_hide(const Problem& reported, const Problem& other, const Policy& policy) {
@@ -100,7 +102,11 @@ void continue_problem(Problem& known, Problem found) {
   if (is_reported(known)) found.impact = std::max(found.impact, known.impact);
   if (is_reported(known) && known.target.name.empty()) found.labels = known.labels;
   if (is_unbroken) found.is_separate = known.is_separate;
+  // A replica that has just returned is far behind, and usually catches up within the wait.
+  if (known.code->is_measured() && (known.is_excused || known.entry.may_be_routine))
+    found.entry.may_be_routine = true;
   found.since = known.since;
+  found.notified = std::move(known.notified);
   found.stage = known.stage;
   found.is_headline = known.is_headline;
   if (known.wait_reason == WaitReason::lag && known.lasted < known.wait + kLeadOfMemberWarning) {
@@ -236,7 +242,8 @@ std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Co
   return std::nullopt;
 }
 
-void choose_headline(Episode& episode, const Pointers& wider, const Problem* blinding, const Policy& policy) {
+void choose_headline(Episode& episode, const Episodes& all, const Pointers& wider, const Problem* blinding,
+                     const Policy& policy) {
   for (auto& problem : episode.problems) {
     if (!is_observed(problem) || problem.is_headline) continue;
     const auto cover = std::ranges::find_if(episode.problems, [&](const Problem& other) {
@@ -249,6 +256,7 @@ void choose_headline(Episode& episode, const Pointers& wider, const Problem* bli
       const auto hidden_by = find_cover(problem, is_due, covers, policy);
       if (hidden_by) problem.hidden_by = *hidden_by;
       problem.stage = hidden_by ? Stage::hidden : is_due ? Stage::reported : Stage::waiting;
+      if (is_reported(problem)) note_worse_kind(problem, all);
     }
     if (!is_reported(problem) || is_covered) continue;
 
@@ -330,7 +338,9 @@ Labels identity_of(const Problem& problem) {
 Episodes::key_type episode_key(const Problem& problem) {
   const auto group = problem.code->group;
   if (group == Group::cause) return {group, identity_of(problem)};
-  if (group != Group::none) return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
+  // The time for which a part has failed must not count for the whole.
+  if (group != Group::none && !problem.is_partial)
+    return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
   auto labels = identity_of(problem);
   labels.set("code", problem.code->name);
   return {group, std::move(labels)};
@@ -364,14 +374,16 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (const auto group : {Group::service, Group::shards}) {
     const auto whole = episodes.find({group, Labels{{"scope", ""}}});
     if (whole == episodes.end()) continue;
-    choose_headline(whole->second, wider, step.blinding, policy);
+    choose_headline(whole->second, episodes, wider, step.blinding, policy);
     decided.push_back(&whole->second);
     for (const auto& problem : whole->second.problems) wider.push_back(&problem);
   }
   for (auto& [key, episode] : episodes) {
-    if (std::ranges::count(decided, &episode) == 0) choose_headline(episode, wider, step.blinding, policy);
+    if (std::ranges::count(decided, &episode) == 0)
+      choose_headline(episode, episodes, wider, step.blinding, policy);
     update_headline_text(episode);
   }
+  note_worse_extent(episodes, step.elapsed);
 }
 
 }  // namespace qw::health

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/health/episode.hpp"
 #include "daemon/alerting/health/survey.hpp"
 #include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/consumers.hpp"
@@ -31,9 +32,12 @@ void find_unavailable_resources(Survey& survey);
 void find_replication_problems(Survey& survey, Memory& memory);
 /// Thousands of consumers can fail at once, so this leaves the texts to describe_consumer_problems().
 void find_consumer_problems(Survey& survey);
+/// A new probe does not know the consumer's pace, so a page in `known` continues while the stall does.
+void find_hung_consumers(Survey& survey, const Episodes& known);
 /// Call it after cap_problems().
 void describe_consumer_problems(Survey& survey);
 void find_clock_problems(Survey& survey);
+inline constexpr double kHeavyLoss = 0.2;
 void find_packet_loss(Survey& survey);
 /// Texts for the alerts whose rule reads a measurement, including the released rules about consumers.
 void find_details(Survey& survey);

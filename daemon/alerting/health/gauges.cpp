@@ -6,6 +6,7 @@
 
 #include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/health/verdict.hpp"
+#include "daemon/alerting/health/worsening.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -27,10 +28,10 @@ constexpr MetricFamily kProblemFamily{
     .help =
         "2 while the problem is reported, and 1 while it is too recent or another alert covers it. It has "
         "the labels of its alert, so a cause has no system or target. A configured label named code becomes "
-        "exported_code.",
+        "exported_code. worsened is present if the harm is worse than that of an earlier page.",
     .labels =
         "code backend consumer_group name status topic scope member operation alarm kind reason part cause "
-        "host peer slot state method direction"};
+        "host peer slot state method direction worsened"};
 constexpr MetricFamily kProblemInfoFamily{
     .name = metric::kProblemInfo,
     .type = MetricType::gauge,
@@ -56,6 +57,8 @@ std::string current_text(const Episode& episode, const Problem& problem) {
     text += describe_unconfirmed(
         std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
   }
+  if (problem.notified.alerts.size() > 1)
+    text += " The number of affected parts has at least doubled since the first page.";
   if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
   return text;
 }
@@ -95,7 +98,11 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       if (const auto own = problem.labels.get("code"); !own.empty()) of_problem.set("exported_code", own);
       of_problem.set("code", problem.code->name);
       if (!problem.code->alert.empty()) {
-        add(kProblemFamily, of_problem, is_reported ? 2 : 1);
+        for (const auto& worsened : problem.notified.alerts) {
+          auto of_alert = of_problem;
+          if (!worsened.empty()) of_alert.set(kWorsenedLabel, worsened);
+          add(kProblemFamily, of_alert, is_reported ? 2 : 1);
+        }
         auto& level = levels.at(std::to_underlying(problem.impact));
         if (!policy.is_left_to_rule(*problem.code))
           level = std::max(level, problem.stage == Stage::waiting || problem.is_excused ? 1.0 : 2.0);

@@ -273,6 +273,16 @@ void find_unavailable_shards(Survey& survey) {
   }
 }
 
+bool only_parts_refuse_reads(const Facts& facts) {
+  bool any = false;
+  for (const auto& result : facts.service) {
+    if (result.operation != Operation::read || result.outcome < ServiceOutcome::refused) continue;
+    if (!result.partial && result.essential) return false;
+    any = any || result.partial;
+  }
+  return any;
+}
+
 void find_failing_requests(Survey& survey, std::string_view operation) {
   const bool is_write = operation == "write";
   for (const auto* sample : survey.select(metric::kServiceOutageSeconds, "operation", operation)) {
@@ -288,6 +298,7 @@ void find_failing_requests(Survey& survey, std::string_view operation) {
                                text + survey.unreachable());
     problem.first_step = step_for_failing_requests(survey, is_write ? Operation::write : Operation::read);
     problem.lasted = sample->value;
+    problem.is_partial = !is_write && only_parts_refuse_reads(*survey.round().facts);
   }
 }
 

@@ -8,7 +8,6 @@
 namespace qw::health {
 namespace {
 
-constexpr double kHeavyLoss = 0.2;
 /// Fewer packets cannot show a ratio.
 constexpr double kLeastPackets = 100;
 

@@ -28,6 +28,9 @@ bool shows_end_of(const Problem& problem, Survey& survey) {
   if (problem.code->id == ProblemCode::writes_failing && !survey.has_completed("write") &&
       survey.select(metric::kLeaderClaim, "scope", "", is_positive).size() > 1)
     return false;
+  // The failure has spread to the whole cluster.
+  if (problem.is_partial && !survey.select(metric::kServiceOutageSeconds, "operation", "read").empty())
+    return false;
   const auto proof = problem.code->proof;
   if (proof == Proof::any_response || (proof == Proof::leader && has_working_leader(problem, survey)))
     return true;
@@ -95,7 +98,8 @@ bool has_backlog_shrunk(const Problem& stall, Survey& survey) {
 }
 
 Evidence evidence_of_measurement(const Problem& problem, Survey& survey) {
-  const bool is_measured = survey.find(problem.code->metric, problem.labels) != nullptr;
+  const auto* const measurement = survey.find(problem.code->metric, problem.labels);
+  const bool is_measured = measurement != nullptr;
   auto subject = problem.labels;
   // Without a leader, the lag is absent or only a lower bound, and depends on the members that are missing.
   const bool lacks_leader =
@@ -103,9 +107,18 @@ Evidence evidence_of_measurement(const Problem& problem, Survey& survey) {
       survey.select(metric::kLeaderClaim, "scope", subject.get("scope"), is_positive).empty();
   if (lacks_leader) subject.set("member", "");
   // The spread of the clocks leaves out those that cannot be read.
-  const bool is_complete = is_measured && problem.code->id != ProblemCode::clocks_apart &&
+  const auto is_read = [&survey](const std::string& member) {
+    return !survey.select(metric::kClockOffsetSeconds, "member", member).empty();
+  };
+  const bool is_complete = is_measured && std::ranges::all_of(problem.witnesses, is_read) &&
                            !(lacks_leader && threshold_of_bounded_lag(problem, survey));
   if (survey.coverage().is_unknown(subject, [is_complete] { return is_complete; })) return Evidence::missing;
+  if (problem.code->metric == metric::kConsumerStatus && is_measured &&
+      label(measurement, "status") == "unknown")
+    return Evidence::missing;
+  // The ratio is still high, but rests on too few packets to confirm the problem.
+  if (problem.code->id == ProblemCode::heavy_packet_loss && is_measured && measurement->value > kHeavyLoss)
+    return Evidence::missing;
   if (problem.is_restored && problem.warmed_up < warm_up_of(problem, survey, is_measured))
     return Evidence::warming_up;
   return has_backlog_shrunk(problem, survey) ? Evidence::ended : Evidence::unchanged;

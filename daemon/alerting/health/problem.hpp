@@ -118,6 +118,15 @@ struct JournalEntry {
   bool may_be_routine = false;  ///< it is only a warning while it waits
 };
 
+/// What a person has been notified of, so that worse harm notifies again (worsening.hpp).
+struct Notified {
+  /// One for each alert of the problem: the value of its `worsened` label, which the first usually lacks.
+  std::vector<std::string> alerts{""};
+  double extent = 0;   ///< the lost shards, partitions or queues at the latest notification
+  double ago = 0;      ///< seconds since then
+  double doubled = 0;  ///< seconds for which the extent has been twice as large
+};
+
 struct Problem {
   // Set by the finder.
   const Code* code = nullptr;
@@ -140,6 +149,7 @@ struct Problem {
   std::optional<double> backlog = {};  ///< the messages of a stalled consumer
   /// The harm has built up within this many seconds, so an earlier occurrence has left nothing behind.
   std::optional<double> built_up_in = {};
+  bool is_partial = false;  ///< only a part of the server fails, such as one database
 
   // Set by the verdict.
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
@@ -160,7 +170,8 @@ struct Problem {
   double warmed_up = 0;                      ///< seconds for which a new probe has observed its subject
   bool is_excused = false;                   ///< another fault explains it, so its wait is paused
   std::optional<double> hastened_wait = {};  ///< of the previous round, if its reason was `lag`
-  bool is_separate = false;                  ///< this occurrence owes nothing to the earlier ones
+  Notified notified = {};
+  bool is_separate = false;  ///< this occurrence owes nothing to the earlier ones
 };
 using Problems = std::vector<Problem>;
 

@@ -7,7 +7,6 @@
 
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -28,16 +27,6 @@ std::string journal_subject(const Reading& reading) {
   for (const auto& [name, value] : reading.labels) out.insert(name == "member" ? 0 : out.size(), value + " ");
   if (!out.empty()) out.pop_back();
   return out;
-}
-
-std::string journal_subject(const Labels& labels) {
-  const auto member = labels.get("member");
-  if (const auto topic = labels.get("topic"); !topic.empty())
-    return name_consumer(labels.get("consumer_group"), topic);
-  if (const auto slot = labels.get("slot"); !slot.empty()) return fmt::format("{} {}", member, slot);
-  if (const auto method = labels.get("method"); !method.empty())
-    return fmt::format("{} by {}", member, method);
-  return name_in_scope(member, labels.get("scope"));
 }
 
 Survey::Selection Survey::select(std::string_view metric, Test test) const {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/problem.hpp"
 #include "daemon/core/model/coverage.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -28,8 +29,6 @@ inline bool is_positive(double value) {
 /// members.
 std::string journal_subject(const Sample& sample, std::string_view member);
 std::string journal_subject(const Reading& reading);
-/// The same for a problem of lag, consumers, clocks or packet loss.
-std::string journal_subject(const Labels& labels);
 
 /// Looks up the samples of one round, and collects the problems that the finders see in them.
 class Survey {

@@ -29,7 +29,7 @@ std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes
   for (const auto& [key, episode] : episodes) {
     for (const auto& problem : episode.problems) {
       if (problem.stage == Stage::reported && !problem.code->alert.empty())
-        out.emplace_back(problem.code, problem.labels);
+        out.insert(out.end(), problem.notified.alerts.size(), {problem.code, problem.labels});
     }
   }
   return out;
@@ -61,6 +61,7 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
     }
     same->since = std::min(same->since, problem.since);
     same->lasted = std::max(same->lasted, problem.lasted);
+    if (problem.stage == Stage::reported) same->notified = problem.notified;
     same->stage = std::max(same->stage, problem.stage);
     same->is_excused = same->is_excused && same->stage != Stage::reported;
     same->is_headline = same->is_headline || problem.is_headline;
@@ -177,6 +178,7 @@ bool Verdict::on_round(const Round& round) {
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
+  find_hung_consumers(survey, *target.episodes);
   cap_problems(survey.found(), *target.episodes, self.policy);
   describe_consumer_problems(survey);
   if (round.success) target.clock = &clock_profile(round.facts->traits.clock_profile);

@@ -1,4 +1,5 @@
 #pragma once
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/policy.hpp"
 #include "daemon/alerting/health/survey.hpp"
 
@@ -6,9 +7,6 @@ namespace qw::health {
 
 /// In seconds. It leaves time for the alert about the daemon's own blindness.
 inline constexpr double kWaitWhenBlind = 60;
-
-/// In seconds. The `for` of the shipped warnings about members, in which a cause can fold them.
-inline constexpr double kHoldOfWarnings = 30;
 
 struct WaitContext {
   Survey* survey = nullptr;  ///< null for the causes

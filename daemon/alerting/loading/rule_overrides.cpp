@@ -84,15 +84,15 @@ void fold_conditions(const rules::Rule& alert, std::string_view severity,
   }
 }
 
-/// The page and the warning for a cause become one rule if an override gives them the same labels. As two
-/// rules, one could resolve the alert of the other.
+/// The page and the warning for a cause or a stall become one rule if an override gives them the same labels.
+/// As two rules, one could resolve the alert of the other.
 void add_or_merge(std::vector<rules::RulePtr>& all, rules::RulePtr rule) {
-  const auto is_of_cause = [&all](const rules::Rule& candidate) {
+  const auto has_two_levels = [&all](const rules::Rule& candidate) {
     const auto codes = verdict_codes(candidate, all);
-    return !codes.empty() && codes.front()->group == health::Group::cause;
+    return !codes.empty() && (codes.front()->group == health::Group::cause || codes.front()->is_measured());
   };
-  if (all.empty() || all.back()->name != rule->name || !is_of_cause(*all.back()) || !is_of_cause(*rule) ||
-      rules::print_labels_of(*all.back()) != rules::print_labels_of(*rule)) {
+  if (all.empty() || all.back()->name != rule->name || !has_two_levels(*all.back()) ||
+      !has_two_levels(*rule) || rules::print_labels_of(*all.back()) != rules::print_labels_of(*rule)) {
     all.push_back(std::move(rule));
     return;
   }

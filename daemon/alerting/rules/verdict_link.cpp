@@ -7,7 +7,6 @@
 #include <cmath>
 
 #include "daemon/alerting/health/alerts.hpp"
-#include "daemon/alerting/health/waits.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -58,6 +57,10 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"longest_gap", millis(episode.longest_gap)},
                      {"unconfirmed", millis(problem.unconfirmed)},
                      {"precision", problem.precision},
+                     {"partial", problem.is_partial ? "1" : ""},
+                     {"worsened", fmt::to_string(fmt::join(problem.notified.alerts, ","))},
+                     {"notified_extent", millis(problem.notified.extent)},
+                     {"notified_ago", millis(problem.notified.ago)},
                      {"backlog", problem.backlog ? fmt::format("{:.0f}", *problem.backlog) : ""}};
   return out;
 }
@@ -104,6 +107,10 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   problem.lasted = duration("lasted");
   problem.unconfirmed = duration("unconfirmed");
   problem.precision = fields.get("precision");
+  problem.is_partial = !fields.get("partial").empty();
+  problem.notified = {.extent = duration("notified_extent"), .ago = duration("notified_ago")};
+  if (const auto alerts = split(fields.get("worsened"), ','); !alerts.empty())
+    problem.notified.alerts.assign(alerts.begin(), alerts.end());
   if (const auto backlog = parse_int64(fields.get("backlog")))
     problem.backlog = static_cast<double>(*backlog);
   return {.problems = {std::move(problem)},

@@ -69,7 +69,7 @@ const std::string& describe_clock_profiles() {
         "`clock_profile` selects the thresholds for clock offset. An offset beyond the warning threshold "
         "raises\n`QuorumwatchClockOutlier`, and an offset beyond the critical one pages. A profile without a "
         "critical threshold\npages from 5 minutes, where certificates and tokens fail. "
-        "`quorumwatch_clock_state` uses the critical\nthreshold, or else the warning threshold.\n\n"
+        "The gauge of the clock state uses the critical\nthreshold, or else the warning threshold.\n\n"
         "| Profile | Warning | Critical | Effect of a larger offset |\n|---|---|---|---|\n";
     for (const auto& profile : kProfiles) {
       out += fmt::format("| `{}` | {} | {} | {} |\n", profile.name, print(profile.warning),

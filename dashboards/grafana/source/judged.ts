@@ -32,7 +32,7 @@ const CODES: Record<string, string> = {
   QuorumwatchReplicationLag: "replication_lag",
   QuorumwatchReplicationLagLong: "replication_lag_long",
   QuorumwatchConsumerStopped: "consumer_stopped",
-  QuorumwatchConsumerStalled: "consumer_stalled",
+  QuorumwatchConsumerStalled: "consumer_stalled|consumer_hung",
   QuorumwatchConsumerBlocked: "consumer_blocked",
   QuorumwatchConsumerSlow: "consumer_slow",
   QuorumwatchConsumerLagging: "consumer_lagging",

@@ -22,6 +22,7 @@ struct ConnectionLimit {
                                             "new connections to the " + kind + " " + name +
                                                 " fail: its limit of " + std::to_string(limit) +
                                                 " is reached"));
+    into.service.back().partial = true;
   }
 };
 

@@ -212,7 +212,9 @@ def _disagreements(replayed):
     return [
         f"the journal has no problem for {alert}"
         for alert in alerts
-        if not any(overlap(alert, problem) for problem in replayed.problems)
+        # The condition behind a plain rule has no severity of its own, so the list of problems omits it.
+        if "Quorumwatch" + alert.name in replaying.WAITS
+        and not any(overlap(alert, problem) for problem in replayed.problems)
     ] + [
         f"no page for the critical problem '{problem.text}'"
         for problem in replayed.problems

@@ -131,12 +131,14 @@ TEST_F(EffectiveRules, TheVerdictTakesOverAnOverriddenWait) {
 
 TEST_F(EffectiveRules, ALoweredAlertIsOneRuleAndFoldsLikeAWarning) {
   const auto lowered = read(
-      "rules: {overrides: {LinkFault: {labels: {severity: warning}}, HeavyPacketLoss: {labels: {severity: "
-      "warning}}}}");
+      "rules: {overrides: {LinkFault: {labels: {severity: warning}}, CertificateRefused: {labels: {severity: "
+      "warning}}, ConsumerStalled: {labels: {severity: warning}}}}");
   EXPECT_TRUE(rules::find_duplicate_rules(lowered.rules).empty());
   EXPECT_THAT(rule(lowered, "QuorumwatchLinkFault")->text,
               testing::AllOf(HasSubstr("link_failing"), HasSubstr("link_degraded")));
-  EXPECT_THAT(rule(lowered, "QuorumwatchHeavyPacketLoss")->text,
+  EXPECT_THAT(rule(lowered, "QuorumwatchConsumerStalled")->text,
+              testing::AllOf(HasSubstr("consumer_stalled"), HasSubstr("consumer_hung")));
+  EXPECT_THAT(rule(lowered, "QuorumwatchCertificateRefused")->text,
               testing::AllOf(HasSubstr("folded:warning"), testing::Not(HasSubstr("folded:critical"))));
 }
 

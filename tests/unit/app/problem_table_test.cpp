@@ -127,6 +127,13 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
   }
   samples.add(family, value, own);
   if (family.name == metric::kProbeSuccess) round.success = value == 1;
+  if (family.name == metric::kTargetIncomplete && value > 0) {
+    const auto reason = std::ranges::find(kGapReasonNames, labels.get("reason")) - kGapReasonNames.begin();
+    round.facts->warnings.push_back({.member = "",
+                                     .text = "failed",
+                                     .part = std::string(labels.get("part")),
+                                     .reason = static_cast<GapReason>(reason)});
+  }
   if (family.name == metric::kMemberUp && value == 0)
     round.facts->unanswered.push_back({.member = std::string(labels.get("member")),
                                        .asked = {},
@@ -196,6 +203,7 @@ void run_case(const Case& scenario) {
       Round round;
       round.target = {.system = std::string(settings.get("system")), .name = "t"};
       round.number = ++rounds;
+      round.at = WallTime(std::chrono::seconds(second));
       round.success = true;
       round.tuning = tuning;
       round.started = round.finished = SteadyTime(std::chrono::seconds(second));

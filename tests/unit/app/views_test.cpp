@@ -213,12 +213,23 @@ class ViewsOfRecording {
       ASSERT_NE(same, shown.end());
       // Only the daemon can wait for an election, or for locks to become readable.
       if (condition.what == "no_leader" || condition.what == "locks_unavailable") continue;
-      EXPECT_EQ(condition.severity, same->severity);
+      // In the daemon, a rule decides about what is no problem of the verdict, and a cause may excuse a
+      // problem.
+      const auto problems = player_.engine().verdict().problems_of(round.target);
+      const auto is_its = [&condition](const health::Problem& problem) {
+        return problem.code->what == condition.what || problem.code->name == condition.what;
+      };
+      if (std::ranges::none_of(problems, is_its)) {
+        EXPECT_EQ(same->severity, journal::Severity::info);
+      } else if (std::ranges::none_of(problems, &health::Problem::is_excused)) {
+        EXPECT_EQ(condition.severity, same->severity);
+      }
       EXPECT_EQ(condition.text, same->text);
     }
     const auto verdict = boost::json::parse(exporting::verdict_json(once));
     for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
-      if (problem.presence != health::Presence::observed || problem.severity != journal::Severity::critical)
+      if (problem.presence != health::Presence::observed || problem.severity != journal::Severity::critical ||
+          problem.is_excused)
         continue;
       EXPECT_THAT(text(verdict, "state"),
                   testing::AnyOf("critical", problem.entry.may_be_routine ? "warning" : "critical"))
@@ -255,7 +266,7 @@ class ViewsOfRecording {
     std::map<std::string, double> levels;
     for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
       auto& level = levels[fmt::format("{}/{}", row, name(problem.impact))];
-      level = std::max(level, problem.stage == health::Stage::waiting ? 1.0 : 2.0);
+      level = std::max(level, problem.stage == health::Stage::waiting || problem.is_excused ? 1.0 : 2.0);
       if (problem.stage != health::Stage::reported) continue;
       EXPECT_THAT(table, HasSubstr(fmt::format("{}: {}", row, problem.text.substr(0, 100))));
       is_listed = true;

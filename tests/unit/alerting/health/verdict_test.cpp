@@ -347,7 +347,7 @@ TEST(Verdict, TheCapKeepsKnownProblemsAndEveryTeamAndCountsTheRest) {
   Problems found;
   for (int number = 0; number <= 2000; ++number)
     found.push_back(queue(number, number < 2000 ? "shop" : "search"));
-  cap_problems(found, {{episode_key(found[1999]), {.problems = {found[1999]}}}});
+  cap_problems(found, {{episode_key(found[1999]), {.problems = {found[1999]}}}}, {});
   ASSERT_EQ(found.size(), 501U);
   EXPECT_THAT(found[0].text, testing::EndsWith(": 1500."));
   EXPECT_EQ(found[499].subject, "1999");

@@ -57,7 +57,8 @@ TEST(HiddenConsumers, AnAlertResolvesIfItsQueueHasRecoveredOrIsDeleted) {
   EXPECT_EQ(after_round({}, ""), AlertState::inactive);
   EXPECT_EQ(after_round({gap(GapPart::queues, GapReason::missing, "x")}, ""), AlertState::inactive);
   EXPECT_EQ(after_round({gap(GapPart::queues, GapReason::permission, "x")}, "other"), AlertState::inactive);
-  EXPECT_EQ(after_round({timeout}, "", "quorumwatch_events_missing_total > 1"), AlertState::inactive);
+  EXPECT_EQ(after_round({timeout}, "", "quorumwatch_events_missing_total > 1"), AlertState::firing)
+      << "the labels name the subject, whichever metric the rule reads";
 }
 
 TEST(HiddenConsumers, AQueueThatIsDownKeepsOnlyItsOwnAlerts) {

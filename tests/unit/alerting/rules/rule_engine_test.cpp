@@ -91,7 +91,7 @@ TEST(RuleEngine, AnAlertOfAMemberThatIsSilentIsUnknown) {
   Bench bench("  - {alert: A, expr: lag > 5}\n  - {alert: B, expr: max by (target) (lag) > 5}\n");
   bench.add("lag{member=\"a\",system=\"s\",target=\"t\"} 9 stale _ 9 1");
   bench.add("lag{member=\"b\",system=\"s\",target=\"t\"} 1 1 1 1 1");
-  bench.health.targets = {{.system = "s", .target = "t", .answered = true, .names = nullptr}};
+  bench.health.targets = {{.system = "s", .target = "t", .coverage = {.responded = true}}};
   const auto firing = [&] {
     std::string out;
     for (const auto& alert : bench.engine.alerts(kStart, {})) {
@@ -101,13 +101,13 @@ TEST(RuleEngine, AnAlertOfAMemberThatIsSilentIsUnknown) {
   };
   bench.step(0);
   EXPECT_EQ(firing(), "AB");
-  bench.health.targets[0].silent = {"a"};
+  bench.health.targets[0].coverage.unreachable = {"a"};
   const auto output = bench.step(1);
   EXPECT_EQ(firing(), "A") << "of B another member is left, of which the maximum is told";
   EXPECT_THAT(Bench::print(output.samples),
               testing::Contains(
                   "quorumwatch_alert_unknown{alertname=\"A\",member=\"a\",system=\"s\",target=\"t\"} 1"));
-  bench.health.targets[0].silent.clear();
+  bench.health.targets[0].coverage.unreachable.clear();
   bench.step(3);
   EXPECT_EQ(firing(), "AB");
   bench.step(4);
@@ -117,7 +117,7 @@ TEST(RuleEngine, AnAlertOfAMemberThatIsSilentIsUnknown) {
 TEST(RuleEngine, AnUnknownAlertStatesSinceWhenItIsUnconfirmed) {
   Bench bench("  - {alert: A, expr: lag > 5, annotations: {description: Late.}}\n");
   bench.add(R"(lag{system="s",target="t"} 9 stale 9)");
-  bench.health.targets = {{.system = "s", .target = "t", .answered = false, .names = nullptr}};
+  bench.health.targets = {{.system = "s", .target = "t", .coverage = {.responded = false}}};
   const auto description = [&bench](int step) {
     bench.step(step);
     return std::string(bench.engine.alerts(kStart, {}).at(0)->annotations.get("description"));
@@ -132,7 +132,7 @@ TEST(RuleEngine, ASplitBrainResolvesAlthoughAnotherMemberIsUnchecked) {
   Bench bench("  - {alert: A, expr: quorumwatch_split_brain == 1}\n");
   bench.add(R"(quorumwatch_split_brain{system="s",target="t"} 1 stale)");
   bench.health.targets = {
-      {.system = "s", .target = "t", .answered = true, .names = nullptr, .silent = {"c"}}};
+      {.system = "s", .target = "t", .coverage = {.responded = true, .unreachable = {"c"}}}};
   bench.step(0);
   bench.step(1);
   EXPECT_FALSE(bench.engine.alerts(kStart, {}).at(0)->ends_at) << "no member reports its role";
@@ -147,8 +147,8 @@ TEST(RuleEngine, AThresholdThatIsNotConfiguredIsNotMissingData) {
       "  - {alert: A, expr: lag > quorumwatch_threshold_lag or (lag > 5 unless "
       "quorumwatch_threshold_lag)}\n");
   bench.add("lag{member=\"a\",system=\"s\",target=\"t\"} 9 1");
-  bench.health.targets = {{.system = "s", .target = "t", .answered = true, .names = nullptr}};
-  bench.health.targets[0].silent = {"a"};
+  bench.health.targets = {{.system = "s", .target = "t", .coverage = {.responded = true}}};
+  bench.health.targets[0].coverage.unreachable = {"a"};
   bench.step(0);
   ASSERT_EQ(bench.engine.alerts(kStart, {}).size(), 1U);
   bench.step(1);
@@ -320,7 +320,7 @@ TEST(RuleEngine, AnAlertGoesFromOneDaemonToTheNextWithoutAnEnd) {
   EXPECT_FALSE(taken[0]->handed_over);
   EXPECT_EQ(taken[0]->starts_at, left[1]->starts_at);
   second.health.targets = {
-      {.system = "s", .target = "t", .answered = true, .names = nullptr, .watched_since = kStart + 12'000}};
+      {.system = "s", .target = "t", .coverage = {.responded = true}, .watched_since = kStart + 12'000}};
   second.step(13);
   EXPECT_FALSE(second.engine.alerts(kStart + 13'000, {})[0]->ends_at) << "not yet watched for long enough";
 

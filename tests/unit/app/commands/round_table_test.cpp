@@ -322,7 +322,7 @@ TEST_F(TableTest, AClockHasItsBoundItsSourceAndItsState) {
   EXPECT_THAT(text, HasSubstr("-4ms +- 1.1ms by ntp, in sync"));
   EXPECT_THAT(text, HasSubstr("+9s +- 1.1ms by ntp, SKEWED"));
   EXPECT_THAT(text, HasSubstr("+- 700.1ms by ntp, ?"));
-  EXPECT_THAT(text, HasSubstr("c:1: clock disagrees with the majority of members"));
+  EXPECT_THAT(text, HasSubstr("c:1: clock differs from the clocks of most members"));
   EXPECT_THAT(text, Not(HasSubstr("host's clock disagrees")));
 }
 

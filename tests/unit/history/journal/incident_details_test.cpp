@@ -104,11 +104,12 @@ TEST_F(IncidentsInJournal, ACauseChangesNeitherTheIdNorTheSeverityNorTheEnd) {
   ASSERT_EQ(latest().size(), 1U);
   const auto record = latest()[0];
   EXPECT_EQ(record.id, id);
-  EXPECT_EQ(record.headline(), "redis cache: no leader");
+  EXPECT_EQ(record.headline(), "redis cache: member unreachable") << "what is still open";
   EXPECT_EQ(record.summary(), "The server was down");
   EXPECT_EQ(record.worst.severity, Severity::critical);
   EXPECT_EQ(record.ended, std::nullopt);
   end(900, dead);
+  EXPECT_EQ(latest()[0].headline(), "redis cache: no leader");
   EXPECT_EQ(latest()[0].ended, wall(900));
 }
 

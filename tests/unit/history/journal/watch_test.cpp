@@ -80,8 +80,9 @@ TEST(Watch, LagEventsFollowTheConfiguredThresholds) {
   EXPECT_THAT(at_lag(60, 150), ElementsAre("began lag b:1"));
   EXPECT_THAT(at_lag(120, 250), UnorderedElementsAre("happened lag b:1", "began consumer_lag jobs"));
   for (const auto& condition : watch.conditions()) EXPECT_EQ(condition.severity, Severity::critical);
-  EXPECT_THAT(at_lag(180, 190), IsEmpty());
-  EXPECT_THAT(at_lag(240, 70), UnorderedElementsAre("ended lag b:1", "ended consumer_lag jobs"));
+  EXPECT_THAT(at_lag(180, 190), ElementsAre("ended consumer_lag jobs")) << "it ends with its alert";
+  EXPECT_THAT(at_lag(240, 70), IsEmpty()) << "the reported warning needs a calm period";
+  EXPECT_THAT(at_lag(300, 70), ElementsAre("ended lag b:1"));
 }
 
 TEST(Watch, AnElectionIsToldWithItsCauseItsEpochAndWhoLeadsNow) {
@@ -219,13 +220,13 @@ TEST(Watch, AFailedRoundIsOneConditionAndMakesTheOthersUnknown) {
 TEST(Watch, WhatNobodySpeaksOfIsUnknownAndGivenUpInTheEnd) {
   JudgedWatch watch;
   Rounds rounds("redis", "one");
-  rounds.say("replication_lag_seconds", 40, {{"member", "gone:1"}});
+  rounds.say("clock_slewing", 1, {{"member", "gone:1"}});
   watch.on_round(rounds.good(0));
   EXPECT_THAT(watch.on_round(rounds.good(1)), IsEmpty());
   EXPECT_EQ(watch.conditions().at(0).unknown_since, wall(1));
   EXPECT_THAT(watch.on_round(rounds.good(800)), IsEmpty());
   const auto events = watch.on_round(rounds.good(901));
-  ASSERT_THAT(words(events), ElementsAre("ended lag gone:1"));
+  ASSERT_THAT(words(events), ElementsAre("ended slewing gone:1"));
   EXPECT_THAT(events[0].text, HasSubstr("the outcome is unknown"));
 }
 
@@ -252,7 +253,7 @@ TEST(Watch, ReplicasLoseTheirLinkAndFallBehind) {
   EXPECT_THAT(watch.on_round(rounds.good(0)), IsEmpty());
   rounds.say("replication_link_up", 0, {b}).say("replication_lag_seconds", 31, {b});
   EXPECT_THAT(words(watch.on_round(rounds.good(1))), ElementsAre("began link_down b:1", "began lag b:1"));
-  rounds.say("replication_link_up", 1, {b}).say("replication_lag_seconds", 29, {b});
+  rounds.say("replication_link_up", 1, {b}).say("replication_lag_seconds", 30.5, {b});
   EXPECT_THAT(words(watch.on_round(rounds.good(2))), ElementsAre("ended link_down b:1"))
       << "still catching up";
   rounds.say("replication_link_up", 1, {b}).say("replication_lag_seconds", 601, {b});
@@ -337,8 +338,8 @@ TEST(Watch, ALossHasItsDirectionWhereThatIsKnown) {
   wire(1, 0, 0);
   EXPECT_THAT(words(watch.on_round(rounds.good(1))), ElementsAre("began loss 10.0.0.2 by stamp"));
   wire(1, 1, 1);
-  EXPECT_THAT(words(watch.on_round(rounds.good(2))),
-              ElementsAre("ended loss 10.0.0.2 by stamp", "began loss_forward 10.0.0.2 by stamp"));
+  EXPECT_THAT(watch.on_round(rounds.good(2)), IsEmpty());
+  EXPECT_THAT(watch.conditions().at(0).text, HasSubstr("packet loss to the peer"));
   EXPECT_EQ(watch.conditions().size(), 3U) << "slow at once; whether it matters is seen later";
   wire(1, 1, 0, false);
   EXPECT_THAT(words(watch.on_round(rounds.good(3))), ElementsAre("began no_answer 10.0.0.2 by stamp"));

@@ -1,0 +1,126 @@
+#include "daemon/alerting/health/worsening.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/alerting/health/subject.hpp"
+
+namespace qw::health {
+namespace {
+
+/// Symptoms that begin within this time belong to one fault.
+constexpr Nanoseconds kSameFault = std::chrono::seconds(15);
+/// Two shards of a Redis Cluster can differ by one slot.
+constexpr double kDoubling = 1.99;
+/// In seconds. A doubling must outlast an election, and the first page must have been delivered.
+constexpr double kLastingDoubling = 30, kAfterFirstPage = 60, kBetweenPages = 300;
+
+bool is_outage_of_whole(const Problem& problem) {
+  return problem.code->group == Group::service && problem.labels.get("scope").empty() && !problem.is_partial;
+}
+
+/// The value of the label if `problem` is worse in kind, and its page would share a group with that of
+/// `lesser`. Otherwise empty.
+std::string_view worse_kind(const Problem& problem, const Problem& lesser) {
+  using enum ProblemCode;
+  const auto id = lesser.code->id;
+  if (is_outage_of_whole(problem) &&
+      (lesser.is_partial || id == target_unobserved || id == shard_alarm_active))
+    return "outage";
+  return problem.code->id == partitions_leaderless && id == under_min_isr ? "offline" : "";
+}
+
+/// Each of these has an alert of its own, and they share a group.
+bool is_one_lost_part(const Problem& problem) {
+  return problem.code->id == ProblemCode::queue_unavailable ||
+         (problem.code->group == Group::service && !problem.labels.get("scope").empty());
+}
+
+/// Returns whether `extent` is worth a new notification, and records that.
+bool advance_extent(Notified& notified, double extent, double elapsed, bool is_repetition) {
+  if (notified.extent == 0) {
+    notified.extent = extent;
+    return false;
+  }
+  notified.ago += elapsed;
+  notified.doubled = extent >= notified.extent * kDoubling ? notified.doubled + elapsed : 0;
+  if (notified.doubled < kLastingDoubling || notified.ago < (is_repetition ? kBetweenPages : kAfterFirstPage))
+    return false;
+  notified.extent = extent;
+  notified.ago = notified.doubled = 0;
+  return true;
+}
+
+bool has_doubled_before(const Problem* problem) {
+  return problem->notified.alerts.size() > 1;
+}
+
+void add_alert(Problem& problem) {
+  auto value = fmt::format("{:.0f}", problem.notified.extent);
+  if (std::ranges::count(problem.notified.alerts, value) == 0)
+    problem.notified.alerts.push_back(std::move(value));
+}
+
+/// Each part has a copy of the state, so that it outlasts any of them.
+void note_more_parts(const std::vector<Problem*>& reported, double failing, double elapsed) {
+  const auto is_observed = [](const Problem* part) { return part->presence == Presence::observed; };
+  auto shared =
+      std::ranges::max(reported, {}, [](const Problem* part) { return part->notified.extent; })->notified;
+  // The parts that are still waiting join the first page.
+  const double extent =
+      shared.extent == 0 ? failing : static_cast<double>(std::ranges::count_if(reported, is_observed));
+  const bool is_worse =
+      advance_extent(shared, extent, elapsed, std::ranges::any_of(reported, has_doubled_before));
+  for (auto* part : reported) {
+    shared.alerts = std::move(part->notified.alerts);
+    part->notified = shared;
+  }
+  if (is_worse)
+    add_alert(*std::ranges::max(
+        reported, {}, [&](const Problem* part) { return std::pair(is_observed(part), part->since); }));
+}
+
+}  // namespace
+
+void note_worse_kind(Problem& problem, const Episodes& of_target) {
+  if (problem.impact != Impact::outage ||
+      (!is_outage_of_whole(problem) && problem.code->id != ProblemCode::partitions_leaderless))
+    return;
+  std::string_view kind;
+  find_problem(of_target, [&](const Problem& other) {
+    if (&other == &problem || other.stage != Stage::reported) return false;
+    // Further symptoms of the outage belong to the group of its first one.
+    if (is_outage_of_whole(problem) && is_outage_of_whole(other)) {
+      kind = other.notified.alerts.front();
+    } else if (problem.since - other.since > kSameFault) {
+      kind = worse_kind(problem, other);
+    }
+    return !kind.empty();
+  });
+  problem.notified = {.alerts = {std::string(kind)}};
+}
+
+void note_worse_extent(Episodes& of_target, double elapsed) {
+  std::vector<Problem*> parts;
+  double failing_parts = 0;
+  for (auto& [key, episode] : of_target) {
+    bool has_failing_part = false;
+    for (auto& problem : episode.problems) {
+      const bool is_observed = problem.presence == Presence::observed;
+      if (is_one_lost_part(problem)) {
+        has_failing_part = has_failing_part || (is_observed && problem.stage != Stage::hidden);
+        if (problem.is_headline && (parts.empty() || episode_key(*parts.back()) != key))
+          parts.push_back(&problem);
+      } else if (problem.code->group == Group::shards && problem.stage == Stage::reported && is_observed &&
+                 problem.value &&
+                 advance_extent(problem.notified, *problem.value, elapsed, has_doubled_before(&problem))) {
+        add_alert(problem);
+      }
+    }
+    failing_parts += has_failing_part ? 1 : 0;
+  }
+  if (!parts.empty()) note_more_parts(parts, failing_parts, elapsed);
+}
+
+}  // namespace qw::health

@@ -1,0 +1,96 @@
+#include "daemon/alerting/health/worsening.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/unit/alerting/health/judged_cluster.hpp"
+
+namespace qw::health {
+namespace {
+
+using testing::ElementsAre;
+
+/// "code" or "code:worsened" for each alert.
+std::multiset<std::string> alerts_in(const Problems& problems) {
+  std::multiset<std::string> out;
+  for (const auto& problem : problems) {
+    if (problem.stage != Stage::reported) continue;
+    for (const auto& worsened : problem.notified.alerts)
+      out.insert(std::string(problem.code->name) + (worsened.empty() ? "" : ":" + worsened));
+  }
+  return out;
+}
+
+constexpr auto kEveryHostOff = "power_loss of=0; power_loss of=1; power_loss of=2";
+
+TEST(Worsening, AFullDatabaseNeitherHidesNorHastensAnOutage) {
+  JudgedCluster cluster;
+  cluster.run(300, "database_full");
+  cluster.run(5, kEveryHostOff);
+  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("reads_failing"));
+  cluster.run(20, kEveryHostOff);
+  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("reads_failing", "target_down:outage"));
+  cluster.restart();
+  cluster.run(30, kEveryHostOff);
+  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("reads_failing", "target_down:outage"));
+}
+
+TEST(Worsening, ARejectedLoginDoesNotStandForAnOutage) {
+  JudgedCluster cluster;
+  cluster.run(120, "wrong_password");
+  cluster.run(30, kEveryHostOff);
+  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("target_down:outage", "target_unobserved"));
+}
+
+/// Problems that the finders would report every 5 s.
+class LostParts {
+ public:
+  std::multiset<std::string> run(int length, ProblemCode code, int count) {
+    for (int at = 0; at < length; at += 5) {
+      Step step;
+      step.elapsed = 5;
+      step.evidence_for = [](const Problem&) { return Evidence::ended; };
+      const bool is_one_problem = code_of(code).group == Group::shards;
+      for (int part = 0; part < (is_one_problem ? 1 : count); ++part) {
+        auto& problem = step.observed.emplace_back();
+        problem.code = &code_of(code);
+        problem.target = {.system = "s", .name = "t"};
+        problem.impact = Impact::outage;
+        problem.wait = 30;
+        problem.value = count;
+        if (!is_one_problem) problem.labels.set("topic", std::to_string(part));
+      }
+      advance(episodes_, std::move(step), {});
+    }
+    Problems all;
+    for (const auto& [key, episode] : episodes_) std::ranges::copy(episode.problems, std::back_inserter(all));
+    return alerts_in(all);
+  }
+
+ private:
+  Episodes episodes_;
+};
+
+TEST(Worsening, ShardsNotifyAgainWhenTheyHaveDoubledAndAtMostEveryFiveMinutes) {
+  constexpr auto kSlots = ProblemCode::slots_unserved;
+  LostParts cluster;
+  cluster.run(100, kSlots, 3277);
+  EXPECT_THAT(cluster.run(100, kSlots, 5000), ElementsAre("slots_unserved"));
+  EXPECT_THAT(cluster.run(20, kSlots, 9000), ElementsAre("slots_unserved")) << "an election";
+  cluster.run(10, kSlots, 3277);
+  EXPECT_THAT(cluster.run(30, kSlots, 6553), ElementsAre("slots_unserved", "slots_unserved:6553"));
+  EXPECT_EQ(cluster.run(295, kSlots, 16384).size(), 2U);
+  EXPECT_EQ(cluster.run(5, kSlots, 16384).count("slots_unserved:16384"), 1U);
+}
+
+TEST(Worsening, QueuesThatFailTogetherAreOnePage) {
+  constexpr auto kQueue = ProblemCode::queue_unavailable;
+  LostParts cluster;
+  cluster.run(10, kQueue, 1);
+  EXPECT_EQ(cluster.run(600, kQueue, 3).size(), 3U);
+  EXPECT_EQ(cluster.run(100, kQueue, 5).size(), 5U);
+  EXPECT_EQ(cluster.run(100, kQueue, 6).count("queue_unavailable:6"), 1U);
+}
+
+}  // namespace
+}  // namespace qw::health
