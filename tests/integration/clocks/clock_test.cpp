@@ -78,7 +78,9 @@ TEST(ClockLabTimed, AServedOffsetIsShownInsideItsBoundByNtpAndByChrony) {
     EXPECT_EQ(series(round, "quorumwatch_clock_leap_pending", command), 0);
     EXPECT_EQ(series(round, "quorumwatch_clock_state", ntp, "state", "proved_in_sync"), 1);
   }
-  expect_quiet(target);
+  // The offset is between the default thresholds for the warning and for the page.
+  expect_alert(target, "QuorumwatchClockOutlier");
+  expect_quiet(target, {{"QuorumwatchClockOutlier", "the served offset exceeds 100 ms"}});
 }
 
 // The tracking may move on between the two questions, so any of a few rounds will do.
