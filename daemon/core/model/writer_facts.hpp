@@ -38,6 +38,10 @@ struct ReplicationChannel {
   /// How far the source's binary log is applied. Nothing if the channel finds its place by GTIDs.
   std::optional<std::uint64_t> log_position = std::nullopt;
   bool has_until = false;  ///< it was started with an UNTIL condition
+  /// How far the source's binary log is received. Nothing if `log_position` is nothing.
+  std::optional<std::uint64_t> received_position = std::nullopt;
+  /// Transactions that were received completely, but are not applied. Nothing if unknown.
+  std::optional<std::uint64_t> unapplied = std::nullopt;
 
   bool runs() const { return receives && applies; }
 };

@@ -566,6 +566,8 @@ void fields(auto& io, Is<ReplicationChannel> auto& x) {
   io.text("name", x.name, Text::cluster);
   io("log_position", x.log_position);
   io("has_until", x.has_until);
+  io("received_position", x.received_position);
+  io("unapplied", x.unapplied);
 }
 
 void fields(auto& io, Is<WriterState> auto& x) {

@@ -19,6 +19,7 @@ class SideHistory {
     SideEvidence evidence = {};
     SplitAdvice advice = SplitAdvice::undecided;
     std::string description = {};
+    SideCells cells = {};
     /// The latest probe rounds in which both sides were leaders: those with a result, and those with writes.
     std::bitset<10> measured = {}, written = {};
     /// The length of its log after the fork, if this is the side that was promoted.

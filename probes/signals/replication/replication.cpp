@@ -29,6 +29,13 @@ constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
                                    "1 if the lag in seconds is only a lower bound, because it began before "
                                    "the recorded history or the leader is or was unreachable.",
                                    "member scope"};
+constexpr MetricFamily kLocation{
+    metric::kReplicationLagLocation, gauge,
+    "1 for each place that accounts for more than 10 seconds of the replica's lag: location is unreceived "
+    "for "
+    "data that has not reached the replica, and unapplied for data that it has received but not applied. "
+    "Absent if the server does not report both positions, or no leader is reachable.",
+    "member scope location"};
 constexpr MetricFamily kBytes{
     metric::kReplicationLagBytes, gauge,
     "Bytes that the leader has written and the replica has not. Without a reachable leader, a lower bound "
@@ -63,8 +70,8 @@ constexpr MetricFamily kCommitsHanging{
      .label = "scope",
      .text = "writes are not reaching a majority of the members",
      .flickers = true}};
-constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kBytes,         &kEntries,
-                                             &kLinkUp,  &kFurthest,   &kCommitsHanging};
+constexpr const MetricFamily* kFamilies[] = {&kSeconds, &kLowerBound, &kLocation, &kBytes,
+                                             &kEntries, &kLinkUp,     &kFurthest, &kCommitsHanging};
 
 // More than the time on the way and between two looks explain.
 constexpr Nanoseconds kFarBehind = std::chrono::seconds(10);
@@ -198,6 +205,19 @@ SteadyTime middle(const RequestTimes& asked) {
 void report_seconds(const Standpoint& member, const Lag& lag, ScopeSamples& out) {
   out.add(kSeconds, seconds(std::max(Nanoseconds{}, lag.age - member.delay())), {"member", member.member});
   out.add(kLowerBound, lag.at_least ? 1 : 0, {"member", member.member});
+}
+
+void report_location(const Standpoint& member, const PositionHistory& past, ScopeSamples& out) {
+  const auto& replica = *member.position();
+  const auto written_at = [&](std::uint64_t position) {
+    const auto passed = past.passed(position, true);
+    return passed ? std::min(passed->at, replica.asked.sent) : replica.asked.sent;
+  };
+  const auto received = written_at(std::max(replica.position, replica.received.value_or(0)));
+  if (replica.asked.sent - received > kFarBehind)
+    out.add_info(kLocation, {{"member", member.member}, {"location", "unreceived"}});
+  if (received - written_at(replica.position) - member.delay() > kFarBehind)
+    out.add_info(kLocation, {{"member", member.member}, {"location", "unapplied"}});
 }
 
 /// A member is as far behind as the worst of its own log and its replica shards.
@@ -364,6 +384,10 @@ void Replication::report(SteadyTime now, ScopeSamples& out) {
     member.unknown_since.reset();
     if (lag->age - member.delay() > kFarBehind) out.note(Urgency::unsettled);
     report_seconds(member, *lag, out);
+    if (position->received && !member.is_stranded && lag->age - member.delay() > kFarBehind) {
+      const auto* const history = state_->find_history(*position);
+      if (history != nullptr && history->now) report_location(member, history->past, out);
+    }
     if (!lag->distance || position->unit == PositionUnit::timestamp) continue;
     const auto& family = position->unit == PositionUnit::bytes ? kBytes : kEntries;
     out.add(family, static_cast<double>(*lag->distance), {"member", member.member});

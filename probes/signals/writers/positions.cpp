@@ -53,6 +53,7 @@ void set_log_position(const Topology& topology, const Writer& writer, const Writ
   if (!reached || !leader.state.log_position) return;
   position.lineage = "binlog " + leader.state.identity;
   position.position = *reached;
+  if (!writer.leads) position.received = writer.state.channels.front().received_position;
   position.unit = PositionUnit::bytes;
   position.file_span = kLogFileSpan;
 }
@@ -228,6 +229,8 @@ void Positions::add_gtid_position(const Topology& topology, const Writer& writer
     const auto& theirs = other->transactions;
     position.position =
         std::min(theirs.count(), has.count_of(theirs, state.origin) + count_skipped(topology, writer));
+    if (state.channels.size() == 1 && state.channels.front().unapplied)
+      position.received = position.position + state.channels.front().unapplied.value_or(0);
     if (const auto missing = replicas_.at(state.member).gap.missing) {
       add_reading(kMysqlMissing, state, *missing,
                   *missing > 0 ? fmt::format("its source has {} GTIDs that this replica will not receive; if "

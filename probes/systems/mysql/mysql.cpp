@@ -186,7 +186,9 @@ class MysqlPoll {
     if (!response) co_return;
     auto& channels = state().channels.emplace();
     for (const auto& row : *response) {
-      if (!row["channel_name"].starts_with("group_replication_")) channels.push_back(read_mysql_channel(row));
+      if (row["channel_name"].starts_with("group_replication_")) continue;
+      channels.push_back(read_mysql_channel(row));
+      state().received_gtids = row[state().is_mariadb() ? "gtid_io_pos" : "retrieved_gtid_set"];
     }
   }
 

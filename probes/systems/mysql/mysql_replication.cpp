@@ -37,6 +37,8 @@ WriterState writer_state_of(const MysqlAnswer& answer) {
                   .transactions_known = server.gtids.has_value(),
                   .committing = server.committing,
                   .log_position = server.log_position};
+  if (out.channels.size() == 1 && !out.channels.front().unapplied)
+    out.channels.front().unapplied = server.count_unapplied();
   if (server.gtids) {
     for (const auto& [origin, stream, first, last, applied] : *server.gtids)
       out.transactions.push_back({sanitize(origin), sanitize(stream), first, last, applied});

@@ -24,6 +24,9 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
   const auto applied =
       wire::parse_log_position(either("relay_source_log_file", "relay_master_log_file"),
                                either("exec_source_log_pos", "exec_master_log_pos"), kLogFileSpan);
+  const auto received =
+      wire::parse_log_position(either("source_log_file", "master_log_file"),
+                               either("read_source_log_pos", "read_master_log_pos"), kLogFileSpan);
   return {.address = net::HostPort(sanitize(either("source_host", "master_host")), port).print(),
           .origin = sanitize(uuid.empty() ? row["master_server_id"] : uuid),
           .receives = receiver == "Yes",
@@ -34,7 +37,17 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .delay = time(row["sql_delay"]),
           .name = sanitize(either("channel_name", "connection_name")),
           .log_position = by_position ? applied : std::nullopt,
-          .has_until = !row["until_condition"].empty() && row["until_condition"] != "None"};
+          .has_until = !row["until_condition"].empty() && row["until_condition"] != "None",
+          .received_position = by_position ? received : std::nullopt,
+          .unapplied = received && received == applied ? std::optional<std::uint64_t>(0) : std::nullopt};
+}
+
+std::optional<std::uint64_t> MysqlState::count_unapplied() const {
+  if (!gtids || received_gtids.empty()) return std::nullopt;
+  const auto received =
+      is_mariadb() ? wire::parse_mariadb_gtids("", received_gtids) : wire::parse_mysql_gtids(received_gtids);
+  if (!received) return std::nullopt;
+  return wire::count_unapplied_gtids(*received, *gtids);
 }
 
 std::string MysqlState::origin() const {

@@ -19,6 +19,7 @@ struct MysqlState {
   std::optional<std::uint64_t> committing =
       std::nullopt;  ///< transactions that have a GTID but are not committed
   std::optional<std::uint64_t> log_position = std::nullopt;  ///< the end of its binary log
+  std::string received_gtids = {};                           ///< of its last channel
   Facts other_facts = {};                                    ///< its round trip, its clock and warnings
 
   bool is_on(std::string_view name) const {
@@ -47,6 +48,8 @@ struct MysqlState {
     const bool renamed = !values["rpl_semi_sync_source_enabled"].empty();
     return std::string(renamed ? "rpl_semi_sync_source_" : "rpl_semi_sync_master_").append(suffix);
   }
+  /// The transactions in the relay log of its last channel. Nothing without GTIDs.
+  std::optional<std::uint64_t> count_unapplied() const;
   /// The server's ID in the GTIDs of its transactions.
   std::string origin() const;
   /// Unique among servers, although Galera nodes share a server_id and Aurora nodes a server_uuid.

@@ -254,6 +254,8 @@ void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const 
       position.source = same_.representative(known.sender);
       position.source_position = said.receiver->sender_end;
     }
+    // Without a stream, the standby may have WAL from an archive or from before its restart.
+    if (said.receiver && said.receiver->status == "streaming") position.received = said.activity.received;
   } else {
     position.link = kept_for(said.member).consumers.link();
     position.forked_from = fork_of(said);

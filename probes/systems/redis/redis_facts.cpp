@@ -132,6 +132,7 @@ void FactWriter::add_own_position(const RedisNodeState& node) {
   if (!has_position) return;
   own.lineage = info.replid;
   own.position = *position;
+  if (!node.leads() && info.replica_offset) own.received = info.read_offset;
   if (node.leads()) own.data_until = node.data_until;
   if (node.leads()) own.writes = node.writes;
   // second_repl_offset is the first byte of the new history, so the old one is shared up to the byte before.

@@ -451,5 +451,31 @@ TEST(Replication, IsUnknownOnceALeaderThatNobodyAsksHasTakenOver) {
   EXPECT_FALSE(story.value("replication_lag_seconds{member=b}"));
 }
 
+/// The leader writes one byte a millisecond for a minute. The replica's positions are at most `applied` and
+/// `received`.
+std::string locate(std::uint64_t applied, std::optional<std::uint64_t> received, Nanoseconds delay = {}) {
+  Story story(redis());
+  for (std::uint64_t t = 0; t <= 60'000; t += 1000) {
+    auto look = pair(static_cast<double>(t), t, std::min(t, applied));
+    story.round(
+        {look.delayed(delay).received(received.transform([t](auto most) { return std::min(t, most); }))});
+  }
+  std::string out;
+  for (const std::string place : {"unreceived", "unapplied"}) {
+    if (story.value("replication_lag_location{location=" + place + ",member=r}")) out += place + " ";
+  }
+  return out;
+}
+
+TEST(Replication, LocatesTheLagBeforeOrAfterTheReceiver) {
+  EXPECT_EQ(locate(5000, 60'000), "unapplied ");
+  EXPECT_EQ(locate(5000, 5000), "unreceived ");
+  EXPECT_EQ(locate(5000, 30'000), "unreceived unapplied ");
+  EXPECT_EQ(locate(5000, 5100), "unreceived ") << "a part of a record cannot be applied";
+  EXPECT_EQ(locate(5000, 5000 + 25'000, std::chrono::seconds(25)), "unreceived ") << "the delay is intended";
+  EXPECT_EQ(locate(5000, kNothing), "");
+  EXPECT_EQ(locate(55'000, 60'000), "");
+}
+
 }  // namespace
 }  // namespace qw::signals

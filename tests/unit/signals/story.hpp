@@ -109,6 +109,10 @@ class Look {
     return *this;
   }
   /// The last claim is a data node's: it has no vote.
+  Look& received(std::optional<std::uint64_t> position) {
+    return facts_.positions.back().received = position, *this;
+  }
+  Look& delayed(Nanoseconds delay) { return facts_.positions.back().delay = delay, *this; }
   Look& without_vote() { return facts_.claims.back().votes = false, *this; }
   Look& in_scope(std::string_view scope) { return facts_.claims.back().scope = scope, *this; }
   Look& of_lineage(std::string_view lineage) { return facts_.claims.back().tenure.lineage = lineage, *this; }

@@ -64,6 +64,22 @@ Result<Gtids> parse_mariadb_gtids(std::string_view logged, std::string_view appl
   return out;
 }
 
+std::uint64_t count_unapplied_gtids(const Gtids& received, const Gtids& applied) {
+  const auto last_numbers = [](const Gtids& gtids) {
+    std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> out;
+    for (const auto& range : gtids) {
+      // In MariaDB, all servers of a domain share one sequence.
+      auto& last = out[{range.first == 0 ? std::string_view() : range.origin, range.stream}];
+      last = std::max(last, range.last);
+    }
+    return out;
+  };
+  auto done = last_numbers(applied);
+  std::uint64_t out = 0;
+  for (const auto& [sequence, last] : last_numbers(received)) out += last - std::min(last, done[sequence]);
+  return out;
+}
+
 std::uint64_t count_owned_gtids(std::string_view owned, std::string_view uuid) {
   std::uint64_t out = 0;
   for (const auto server : split(owned, ',')) {

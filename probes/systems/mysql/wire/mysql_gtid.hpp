@@ -22,6 +22,8 @@ using Gtids = std::vector<GtidRange>;
 Result<Gtids> parse_mysql_gtids(std::string_view executed);
 /// MariaDB's gtid_binlog_state and gtid_slave_pos: "0-1-9,0-2-12". Errors: protocol, too_large.
 Result<Gtids> parse_mariadb_gtids(std::string_view logged, std::string_view applied);
+/// How many transactions `received` has beyond the last one that `applied` has of the same server or domain.
+std::uint64_t count_unapplied_gtids(const Gtids& received, const Gtids& applied);
 /// The number of GTIDs of one server in MySQL's gtid_owned: "uuid:8#38:7#39,uuid:1#40".
 std::uint64_t count_owned_gtids(std::string_view owned, std::string_view uuid);
 /// "binlog.000012" and "158" as the file's number times `file_span`, plus the offset. Nothing if either is

@@ -138,6 +138,8 @@ void take_line(const Line& line, RedisInfo& info) {
     info.second_offset = parse_uint64(value);
   else if (key == "slave_repl_offset")
     info.replica_offset = parse_uint64(value);
+  else if (key == "slave_read_repl_offset")
+    info.read_offset = parse_uint64(value);
   else if (key == "master_host")
     info.master_host = value;
   else if (key == "master_port")

@@ -51,6 +51,7 @@ struct RedisInfo {
       second_offset;  ///< second_repl_offset: the first byte that is not replid2's any more
   std::optional<std::uint64_t>
       replica_offset;  ///< slave_repl_offset; nothing for the 1 of a replica without a master's state
+  std::optional<std::uint64_t> read_offset;  ///< slave_read_repl_offset, since 7.0
   std::string master_host;
   std::uint16_t master_port = 0;
   std::optional<bool> link_up;                       ///< of all its masters, where it has several (KeyDB)

@@ -466,5 +466,15 @@ TEST(Gtids, AFormerLeaderOfMariadbIsNotErrantWhereItsSuccessorLogsNoUpdates) {
   EXPECT_EQ(former.count_of(leader, "1"), 25U);
 }
 
+TEST(Gtids, TheRelayLogHasWhatIsReceivedBeyondTheAppliedNumbers) {
+  const auto mysql = [](const char* text) { return wire::parse_mysql_gtids(text).value(); };
+  EXPECT_EQ(wire::count_unapplied_gtids(mysql("a:5-30,b:1-2"), mysql("a:1-20,c:1-99")), 12U);
+  EXPECT_EQ(wire::count_unapplied_gtids(mysql("a:5-30"), mysql("a:1-31")), 0U);
+  EXPECT_EQ(wire::count_unapplied_gtids(wire::parse_mariadb_gtids("", "0-2-30,1-2-4").value(),
+                                        wire::parse_mariadb_gtids("0-1-9", "0-1-25,1-2-4").value()),
+            5U)
+      << "the sequence of a domain continues after a failover";
+}
+
 }  // namespace
 }  // namespace qw::probes
