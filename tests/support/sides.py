@@ -1,4 +1,4 @@
-"""A primary and its replica on real servers, for tests of the advice in a split brain."""
+"""A primary and its replica on real servers, for tests of the advice about lag and split brains."""
 
 import json
 from collections.abc import Callable
@@ -22,6 +22,16 @@ class Sides(drills.Drill):
 
         until(is_done, PATIENCE, f"{count} rounds", pause=0.2)
 
+    def expect_lag(self, location: str, write: Callable[[], object]) -> None:
+        """Writes until the daemon has located the replica's lag."""
+        located = f'q_replication_lag_location{{location="{location}"}}'
+
+        def is_located() -> bool:
+            write()
+            return self.daemon.values(located) == self.daemon.values("q_replication_lag_location") == [1]
+
+        until(is_located, PATIENCE, f"the lag to be only {location}", pause=0.3)
+
     def expect_advice(self, step: str, *facts: str) -> None:
         """Waits until the alert, the cluster's page and the runbook all have these texts."""
         paths = (f"/target/{self.system}/shop", f"/runbooks/QuorumwatchSplitBrain?system={self.system}&target=shop")
@@ -34,7 +44,7 @@ class Sides(drills.Drill):
         self.assertNotIn("network", self.daemon.alerts("SplitBrain")[0]["annotations"]["first_step"])
 
     def expect_kept(self, server: str) -> None:
-        self.expect_advice("Keep ", "The other side has all its data")
+        self.expect_advice("Keep ", "unshared data", "has had no writes since the split")
         self.assertIn(f"Keep {server}:{self.port},", self.daemon.alerts("SplitBrain")[0]["annotations"]["first_step"])
 
     def assert_no_side_is_kept(self) -> None:

@@ -184,6 +184,7 @@ inline constexpr std::string_view kServiceUp = "quorumwatch_service_up";
 inline constexpr std::string_view kShardsLeaderless = "quorumwatch_shards_leaderless";
 inline constexpr std::string_view kSlotsUnserved = "quorumwatch_slots_unserved";
 inline constexpr std::string_view kSplitBrain = "quorumwatch_split_brain";
+inline constexpr std::string_view kSplitBrainComparisonInfo = "quorumwatch_split_brain_comparison_info";
 inline constexpr std::string_view kSplitBrainDivergedBytes = "quorumwatch_split_brain_diverged_bytes";
 inline constexpr std::string_view kSplitBrainDivergedTransactions =
     "quorumwatch_split_brain_diverged_transactions";

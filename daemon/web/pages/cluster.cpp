@@ -113,6 +113,8 @@ Cluster cluster_of(const Round& round) {
     found->second.evidence = side.evidence;
   }
 
+  out.sides = compare_sides(round.samples, "");
+
   for (auto& replica : replicas_of(round.samples)) {
     const auto found = members.find(replica.member);
     // The list has the worst first, which stands for all scopes of the member.

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "daemon/core/model/leaders.hpp"
+#include "daemon/core/model/probe_failure.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/role_words.hpp"
 #include "daemon/core/model/round.hpp"
 #include "daemon/core/model/split_advice.hpp"
-#include "daemon/web/pages/probe_failure.hpp"
 
 namespace qw::status {
 
@@ -50,6 +50,7 @@ struct Cluster {
   std::optional<LeadershipRow> whole;  ///< the leadership of the cluster itself
   std::vector<LeadershipRow> scopes;   ///< of its shards, queues or locks
   const Tuning* tuning = nullptr;
+  std::optional<SideComparison> sides = std::nullopt;  ///< of a split brain of the cluster itself
 
   const ClusterMember* find(std::string_view name) const;
   /// Includes two leaders during a failover, which is no split brain yet.

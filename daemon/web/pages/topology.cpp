@@ -31,6 +31,7 @@ class Forest {
   Forest(Html& html, const Cluster& cluster) : html_(&html), cluster_(&cluster) {}
 
   void write() {
+    if (cluster_->sides && cluster_->has_two_leaders()) write_sides(*cluster_->sides);
     {
       const auto trees = html_->in("div", {{"class", "trees"}});
       for (const auto* root : roots()) write_tree(*root);
@@ -52,6 +53,30 @@ class Forest {
   }
 
  private:
+  void write_sides(const SideComparison& sides) {
+    {
+      const auto table = html_->in("table", {{"class", "sides"}});
+      {
+        const auto head = html_->in("thead");
+        const auto row = html_->in("tr");
+        html_->leaf("th", {{"scope", "col"}}, "side");
+        for (const auto member : sides.members)
+          html_->leaf("th", {{"scope", "col"}}, with_host_names(cluster_->tuning, member));
+      }
+      const auto body = html_->in("tbody");
+      for (const auto& [aspect, states] : sides.rows) {
+        const auto row = html_->in("tr");
+        html_->leaf("th", {{"scope", "row"}}, aspect);
+        for (const auto state : states) html_->leaf("td", state);
+      }
+    }
+    // Undecided sides have the same advice.
+    const auto* const first = cluster_->find(sides.members.front());
+    if (first == nullptr || first->advice != SplitAdvice::undecided) return;
+    shared_advice_ = caption_of(*first).advice;
+    html_->leaf("p", shared_advice_);
+  }
+
   /// The leaders, and the members that others follow although they do not lead or do not respond.
   MemberList roots() const {
     MemberList out;
@@ -84,9 +109,10 @@ class Forest {
     const auto tree = html_->in("div", {{"class", caption.style}});
     if (is_side) {
       html_->leaf("h3", caption.title);
-      const auto paragraph = html_->in("p");
-      if (!root.evidence.empty()) html_->text(fmt::format("This side {}. ", root.evidence));
-      html_->text(caption.advice);
+      auto text =
+          root.evidence.empty() || cluster_->sides ? "" : fmt::format("This side {}. ", root.evidence);
+      if (caption.advice != shared_advice_) text += caption.advice;
+      if (!text.empty()) html_->leaf("p", text);
     }
     const auto list = html_->in("ul");
     write_branch(root);
@@ -175,6 +201,7 @@ class Forest {
   Html* html_;
   const Cluster* cluster_;
   std::set<const ClusterMember*> drawn_;
+  std::string_view shared_advice_;  ///< written below the table of the sides
 };
 
 void write_shard_grid(Html& html, const std::vector<LeadershipRow>& scopes, const Tuning* tuning) {

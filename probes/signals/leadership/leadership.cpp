@@ -111,6 +111,12 @@ constexpr MetricFamily kSideInfo{
     "writes, and rejoined or kept after the repair. reason is the evidence. In a cluster without leaders, "
     "one member represents each side.",
     "member scope state reason"};
+constexpr MetricFamily kComparison{metric::kSplitBrainComparisonInfo, gauge,
+                                   "1 for each known aspect of the two leaders of a split brain, while both "
+                                   "are leaders. It has the evidence "
+                                   "of quorumwatch_split_brain_side_info as the cells of a table. Unshared "
+                                   "data is what the other side lacks.",
+                                   "member scope aspect state"};
 constexpr MetricFamily kMemberLeftBehind{
     "quorumwatch_member_of_another_cluster", gauge,
     "1 for each member that quorumwatch_members_of_another_cluster counts. Absent otherwise.",
@@ -120,11 +126,11 @@ constexpr MetricFamily kMemberRegressions{
     "Number of times this member's epoch decreased. Absent until the first time.", "member scope"};
 
 constexpr const MetricFamily* kFamilies[] = {
-    &kLeaders,           &kClaim,      &kEpoch,      &kElections,     &kRecent,        &kAbsent,
-    &kAbsentLimit,       &kStalled,    &kViews,      &kRegressions,   &kQuorumMembers, &kNeeded,
-    &kTolerated,         &kTwoMembers, &kSplitBrain, &kLeftBehind,    &kOverlap,       &kOverlaps,
-    &kDiverged,          &kUnchecked,  &kIsolated,   &kUnfenced,      &kLeaderOrder,   &kMemberLeftBehind,
-    &kMemberRegressions, &kSideInfo,   &kDissent,    &kElectionReason};
+    &kLeaders,           &kClaim,      &kEpoch,      &kElections,      &kRecent,        &kAbsent,
+    &kAbsentLimit,       &kStalled,    &kViews,      &kRegressions,    &kQuorumMembers, &kNeeded,
+    &kTolerated,         &kTwoMembers, &kSplitBrain, &kLeftBehind,     &kOverlap,       &kOverlaps,
+    &kDiverged,          &kUnchecked,  &kIsolated,   &kUnfenced,       &kLeaderOrder,   &kMemberLeftBehind,
+    &kMemberRegressions, &kSideInfo,   &kDissent,    &kElectionReason, &kComparison};
 
 // Unless the failover time is known. A failover manager also takes longer to notice silence than a crash.
 constexpr Nanoseconds kFailoverAfterSilence = std::chrono::seconds(45);
@@ -341,6 +347,12 @@ void Leadership::State::report_split_brain(const Standing& standing, ScopeSample
     out.add_info(kSideInfo, {{"member", side.member},
                              {"state", kSplitAdviceNames.at(std::to_underlying(side.advice))},
                              {"reason", side.description}});
+    for (std::size_t row = 0; row < side.cells.size(); ++row) {
+      if (side.cells.at(row).empty()) continue;
+      out.add_info(
+          kComparison,
+          {{"member", side.member}, {"aspect", kSideAspectNames.at(row)}, {"state", side.cells.at(row)}});
+    }
   }
   for (const auto* member : {&overlap->older, &overlap->newer}) {
     const int order = *member == overlap->replaced ? 1 : 2;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <utility>
 #include <vector>
 
 #include "daemon/core/base/byte_size.hpp"
@@ -70,6 +71,24 @@ std::string_view describe_side_writes(const SideEvidence& side) {
                               : "may have had writes since the split";
 }
 
+std::string tabulate_unshared_data(const SideEvidence& side) {
+  if (!side.unshared) return "unknown, no common history";
+  if (has_nothing_to_lose(side)) return "none";
+  const auto [amount, unit] = *side.unshared;
+  if (amount == 0) return "none seen yet";
+  if (unit == PositionUnit::bytes)
+    return fmt::format("up to {} of log", print_bytes(round_to_one_digit(amount, true)));
+  const auto count = round_to_one_digit(amount, false);
+  return fmt::format("at least {:.0f} transaction{}", count, count == 1 ? "" : "s");
+}
+
+std::string_view tabulate_manager(const SideEvidence& side, const SideEvidence& other) {
+  if (is_chosen_by_manager(side)) return "names this side";
+  if (is_chosen_by_manager(other))
+    return "unless paused, will demote this side on contact, which can discard its writes";
+  return describe_demotion(side, other).empty() ? "" : "may demote this side, which can discard its writes";
+}
+
 }  // namespace
 
 SplitAdvice advise_side(const SideEvidence& side, const SideEvidence& other, unsigned leaders) {
@@ -112,6 +131,26 @@ std::string describe_side(const SideEvidence& side, const SideEvidence& other, F
   if (!side.has_log || fencing == Fencing::fenced) return out;
   if (side.unshared || other.state == leading) out += describe_unshared_data(side);
   return out.append(describe_demotion(side, other));
+}
+
+SideCells tabulate_side(const SideEvidence& side, const SideEvidence& other, Fencing fencing) {
+  using enum SideAspect;
+  SideCells out;
+  if (side.state != SideEvidence::State::leading || other.state != SideEvidence::State::leading) return out;
+  const auto cell = [&out](SideAspect aspect) -> std::string& { return out.at(std::to_underlying(aspect)); };
+  cell(followers) = side.followers ? std::to_string(*side.followers) : "unknown";
+  if (side.peak_connections)
+    cell(connections) =
+        fmt::format("up to {:.0f} with monitoring", round_to_one_digit(*side.peak_connections, true));
+  if (side.holds_lock.has_value()) cell(leader_lock) = *side.holds_lock ? "held" : "not held";
+  if (side.is_named.has_value())
+    cell(manager) = *side.is_named ? "names this side" : "does not name this side";
+  if (!side.has_log) return out;
+  cell(writes) = describe_side_writes(side);
+  if (fencing == Fencing::fenced) return out;
+  cell(unshared_data) = tabulate_unshared_data(side);
+  cell(manager) = tabulate_manager(side, other);
+  return out;
 }
 
 }  // namespace qw::signals

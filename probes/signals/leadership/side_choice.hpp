@@ -1,4 +1,5 @@
 #pragma once
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -41,5 +42,10 @@ SplitAdvice advise_side(const SideEvidence& side, const SideEvidence& other, uns
 /// "is receiving writes and has 2 replicas. It has ...", without the last full stop. The text becomes a
 /// label, so growing numbers are rounded to one digit.
 std::string describe_side(const SideEvidence& side, const SideEvidence& other, Fencing fencing);
+
+/// The same evidence as one cell for each SideAspect. An unknown cell is empty, and so are all cells unless
+/// both sides are leaders.
+using SideCells = std::array<std::string, kSideAspectNames.size()>;
+SideCells tabulate_side(const SideEvidence& side, const SideEvidence& other, Fencing fencing);
 
 }  // namespace qw::signals

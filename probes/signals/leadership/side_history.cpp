@@ -131,6 +131,7 @@ void SideHistory::update(const Roster& roster, const Traits& traits, const Repli
     side.advice = advise_side(side.evidence, other, leaders);
     side.description =
         side.advice == SplitAdvice::kept ? "was kept" : describe_side(side.evidence, other, traits.fencing);
+    side.cells = tabulate_side(side.evidence, other, traits.fencing);
     if (side.advice != SplitAdvice::save && side.advice != SplitAdvice::rejoined) continue;
     if (other.state == stopped || other.state == following) continue;  // A third member took over.
     lost_by_promoted_ = side.own_log;

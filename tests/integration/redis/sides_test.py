@@ -30,7 +30,7 @@ class Redis(sides.Sides):
         redis(new, "SET", "order", 1)
         self.for_rounds(13, lambda: redis(old, "INCR", "heartbeat"))
         self.assert_no_side_is_kept()
-        self.expect_advice("you must choose", "lacks up to", "(including monitoring)")
+        self.expect_advice("you must choose", "B of log", "with monitoring")
 
         redis(new, "REPLICAOF", new, 6379)
         self.daemon.expect_alert("ReplicationLinkDown", new)
@@ -45,7 +45,7 @@ class Redis(sides.Sides):
         redis(stray, "REPLICAOF", "NO", "ONE")
         self.expect_kept(primary)
         redis(stray, "SET", "order", 1)
-        self.expect_advice("you must choose", "the failover manager will demote this side")
+        self.expect_advice("you must choose", "will demote this side on contact")
 
     def test_primary_that_restarts_empty(self):
         old, new = self.start()
@@ -56,7 +56,7 @@ class Redis(sides.Sides):
         self.assertFalse(redis(old, "EXISTS", "session"))
         self.for_rounds(6, lambda: redis(old, "INCR", "heartbeat"))
         self.assert_no_side_is_kept()
-        self.expect_advice("you must choose", "No common history")
+        self.expect_advice("you must choose", "no common history")
 
 
 if __name__ == "__main__":
