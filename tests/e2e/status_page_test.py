@@ -320,7 +320,7 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
             assert page.wait_for(f"{row}.querySelectorAll('.bad').length === 3"), page.text("#hosts")
             assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: all probes failed"]') !== null""", 30), page.text("#history")
             # The recent events below the faults name the member too, if it won the last election.
-            assert f"{host}:2379" not in page.text("#wrong").split("Last 5 minutes")[0], "a symptom is not folded:\n" + page.text("#wrong")
+            assert f"{host}:2379" not in page.text("#wrong").split("Last 15 minutes")[0], "a symptom is not folded:\n" + page.text("#wrong")
             page.run("document.querySelector('#wrong summary').click()")
             assert f"{host}:2379: probe failed" in page.text("#wrong"), page.text("#wrong")
             unfold(page, "history")

@@ -19,7 +19,7 @@ namespace qw {
 namespace {
 
 /// The daemon lists the worst incidents first. The table of targets shows the effects of the others.
-constexpr std::size_t kMaxIncidentsOnScreen = 5;
+constexpr std::size_t kMaxIncidentsOnScreen = 5, kMaxRecentOnScreen = 5;
 /// With more targets, the output is cut to 24 lines. The daemon lists the worst targets first.
 constexpr std::size_t kMaxTargetsInFull = 20;
 constexpr std::size_t kIncidentsInBrief = 1, kTargetsInBrief = 8;
@@ -96,6 +96,31 @@ std::string unlisted_voter_lines(std::span<wire::JsonReader> targets, std::size_
   return out.empty() ? out : out + "\n";
 }
 
+std::string refused_write_lines(std::span<wire::JsonReader> targets, std::size_t most) {
+  std::string out;
+  std::size_t count = 0;
+  for (auto& target : targets) {
+    const auto replicas = target.names("refusing_writes");
+    if (replicas.empty() || ++count > most) continue;
+    out +=
+        fmt::format("\n{} {}: clients keep writing to a replica, which refuses their writes: {}.",
+                    printable_field(target, "system"), printable_field(target, "name"), name_some(replicas));
+  }
+  if (count > most) out += fmt::format(" {} targets have such a replica.", count);
+  return out.empty() ? out : out + "\n";
+}
+
+std::string recent_event_lines(std::span<wire::JsonReader> events, std::size_t most) {
+  if (events.empty()) return "";
+  std::string out = "\nLast 15 minutes:\n";
+  for (auto& event : events.first(std::min(events.size(), most))) {
+    const auto target = printable_field(event, "target");
+    out += fmt::format("  {} ago, {}{}{}\n", spoken_duration(static_cast<double>(event.plain("age_seconds"))),
+                       target, target.empty() ? "" : ": ", printable_field(event, "text"));
+  }
+  return out;
+}
+
 std::string omitted_targets(std::span<wire::JsonReader> targets) {
   std::map<std::string, std::size_t> by_state;
   for (auto& target : targets) ++by_state[printable_field(target, "state")];
@@ -126,6 +151,9 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
 
   text += target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color);
   text += unlisted_voter_lines(targets, is_brief ? 1 : targets.size());
+  text += refused_write_lines(targets, is_brief ? 1 : targets.size());
+  auto recent = health.list("recent");
+  text += recent_event_lines(recent, is_brief ? 1 : kMaxRecentOnScreen);
   if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));
   return health.finish(StatusScreen{.state = state, .text = std::move(text)});
 }

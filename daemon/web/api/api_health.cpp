@@ -10,6 +10,8 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
@@ -19,6 +21,7 @@
 #include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/problems.hpp"
+#include "daemon/web/pages/recent_events.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::exporting {
@@ -63,6 +66,28 @@ void write_verdict(const TargetVerdict& target, JsonStream& out) {
   out.key("summary").text(status::with_host_names(target.tuning(), target.summary));
 }
 
+void write_refusing_replicas(const TargetVerdict& target, JsonStream& out) {
+  if (target.round == nullptr) return;
+  for (const auto& reading : target.round->facts->readings) {
+    if (reading.family->name == metric::kRefusedWritesTotal && !reading.detail.empty() &&
+        !reading.labels.empty())
+      out.text(status::with_host_names(target.tuning(), reading.labels.front().second));
+  }
+}
+
+void write_recent_events(const status::View& view, std::string_view wanted, JsonStream& out) {
+  constexpr std::size_t kMaxRecentEvents = 20;
+  out.objects(status::recent_events(view, kMaxRecentEvents, wanted),
+              [&view](const status::RecentEvent& recent, JsonStream& entry) {
+                entry.key("system").text(recent.event->target.system);
+                entry.key("target").text(recent.event->target.name);
+                entry.key("time").text(format_time(recent.event->at));
+                entry.key("age_seconds")
+                    .value(std::max<Nanoseconds>(view.wall - recent.event->at, {}) / std::chrono::seconds(1));
+                entry.key("text").text(recent.text);
+              });
+}
+
 void write_target_health(const TargetVerdict& target, JsonStream& out) {
   out.key("name").text(target.id.name);
   out.key("system").text(target.id.system);
@@ -83,6 +108,7 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
   out.key("members").value(up +
                            std::ranges::count(members, std::optional(false), &status::ClusterMember::is_up));
   out.key("members_up").value(up);
+  out.key("refusing_writes").array([&] { write_refusing_replicas(target, out); });
   write_text_or_null(target.round != nullptr ? describe_unlisted_voters(target.round->facts->warnings) : "",
                      out.key("unlisted_voters"));
 }
@@ -186,6 +212,7 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
                write_open_incident(incident, view, entry);
              });
              out.key("targets").objects(targets, write_target_health);
+             write_recent_events(view, wanted, out.key("recent"));
            }) + '\n');
 }
 

@@ -459,7 +459,8 @@ std::span<const MetricFamily* const> redis_families() {
     std::vector<const MetricFamily*> all{&kSentinelTilt,       &kSentinelQuorum,    &kSentinelQuorumReachable,
                                          &kSentinelMasterDown, &kSlotsUnserved,     &kLockCanaryAttempts,
                                          &kLockCanaryFailures, &kLockCanarySeconds, &kLockCanaryUp,
-                                         &kLockUnreadable,     &kRedisFailedNodes,  &kRedisShardReplicas};
+                                         &kLockUnreadable,     &kRedisFailedNodes,  &kRedisShardReplicas,
+                                         &kRefusedWrites};
     all.insert(all.end(), event_families().begin(), event_families().end());
     return all;
   }();

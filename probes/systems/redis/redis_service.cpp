@@ -150,6 +150,7 @@ Task<void> RedisService::add_facts(std::span<const RedisResponse> responses, Con
   if (masters_.size() > kMaxMasters) masters_.clear();
   co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
                         into, deadline);
+  co_await refused_writes_.add_facts(responses, &poll.connection_of, into, deadline);
 }
 
 }  // namespace qw::probes

@@ -7,6 +7,7 @@
 
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/systems/redis/redis_answers.hpp"
+#include "probes/systems/redis/redis_refused_writes.hpp"
 #include "probes/systems/redis/wire/redis_storage.hpp"
 
 namespace qw::probes {
@@ -16,7 +17,7 @@ class RedisService {
  public:
   using ConnectionOf = std::function<RedisConnection&(const std::string& member)>;
 
-  explicit RedisService(const Clock& clock) : clock_(&clock), storage_(clock) {}
+  explicit RedisService(const Clock& clock) : clock_(&clock), storage_(clock), refused_writes_(clock) {}
 
   /// `into` has the other facts of the poll.
   Task<void> add_facts(std::span<const RedisResponse> responses, ConnectionOf connection_of, Facts& into,
@@ -40,6 +41,7 @@ class RedisService {
 
   const Clock* clock_;
   PeriodicEvidence storage_;
+  RedisRefusedWrites refused_writes_;
   std::map<std::string, Master> masters_;  ///< by member
 };
 

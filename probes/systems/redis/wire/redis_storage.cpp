@@ -31,6 +31,7 @@ RedisStorage read_redis_storage(std::string_view info) {
     if (name == "maxmemory_policy") out.evicts = value != "noeviction";
     if (name == "errorstat_OOM") out.memory_errors = first_redis_count(value);
     if (name == "errorstat_NOREPLICAS") out.replica_errors = first_redis_count(value);
+    if (name == "errorstat_READONLY") out.read_only_errors = first_redis_count(value);
     if (name == "aof_last_write_status") out.aof_fails = value == "err";
     if (name == "aof_enabled") out.has_aof = value == "1";
     if (name == "rdb_saves") out.has_saved = value != "0";

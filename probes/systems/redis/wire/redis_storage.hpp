@@ -9,8 +9,9 @@ namespace qw::wire {
 struct RedisStorage {
   bool evicts = false;
   bool exceeds_maxmemory = false;
-  std::uint64_t memory_errors = 0;   ///< OOM replies since the start; not reported before 6.2
-  std::uint64_t replica_errors = 0;  ///< the same for NOREPLICAS
+  std::uint64_t memory_errors = 0;     ///< OOM replies since the start; not reported before 6.2
+  std::uint64_t replica_errors = 0;    ///< the same for NOREPLICAS
+  std::uint64_t read_only_errors = 0;  ///< the same for READONLY
   bool aof_fails = false;
   bool has_aof = false;
   bool has_saved = false;                    ///< an RDB file since the start; not reported before 7

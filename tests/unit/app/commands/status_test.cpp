@@ -72,5 +72,19 @@ TEST(StatusScreen, NamesUnlistedVoters) {
   EXPECT_TRUE(screen->text.ends_with("\n\netcd a: b is omitted.\n")) << screen->text;
 }
 
+TEST(StatusScreen, ShowsRecentEventsAndRefusedWritesOfAHealthyTarget) {
+  const auto screen = status_screen(R"({"verdict": {"state": "healthy"},
+"targets": [{"name": "sessions", "system": "redis", "refusing_writes": ["a:1"]}, {"name": "c", "refusing_writes": []}],
+"recent": [{"target": "sessions", "age_seconds": 65, "text": "b:1: became leader"}]})",
+                                    "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  EXPECT_TRUE(screen->text.ends_with(R"(
+redis sessions: clients keep writing to a replica, which refuses their writes: a:1.
+
+Last 15 minutes:
+  1m 5s ago, sessions: b:1: became leader
+)")) << screen->text;
+}
+
 }  // namespace
 }  // namespace qw

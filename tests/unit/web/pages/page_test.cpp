@@ -254,7 +254,7 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
         event(kNow - seconds(seconds_ago), kind, change, target, std::move(subject), std::move(text)));
     events->back().what = std::move(what);
   };
-  tell(301, Kind::clock, Change::happened, id, "m", "step", "this is old");
+  tell(901, Kind::clock, Change::happened, id, "m", "step", "this is old");
   tell(200, Kind::election, Change::happened, id, "a", "planned", "leads now, after a planned election");
   tell(150, Kind::target, Change::ended, id, "b", "member_silent", "it answers again");
   tell(100, Kind::split_brain, Change::ended, id, "", "fenced", "both led for 1s");
@@ -263,20 +263,21 @@ TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
   view.events = events;
   auto text = text_of(section(view, "part-wrong"));
   EXPECT_HAS(text, "All targets are healthy.");
-  EXPECT_HAS(text, "Last 5 minuteskafka streams g: shared out again (3 times in 5m) 09:33:06 (20s ago)");
+  EXPECT_HAS(text, "kafka streams g: shared out again (3 times in 15m) 09:33:06 (20s ago)");
+  EXPECT_HAS(text, "Last 15 minutes");
   EXPECT_HAS(text, "ended (fenced split brain): both led for 1s");
   EXPECT_HAS(text, "a: leads now, after a planned election");
-  EXPECT_TRUE(appear_in_order(text, "shared out", "both led"));
+  EXPECT_TRUE(appear_in_order(text, "both led", "shared out"));
   EXPECT_HAS_NOT(text, "this is old");
   EXPECT_HAS_NOT(text, "it answers again");
   for (int i = 0; i < 9; ++i)
     tell(9 - i, Kind::clock, Change::happened, id, fmt::format("m{}", i), "step", "was set");
   text = text_of(section(view, "part-wrong"));
   EXPECT_HAS(text, "m8: was set");
-  EXPECT_HAS(text, "m6: was set");
-  EXPECT_HAS_NOT(text, "m5: was set");
-  view.wall += minutes(6);
-  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "Last 5 minutes");
+  EXPECT_HAS_NOT(text, "m7: was set");
+  EXPECT_HAS(text, "a: leads now");
+  view.wall += minutes(16);
+  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "Last 15 minutes");
 }
 
 TEST(WhoLeads, SaysWhoInWhichEpochSinceWhenAndHow) {

@@ -1,0 +1,68 @@
+#include "daemon/web/pages/recent_events.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <tuple>
+
+#include "daemon/history/journal/report.hpp"
+#include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/pages/host_names.hpp"
+
+namespace qw::status {
+namespace {
+
+using journal::Change;
+using journal::Event;
+using journal::Kind;
+
+/// The other events are in the timeline.
+bool is_worth_listing(const Event& event) {
+  if (event.change == Change::ended) return event.kind == Kind::split_brain || event.what == "no_leader";
+  // A problem of the verdict that becomes critical has its own card.
+  if (!evidence_named(event, "impact").empty()) return false;
+  constexpr Kind kKinds[] = {Kind::election, Kind::split_brain, Kind::clock, Kind::consumer,
+                             Kind::replication};
+  return event.change == Change::happened && std::ranges::find(kKinds, event.kind) != std::end(kKinds);
+}
+
+std::string describe_recent(const Event& event, std::size_t times) {
+  std::string out;
+  if (!event.subject.empty()) out += event.subject + ": ";
+  const auto entry = journal::timeline_entry(event);
+  out += entry.label + (entry.label.empty() || entry.text.empty() ? "" : ": ") + entry.text;
+  if (times > 1) out += fmt::format(" ({} times in {}m)", times, kRecentPeriod.count());
+  return out;
+}
+
+}  // namespace
+
+std::vector<RecentEvent> recent_events(const View& view, std::size_t most, std::string_view target) {
+  if (!view.events) return {};
+  const auto key_of = [](const Event& event) {
+    return std::tie(event.target, event.subject, event.what, event.change);
+  };
+  std::map<decltype(key_of(view.events->front())), std::size_t> times;
+  std::vector<const Event*> leadership, others;
+  for (const auto& event : std::views::reverse(*view.events)) {
+    if (event.at < view.wall - kRecentPeriod) break;
+    if (!is_worth_listing(event) || !journal::is_about(event.target, target)) continue;
+    if (++times[key_of(event)] > 1) continue;
+    (event.kind == Kind::election || event.kind == Kind::split_brain ? leadership : others).push_back(&event);
+  }
+  leadership.insert(leadership.end(), others.begin(), others.end());
+  leadership.resize(std::min(leadership.size(), most));
+
+  std::vector<RecentEvent> out;
+  out.reserve(leadership.size());
+  for (const auto* event : leadership) {
+    out.push_back({.event = event,
+                   .text = with_host_names(find_tuning(view, event->target),
+                                           describe_recent(*event, times[key_of(*event)]))});
+  }
+  return out;
+}
+
+}  // namespace qw::status
