@@ -217,6 +217,27 @@ TEXTS = {
             for node, cause in (("node-1", ""), ("node-2", CAUSE))
         ),
     ],
+    "members": [
+        alert(
+            "NoLeader orders",
+            {
+                "description": "no known leader. Reason: x. Members: 1 of 2 respond; no reply: 10.0.0.1:5432. Seen from a.",
+                "first_step": "Check 10.0.0.1.",
+                "cause": "",
+            },
+        ),
+        alert("QuorumLost orders", {"description": "no quorum. Members: 1 of 2 respond; no reply: 10.0.0.1:5432.", "first_step": "", "cause": ""}),
+    ],
+    "sides": [
+        alert(
+            "SplitBrain sessions",
+            {
+                "description": "split brain. Sides: 10.0.0.1:1 | b; promoted: no | yes; writes: 1.5 kB | none. Writes will be lost.",
+                "first_step": "Hold the writes.",
+                "cause": "",
+            },
+        )
+    ],
     "markup": [
         alert(
             "WritesFailing orders",
@@ -479,15 +500,15 @@ class Notifications(unittest.TestCase):
         names = {name for match in re.findall(r'"Quorumwatch\(?([\w|]+)', text) for name in match.split("|")}
         self.assertEqual(names - EXAMPLES.keys(), {"Watchdog", "TestAlert"})
 
-    def test_the_text_has_the_first_step_the_cause_each_damage_once_and_one_link(self):
+    def test_the_text_has_the_harm_the_first_step_the_cause_each_damage_once_and_one_link(self):
         title, text, event = self.message("split brain")
         self.assertEqual(title, "redis sessions: " + summary("SplitBrain"))
         self.assertEqual(
             [line for line in text.splitlines() if not line.startswith("Silence: ")],
             [
+                "Problem: as seen from node-2, two leaders accept writes.",
                 "First step: Stop writes to 10.0.1.1.",
                 f"Cause: {CAUSE}",
-                "Problem: as seen from node-2, two leaders accept writes.",
                 "Problem: 774B were written only to 10.0.1.1. Host: db-1.",
                 "Reported by: node-1, node-2",
                 INCIDENT,
@@ -510,8 +531,35 @@ class Notifications(unittest.TestCase):
                 description = annotations["description"].removeprefix(
                     f"{labels.get('system')} {labels.get('target')}: "
                 )
-                self.assertIn("Problem: " + " ".join(description.split()), html.unescape(text))
+                self.assertTrue(text.startswith("Problem: "), text)
+                for sentence in re.split(r"\. |; ", " ".join(description.split())):
+                    self.assertIn(sentence.removesuffix("."), html.unescape(text))
                 self.assertEqual(text.splitlines()[-1], annotations.get("incident_url") or annotations["runbook_url"])
+
+    def test_the_members_have_one_line_after_the_harm_and_the_first_step(self):
+        self.assertEqual(
+            self.message("members").text.splitlines()[:-2],
+            [
+                "Problem: no quorum.",
+                "First step: Check 10.0.0.1.",
+                "Members: 1 of 2 respond; no reply: 10.0.0.1:5432",
+                "Problem: no known leader. Reason: x. Seen from a.",
+                "Reported by: a",
+            ],
+        )
+
+    def test_the_sides_of_a_split_brain_are_compared_line_by_line(self):
+        self.assertEqual(
+            self.message("sides").text.splitlines()[:-2],
+            [
+                "Problem: split brain.",
+                "First step: Hold the writes.",
+                "Sides: 10.0.0.1:1 | b",
+                "- promoted: no | yes",
+                "- writes: 1.5 kB | none",
+                "Details: Writes will be lost.",
+            ],
+        )
 
     def test_titles(self):
         for case, title in (
@@ -547,7 +595,7 @@ class Notifications(unittest.TestCase):
     def test_text_from_servers_stays_text(self):
         self.assertEqual(
             self.message("markup").text.splitlines()[:-2],
-            [f"First step: {MARKUP}", f"Cause: {MARKUP}", f"Problem: {MARKUP} . First step: none"],
+            [f"Problem: {MARKUP} .", f"First step: {MARKUP}", f"Cause: {MARKUP}", "Details: First step: none"],
         )
         slack, mail = self.received("slack", "markup"), self.received("email", "markup")
         self.assertNotRegex(slack.title + slack.text, "[<>]")
@@ -556,7 +604,7 @@ class Notifications(unittest.TestCase):
 
     def test_a_large_group_is_shortened_but_keeps_each_kind_of_problem(self):
         text = self.message("many queues").text
-        self.assertLess(len(text), 4000)
+        self.assertLess(len(text), 2400)
         self.assertIn("More alerts are firing, 40 in all.", text)
         self.assertIn("Problem: Errant transactions.", self.message("many warnings").text)
 

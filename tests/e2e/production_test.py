@@ -257,7 +257,7 @@ class Guide(unittest.TestCase):
         self.service.program.process.kill()
         page, *_ = until(lambda: self.site.pages("cannot scrape any daemon"), PATIENCE, "the page of Prometheus")
         text = page["payload"]["custom_details"]["firing"]
-        self.assertRegex(text, r"^First step: [^\n]*systemctl status quorumwatch")
+        self.assertRegex(text, r"^Problem: [^\n]+\nFirst step: [^\n]*systemctl status quorumwatch")
         self.assertNotIn("//quorumwatch:10979", text)
 
 

@@ -79,7 +79,7 @@ class Guide(unittest.TestCase):
 
         daemon = self.start_daemon()
         page, *_ = until(lambda: self.site.pages("prod redis sessions"), PATIENCE, "the daemon's page")
-        self.assertRegex(page["payload"]["custom_details"]["firing"], r"(?s)^First step: \w.*\nProblem: \w")
+        self.assertRegex(page["payload"]["custom_details"]["firing"], r"(?s)^Problem: \w.*\nFirst step: \w")
         daemon.expect_text("accepted by Alertmanager")
 
         (self.folder / "daemons.json").write_text(json.dumps([{"targets": [daemon.url.removeprefix("http://")]}]))
