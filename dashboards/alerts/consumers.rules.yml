@@ -170,7 +170,7 @@ groups:
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
             The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
           cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             {{ if eq $labels.system "kafka" }}Increase the retention of {{ $labels.topic }}
@@ -249,7 +249,7 @@ groups:
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
             This affects {{ .Value }} partition(s) or shard(s).{{ end }}
           cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"

@@ -171,7 +171,7 @@ groups:
             {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
             | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
           cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
@@ -323,7 +323,7 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Start or reconnect the missing voter. Do not restart or upgrade another voter until it is back.
+            Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until it is back.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
       - alert: QuorumwatchLeaderViewsDisagree
@@ -403,7 +403,7 @@ groups:
             {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
             $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
           first_step: >-
-            Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime.
+            Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
       # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
@@ -447,7 +447,7 @@ groups:
             longer than the renewal interval.
             {{- else }} but does not hold the lock {{ $labels.scope }}. Its work may be done twice.{{ end }}
           cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             {{ if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
@@ -470,7 +470,7 @@ groups:
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
@@ -526,7 +526,7 @@ groups:
             or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
             | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
           cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks.

@@ -127,7 +127,7 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
             fails now, its latest commits may be lost.
           first_step: >-
-            Start or reconnect a semi-synchronous replica, and let it catch up before any failover.
+            Check why the semi-synchronous replicas do not acknowledge, and let them catch up before any failover.
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}

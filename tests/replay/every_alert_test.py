@@ -126,7 +126,7 @@ def text_problem(name, alerts):
 def split_brain_problem():
     """The alert's own recording has two leaders of the same epoch, so their order is unknown there."""
     alerts = named("SplitBrain", replayed_on_several_hosts("partition", "monitor"))
-    expected = "The old leader is 10.0.0.1:6379 on node-1. The new leader is 10.0.0.3:6379 on node-3."
+    expected = "10.0.0.1:6379 on node-1 | 10.0.0.3:6379 on node-3; promoted: no, the old leader | yes, the new leader"
     return (
         not (alerts and expected in alerts[0]["description"] and "you must choose" in alerts[0]["first_step"])
         and f"has the wrong leaders: {alerts}"

@@ -193,6 +193,16 @@ bool leads_on_host(const TargetState& target, const Affected& affected) {
   });
 }
 
+/// False if the target has lost its quorum, and would still have it if these were its only faults.
+bool explain_lost_quorum(const TargetState& target, std::span<Affected* const> hits) {
+  std::set<std::string_view> lost;
+  for (const auto* affected : hits) {
+    if (affected->blind) return true;
+    lost.insert(affected->members.begin(), affected->members.end());
+  }
+  return target.is_split || lost.size() >= target.fatal_losses;
+}
+
 /// By system, target and member.
 using ProbeTimes = std::map<std::tuple<std::string_view, std::string_view, std::string_view>, SteadyTime>;
 
@@ -258,6 +268,9 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
           return !member.has_problem() || explained.contains(member.name);
         });
     for (auto* affected : hits) affected->whole = whole;
+    if (!explain_lost_quorum(*target, hits)) {
+      for (auto* affected : hits) affected->can_damage = false;
+    }
   }
 }
 

@@ -10,6 +10,7 @@
 #include "daemon/alerting/causes/member_links.hpp"
 #include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/round.hpp"
 #include "daemon/core/model/system_profile.hpp"
@@ -300,13 +301,24 @@ void extend_other_streaks(MemberState& member, const RoundFlags& flags, bool own
   if (member.failure && member.large_packets.streak) member.large_packets = {};
 }
 
+std::size_t count_fatal_losses(const Round& round) {
+  const auto rows = leaderships_of(round.samples);
+  if (rows.empty() || !rows.front().scope.empty() || rows.front().failures_tolerated.value_or(0) >= 0)
+    return 0;
+  const auto voters = static_cast<std::size_t>(rows.front().voters.value_or(0));
+  const auto needed = static_cast<std::size_t>(rows.front().needed.value_or(0));
+  return voters + 1 - std::min(voters + 1, std::max(needed, (voters / 2) + 1));
+}
+
 void read_damage(TargetState& target, const Round& round) {
   target.is_split = any_sample(round, metric::kSplitBrain, is_above_zero) ||
                     any_sample(round, metric::kSplitBrainDivergedBytes, is_above_zero);
   target.lacks_members = false;
+  target.fatal_losses = 0;
   if (std::ranges::none_of(target.members, &MemberState::has_problem)) return;
   target.lacks_members =
       any_sample(round, metric::kQuorumFailuresTolerated, [](double value) { return value < 0; });
+  if (target.lacks_members) target.fatal_losses = count_fatal_losses(round);
   target.lacks_members |= any_sample(round, metric::kCommitsHanging, is_above_zero);
   using enum ProblemCode;
   const auto& profile = system_profile(round.target.system);

@@ -31,8 +31,9 @@ struct TargetState {
   Streak own_clock_wrong;
   Streak without_most_peers;  ///< of a mesh
   std::size_t mesh_peers = 0;
-  bool is_split = false;       ///< it has a split brain, or writes that one has left behind
-  bool lacks_members = false;  ///< for a quorum or a commit; read only while a member has a problem
+  bool is_split = false;         ///< it has a split brain, or writes that one has left behind
+  bool lacks_members = false;    ///< for a quorum or a commit; read only while a member has a problem
+  std::size_t fatal_losses = 0;  ///< while it has no quorum: how many lost voters it takes to explain that
   std::map<std::pair<std::string, std::string>, Reign> reigns;  ///< by member and scope
   /// By mount point; only a `host` target has them. One that has never been seen healthy is left out.
   std::map<std::string, Reported, std::less<>> file_systems;

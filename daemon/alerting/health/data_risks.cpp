@@ -5,6 +5,7 @@
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/split_advice.hpp"
 
 namespace qw::health {
 namespace {
@@ -62,6 +63,24 @@ std::string describe_split(const LeadershipRow& row, const std::vector<std::stri
                      leaders.size() > 1 ? journal::join_names(leaders) : "two members");
 }
 
+/// One sentence, whose rows deploy/quorumwatch.tmpl puts on separate lines.
+std::string describe_comparison(const Survey& survey, const SideComparison& sides) {
+  auto out = fmt::format(" Sides: {} | {}", survey.with_host(sides.members.front()),
+                         survey.with_host(sides.members.back()));
+  for (const auto& row : sides.rows)
+    out += fmt::format("; {}: {} | {}", row.aspect, row.states.front(), row.states.back());
+  return out + ".";
+}
+
+/// Thousands of scopes can be split, so this uses the survey's indexes.
+std::optional<SideComparison> comparison_in(Survey& survey, std::string_view scope) {
+  std::vector<Sample> samples;
+  for (const auto name : {metric::kSplitBrainComparisonInfo, metric::kSplitBrainLeaderOrder}) {
+    for (const auto* sample : survey.select(name, "scope", scope)) samples.push_back(*sample);
+  }
+  return compare_sides(samples, scope);
+}
+
 void add_split_brain(Survey& survey, const Sample* sample) {
   const auto scope = label(sample, "scope");
   const auto& row = survey.leadership(scope);
@@ -76,9 +95,14 @@ void add_split_brain(Survey& survey, const Sample* sample) {
     }
   }
 
-  auto text = describe_split(row, leaders) + "." + describe_order(survey, order);
-  for (const auto* side : sides_in(survey, scope, {"undecided", "unreachable", "keep", "stop", "save"}))
-    text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
+  auto text = describe_split(row, leaders) + ".";
+  if (const auto sides = comparison_in(survey, scope)) {
+    text += describe_comparison(survey, *sides);
+  } else {
+    text += describe_order(survey, order);
+    for (const auto* side : sides_in(survey, scope, {"undecided", "unreachable", "keep", "stop", "save"}))
+      text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
+  }
   if (leaders.size() < 2) text += describe_partitions(survey);
   text += " If both sides take writes, their data will differ, and the writes of one side will be lost.";
   auto& problem = survey.add(ProblemCode::split_brain, sample, std::move(text));
@@ -127,8 +151,8 @@ void find_isolated_leaders(Survey& survey) {
     if (!survey.select(survey.metric_of(ProblemCode::commits_hang), "member", member, is_positive).empty())
       continue;
     const auto text = fmt::format(
-        "the leader accepts writes while cut off from the majority, so they may be lost. The leader is {}.{}",
-        survey.with_host(member), survey.unreachable());
+        "the leader accepts writes while cut off from the majority, so they may be lost. The leader is {}.",
+        survey.with_host(member));
     auto& problem = survey.add(ProblemCode::isolated_leader, sample, text);
     problem.entry.kind = journal::Kind::split_brain;
     problem.entry.evidence = journal::evidence_of_leaders(survey.leadership(label(sample, "scope")));

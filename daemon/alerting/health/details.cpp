@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
@@ -33,10 +34,11 @@ void describe_backlogs(Survey& survey) {
 }
 
 void describe_missing_members(Survey& survey) {
-  const auto& text = survey.unreachable();
+  if (survey.round().facts->unanswered.empty()) return;
+  const auto text = describe_members(survey);
   if (text.empty()) return;
   for (const auto* sample : survey.select(metric::kProbeSuccess))
-    survey.add(ProblemCode::missing_members, sample, text.substr(1));
+    survey.add(ProblemCode::missing_members, sample, text);
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ std::string explain_problem(const Problem& problem) {
   const auto subject = problem.target.name.empty() ? "" : causes::describe(problem.target) + ": ";
   auto out =
       fmt::format("  {}\n    {}\n", sanitize(subject + problem.text, kMaxLine), describe_stage(problem));
+  if (!problem.members.empty()) out += fmt::format("    {}\n", sanitize(problem.members, kMaxLine));
   if (problem.presence != Presence::observed)
     out += fmt::format("    not observed for {}\n", spoken_duration(problem.absent));
   for (const auto& [source, value] : problem.entry.evidence)

@@ -60,6 +60,7 @@ std::string current_text(const Episode& episode, const Problem& problem) {
   if (problem.notified.alerts.size() > 1)
     text += " The number of affected parts has at least doubled since the first page.";
   if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
+  if (!problem.members.empty()) text += " " + shorten(problem.members, kMaxProblemText);
   return text;
 }
 

@@ -200,17 +200,15 @@ void find_quorums_at_risk(Survey& survey) {
     if (survey.select(metric::kQuorumMembers, "scope", scope, is_redundant).empty() &&
         survey.select(metric::kQuorumExpectedMembers, "scope", scope, is_redundant).empty())
       continue;
-    auto unlinked = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
-    std::erase_if(unlinked,
-                  [&survey](const Sample* link) { return is_zero_for(survey, metric::kMemberUp, link); });
-    auto missing = survey.unreachable() + survey.members("Not replicating:", unlinked);
-    if (missing.empty())
-      missing = survey.members("Not serving clients:", survey.select(metric::kMemberServing, is_zero));
-    if (missing.empty()) {
+    // The line about the members names those that fail, but not in which of several scopes.
+    const auto unlinked = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
+    auto missing = scope.empty() ? "" : survey.members("Not replicating:", unlinked);
+    if (unlinked.empty() && survey.round().facts->unanswered.empty() &&
+        survey.select(metric::kMemberServing, is_zero).empty()) {
       if (!leaderless) leaderless = find_leaderless_voters(survey);
       missing = sentence("Not following a leader:", (*leaderless)[scope]);
+      if (missing.empty()) missing = describe_partitions(survey);
     }
-    if (missing.empty()) missing = describe_partitions(survey);
     add_quorum_problem(survey, ProblemCode::quorum_at_risk, sample,
                        "; one more failure loses quorum." + missing);
   }

@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
@@ -73,7 +74,7 @@ void find_target_down(Survey& survey) {
     const bool is_unreachable = 2 * std::ranges::count_if(failures, also_hits_clients) > std::ssize(failures);
     const bool is_down = is_unreachable && survey.profile().has_clients;
 
-    auto text = "all probes failed." + survey.unreachable() + quote_errors(survey);
+    auto text = "all probes failed." + quote_errors(survey);
     const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
     if (!failures.empty() && !is_not_ready && !is_unreachable)
       text += explain_failure(failures.front().error.kind());
@@ -109,33 +110,31 @@ void find_lost_quorum(Survey& survey) {
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
     const bool still_serves = survey.profile().serves_without_quorum;
     const auto* const work = survey.profile().has_clients ? "commit writes" : "start resources";
-    const auto text =
-        fmt::format(".{} {} cluster cannot {}.", survey.unreachable(),
-                    survey.unreachable().empty() ? "The" : "Unless they are running and have a majority, the",
-                    still_serves ? "fail over" : work);
-    if (still_serves) {
-      add_quorum_problem(survey, ProblemCode::failover_quorum_lost, sample, text);
-    } else {
-      add_quorum_problem(survey, ProblemCode::quorum_lost, sample, text).first_step =
-          "Start the members that are down, with their existing data, or repair the network between the "
-          "members. Do not force a recovery unless a majority is permanently gone.";
-    }
+    const auto text = fmt::format(". {} cluster cannot {}.",
+                                  survey.round().facts->unanswered.empty()
+                                      ? "The"
+                                      : "Unless the others are running and have a majority, the",
+                                  still_serves ? "fail over" : work);
+    const auto step = step_to_restore_quorum(survey, label(sample, "scope"));
+    auto& problem = add_quorum_problem(
+        survey, still_serves ? ProblemCode::failover_quorum_lost : ProblemCode::quorum_lost, sample, text);
+    advise(problem, "Do not force a recovery unless a majority is permanently gone.");
+    advise_first(problem, step);
   }
   for (const auto* sample : survey.select(survey.metric_of(ProblemCode::no_majority), is_zero)) {
-    const auto text = "no reachable node is in a partition with a majority, so writes to these nodes fail." +
-                      survey.members("Not serving clients:", survey.select(metric::kMemberServing, is_zero)) +
-                      survey.unreachable();
-    survey.add(ProblemCode::no_majority, sample, text);
+    advise_first(
+        survey.add(ProblemCode::no_majority, sample,
+                   "no reachable node is in a partition with a majority, so writes to these nodes fail."),
+        step_to_restore_quorum(survey, ""));
   }
 }
 
 std::string step_without_leader(Survey& survey, std::string_view scope) {
-  if (survey.leadership(scope).voters && survey.unreachable().empty())
-    return "The probed members respond, so read their logs, and check their disks and the network between "
-           "them.";
-  return fmt::format(
-      "Check the {}{} and the network between them. Start those that are down, and restart any that hang.",
-      scope.empty() ? "members" : "processes that can lead ", scope);
+  // The candidates for a lock, or for a proxy's backend, are not members of the target.
+  if (!scope.empty() && !survey.leadership(scope).voters)
+    return fmt::format("Check whether the processes that can lead {} are running, and read their logs.",
+                       scope);
+  return step_to_restore_quorum(survey, scope);
 }
 
 struct FormerLeader {
@@ -200,7 +199,7 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
       context += "; a member that does not respond may still be the leader";
     const std::string clause = "no known leader";
     auto& problem = survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample,
-                               fmt::format("{}{}.{}{}", clause, context, reason, survey.unreachable()));
+                               fmt::format("{}{}.{}", clause, context, reason));
     const auto duration = sample->value < 1 ? "" : " for " + spoken_duration(sample->value);
     problem.entry = {.kind = journal::Kind::election,
                      .statement = fmt::format("{}{}{}", clause, duration, context),
@@ -220,11 +219,11 @@ void find_hanging_commits(Survey& survey) {
       const auto member = label(sample, "member");
       const auto unlinked =
           survey.select(metric::kReplicationLinkUp, "scope", label(sample, "scope"), is_zero);
-      const auto text = fmt::format("on {}, {}{}{}{}", survey.with_host(member), fault_text(sample),
-                                    survey.reason("Reason:", name, member),
-                                    survey.members("Not replicating:", unlinked), survey.unreachable());
+      const auto text =
+          fmt::format("on {}, {}{}{}", survey.with_host(member), fault_text(sample),
+                      survey.reason("Reason:", name, member), survey.members("Not replicating:", unlinked));
       advise(survey.add(ProblemCode::commits_hang, sample, text),
-             unlinked.empty() && survey.unreachable().empty()
+             unlinked.empty() && survey.down().names.empty()
                  ? "Check the disks of the primary and the other members, and whether a backup locks them."
                  : "Bring back the members that are not replicating, or end a backup that locks them.");
     }
@@ -253,6 +252,7 @@ void find_alarms(Survey& survey) {
   }
 }
 
+/// The profile's first step says only what to avoid.
 void find_unavailable_shards(Survey& survey) {
   for (const auto& shards : survey.profile().problems) {
     if (code_of(shards.code).group != Group::shards) continue;
@@ -267,9 +267,10 @@ void find_unavailable_shards(Survey& survey) {
     }
     const auto text = fault_text(samples.front()) + sentence("Without a leader:", std::move(scopes)) +
                       survey.members("Reported by", samples) + survey.reason("Affected:", shards.metric) +
-                      (brokers.empty() ? survey.unreachable() : brokers);
+                      brokers;
     auto& problem = survey.add(shards.code, samples.front(), text, {"member"});
     problem.value = std::ranges::max(samples, {}, &Sample::value)->value;
+    advise_first(problem, step_to_restore_data(survey));
   }
 }
 
@@ -295,7 +296,7 @@ void find_failing_requests(Survey& survey, std::string_view operation) {
                           label(failure, "reason"));
     }
     auto& problem = survey.add(is_write ? ProblemCode::writes_failing : ProblemCode::reads_failing, sample,
-                               text + survey.unreachable());
+                               std::move(text));
     problem.first_step = step_for_failing_requests(survey, is_write ? Operation::write : Operation::read);
     problem.lasted = sample->value;
     problem.is_partial = !is_write && only_parts_refuse_reads(*survey.round().facts);
@@ -326,8 +327,7 @@ void find_idle_managers(Survey& survey, ProblemCode code, Survey::Test is_idle) 
   const auto shown = survey.profile().problem(code);
   const auto idle = survey.select(shown.metric, is_idle);
   if (idle.empty() || idle.size() < survey.select(shown.metric).size()) return;
-  survey.add(code, idle.front(), std::string(trim(survey.members(shown.text, idle))) + survey.unreachable(),
-             {"member"});
+  survey.add(code, idle.front(), std::string(trim(survey.members(shown.text, idle))), {"member"});
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 
 namespace qw::health {
 namespace {
@@ -58,7 +59,8 @@ bool shows_end_of(const Problem& problem, Survey& survey) {
 bool is_disproved(const Problem& problem, Survey& survey) {
   if (problem.impact == Impact::outage)
     return survey.has_completed(problem.labels.get("operation") == "read" ? "read" : "write");
-  return problem.code->group == Group::split && survey.unreachable().empty() &&
+  return problem.code->group == Group::split && survey.round().facts->unanswered.empty() &&
+         describe_unlisted_voters(survey.round().facts->warnings).empty() &&
          survey.select(metric::kLeaderClaim, "scope", problem.labels.get("scope"), is_positive).size() == 1;
 }
 

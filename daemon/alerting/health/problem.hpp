@@ -152,6 +152,8 @@ struct Problem {
   bool is_partial = false;  ///< only a part of the server fails, such as one database
 
   // Set by the verdict.
+  std::string members =
+      {};  ///< their state in the latest round, even if the problem is unknown (member_states.hpp)
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
   Severity severity = Severity::warning;  ///< after overrides
   WallTime since;

@@ -21,16 +21,50 @@ constexpr double kStalledSlot = 60;
 /// A consumer that keeps crashing is connected in most rounds.
 constexpr Nanoseconds kRecentlyInactive = std::chrono::minutes(2);
 
+struct LagPlace {
+  std::string_view sentence;
+  std::string_view first_step;
+};
+
+LagPlace locate_lag(Survey& survey, const ReplicaRow& row, bool is_down) {
+  bool is_unreceived = false, is_unapplied = false;
+  for (const auto* place : survey.select(metric::kReplicationLagLocation, "member", row.member)) {
+    if (label(place, "scope") == row.scope)
+      (label(place, "location") == "unreceived" ? is_unreceived : is_unapplied) = true;
+  }
+  if (is_down) return {.sentence = "", .first_step = "Check whether the replica is running and reachable."};
+  if (is_unreceived && is_unapplied)
+    return {
+        .sentence = " It has not received the newest data, and has not applied all that it has received.",
+        .first_step =
+            "Check what blocks or slows the replay on the replica, and then its connection to its source."};
+  if (is_unreceived)
+    return {.sentence = " It has not received the data.",
+            .first_step =
+                "Check the replica's connection to its source, the bandwidth between them and the replica's "
+                "disk."};
+  if (is_unapplied)
+    return {.sentence = " It has received the data, but has not applied it.",
+            .first_step =
+                "Check what blocks or slows the replay on the replica: a pause, a lock, a long query or its "
+                "disk. Find out why it was paused before you resume it."};
+  return {.sentence = "",
+          .first_step =
+              "Check whether the replica's lag is falling. If its replay is paused or blocked, find out why "
+              "before you resume it."};
+}
+
 void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const ReplicaRow& row,
              double threshold) {
   const bool is_down = !survey.select(metric::kMemberUp, "member", row.member, is_zero).empty();
   const bool is_paused =
       !survey.select(metric::kPostgresReplayPaused, "member", row.member, is_positive).empty();
+  const auto place = locate_lag(survey, row, is_down);
   auto& problem = survey.add(code, sample,
-                             fmt::format("{} is {}more than {} behind its leader{}.",
+                             fmt::format("{} is {}more than {} behind its leader{}.{}",
                                          name_in_scope(survey.with_host(row.member), row.scope),
                                          is_down ? "unreachable, and is " : "", spoken_duration(threshold),
-                                         is_paused ? ", and its WAL replay is paused" : ""));
+                                         is_paused ? ", and its WAL replay is paused" : "", place.sentence));
   problem.value = sample->value;
   problem.precision = row.lower_bound == 1.0 ? "at least" : "about";
   problem.symptom = name(causes::Symptom::redundancy);
@@ -38,10 +72,9 @@ void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const Repli
                    .statement = describe(row),
                    .evidence = journal::evidence_of_replica(row),
                    .size = sample->value};
-  advise(
-      problem,
-      "Check whether the replica's lag is falling. If its replay is paused or blocked, find out why before "
-      "you resume it. Make sure that the leader keeps the log that it needs, and do not fail over to it.");
+  advise(problem,
+         fmt::format("{} Make sure that the leader keeps the log that it needs, and do not fail over to it.",
+                     place.first_step));
 }
 
 void find_lagging_replicas(Survey& survey) {

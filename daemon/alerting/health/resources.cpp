@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -15,16 +16,15 @@ void find_unavailable_queues(Survey& survey) {
     const auto topic = label(sample, "topic");
     const auto group = label(sample, "consumer_group");
     if (!survey.select(metric::kLeaderAbsentSeconds, "scope", topic, is_positive).empty()) continue;
-    const auto text =
-        fmt::format("{} cannot deliver messages{}{}, because a queue process, server or link is down.{}{}",
-                    topic, group.empty() ? "" : " to ", group,
-                    survey.reason("Nodes that are down:", metric::kMembersDown), survey.unreachable());
+    const auto text = fmt::format(
+        "{} cannot deliver messages{}{}, because a queue process, server or link is down.{}", topic,
+        group.empty() ? "" : " to ", group, survey.reason("Nodes that are down:", metric::kMembersDown));
     auto& problem = survey.add(ProblemCode::queue_unavailable, sample, text);
     problem.subject = name_consumer(group, topic);
     problem.entry.kind = journal::Kind::consumer;
     problem.first_step =
-        "Start the node or server that hosts the queue, or restore its link. Do not delete and recreate the "
-        "queue, because that loses its messages or its position.";
+        "Do not delete and recreate the queue, because that loses its messages or its position.";
+    advise_first(problem, step_to_restore_data(survey));
   }
 }
 
@@ -77,8 +77,8 @@ void find_missing_names(Survey& survey) {
       if (label(info, "what") == "dns_name_missing")
         text += fmt::format(" Details: {}.", label(info, "reason"));
     }
-    survey.add(ProblemCode::name_missing, sample, text + survey.unreachable()).first_step =
-        !survey.unreachable().empty()
+    survey.add(ProblemCode::name_missing, sample, std::move(text)).first_step =
+        !survey.down().names.empty()
             ? "Check the DNS servers that do not respond. Then query the authoritative servers for the name."
             : "Query the authoritative servers for the name. If they have no record, create it, and "
               "otherwise "

@@ -10,7 +10,6 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
-#include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
@@ -122,7 +121,7 @@ std::string Survey::hints(std::string_view member) {
   if (!hints_) {
     hints_.emplace();
     for (const auto& warning : round_->facts->warnings) {
-      // unreachable() names the unlisted voters.
+      // describe_members() names the unlisted voters.
       if (warning.reason != GapReason::none || !warning.part.empty()) continue;
       auto& texts = (*hints_)[warning.member];
       if (texts.size() < kMaxHints && std::ranges::count(texts, warning.text) == 0)
@@ -137,20 +136,23 @@ bool Survey::is_member(std::string_view address) {
   return !select(metric::kMemberUp, "member", address).empty();
 }
 
-const std::string& Survey::unreachable() {
-  if (!unreachable_) {
-    std::vector<std::string> silent, others;
-    for (const auto& failure : round_->facts->unanswered) {
-      const auto kind = failure.error.kind();
-      auto& names = kind == ErrorKind::refused || is_lost(failure.error) ? silent : others;
-      names.push_back(fmt::format("{} ({})", with_host(failure.member), name(kind)));
-    }
-    unreachable_ =
-        sentence("No response from", std::move(silent)) + sentence("Cannot probe", std::move(others));
-    if (const auto unlisted = describe_unlisted_voters(round_->facts->warnings); !unlisted.empty())
-      *unreachable_ += fmt::format(" Not probed: {}.", unlisted);
+const Survey::Down& Survey::down() {
+  if (down_) return *down_;
+  auto& down = down_.emplace(Down{.names = {}, .all_refuse = true});
+  for (const auto& failure : round_->facts->unanswered) {
+    const bool refuses = failure.error.kind() == ErrorKind::refused;
+    if (!refuses && !is_lost(failure.error)) continue;
+    down.names.push_back(with_host(failure.member));
+    down.all_refuse = down.all_refuse && refuses;
   }
-  return *unreachable_;
+  for (const auto* broker : select(profile_->broker_up_metric, is_zero)) {
+    if (is_member(label(broker, "member"))) continue;
+    down.names.push_back(with_host(label(broker, "member")));
+    down.all_refuse = false;
+  }
+  std::ranges::sort(down.names, NumericLess());
+  down.names.erase(std::ranges::unique(down.names).begin(), down.names.end());
+  return down;
 }
 
 std::string Survey::reason(std::string_view intro, std::string_view metric, std::string_view member) {

@@ -65,8 +65,12 @@ class Survey {
   std::string hints(std::string_view member);
   /// Whether the target probes this address.
   bool is_member(std::string_view address);
-  /// " No response from a on db-1 (timeout), b (refused). Cannot probe c (rejected)." May be empty.
-  const std::string& unreachable();
+  /// The members and brokers that refuse connections or do not respond.
+  struct Down {
+    std::vector<std::string> names;  ///< as with_host() prints them, in order
+    bool all_refuse = true;
+  };
+  const Down& down();
   /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
   std::string reason(std::string_view intro, std::string_view metric, std::string_view member = {});
   /// ": DETAIL" if the probe reported a text with the sample, such as the server's error message.
@@ -88,7 +92,7 @@ class Survey {
   std::optional<std::vector<LeadershipRow>> rows_;
   std::optional<Coverage> coverage_;
   std::map<std::string_view, std::map<std::array<std::string_view, 6>, const Sample*>> by_subject_;
-  std::optional<std::string> unreachable_;
+  std::optional<Down> down_;
   std::optional<std::map<std::string_view, std::vector<std::string_view>>> hints_;  ///< by member
   std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;
 };

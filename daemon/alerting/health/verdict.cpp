@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/cause_survey.hpp"
 #include "daemon/alerting/health/excuses.hpp"
+#include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/presence.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/stable_sort.hpp"
@@ -40,6 +41,17 @@ double advance_time(Subject& subject, SteadyTime at) {
   return std::max(0.0, seconds(at - std::exchange(subject.updated, at).value_or(at)));
 }
 
+void add_members(Episodes& episodes, const Survey& survey) {
+  std::optional<std::string> members;
+  for (auto& [key, episode] : episodes) {
+    for (auto& problem : episode.problems) {
+      if (!shows_members(*problem.code)) continue;
+      if (!members) members = describe_members(survey);
+      problem.members = *members;
+    }
+  }
+}
+
 void add_restored(Episodes& into, Episode episode, const Policy& policy) {
   for (auto& problem : episode.problems) {
     auto& known = into[episode_key(problem)];
@@ -72,7 +84,8 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
 
 struct Verdict::Impl {
   Subject& of_causes() { return subjects[TargetId()]; }
-  bool update(const TargetId& id, Step step);
+  /// `survey` is null for the causes.
+  bool update(const TargetId& id, Step step, const Survey* survey);
   static void begin_watching(Subject& target, SteadyTime at);
   bool update_causes();
 
@@ -90,13 +103,14 @@ struct Verdict::Impl {
   WallTime wall;
 };
 
-bool Verdict::Impl::update(const TargetId& id, Step step) {
+bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) {
   auto& subject = subjects[id];
   step.now = wall;
   if (step.observed.empty() && subject.episodes->empty()) return false;
 
   auto next = std::make_shared<Episodes>(*subject.episodes);
   advance(*next, std::move(step), policy);
+  if (survey != nullptr) add_members(*next, *survey);
   const bool changed = reported_in(*next) != reported_in(*subject.episodes);
   subject.episodes = std::move(next);
   unpublished.insert(id);
@@ -131,7 +145,7 @@ bool Verdict::Impl::update_causes() {
   set_waits(step.observed, {.interval = step.elapsed, .watched = seconds(now - of_causes().watched_since)},
             policy);
   step.evidence_for = [&](const Problem& problem) { return survey.evidence_for(problem, now); };
-  return update(TargetId(), std::move(step));
+  return update(TargetId(), std::move(step), nullptr);
 }
 
 Verdict::Verdict() : impl_(std::make_unique<Impl>()) {}
@@ -203,7 +217,7 @@ bool Verdict::on_round(const Round& round) {
   step.excuse_for = [&](const Problem& problem, const Episodes& own) {
     return find_excuse(problem, own, diagnosis, self.policy);
   };
-  const bool changed = self.update(round.target, std::move(step));
+  const bool changed = self.update(round.target, std::move(step), &survey);
   return self.update_causes() || changed;
 }
 

@@ -7,10 +7,10 @@
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/probe_failure.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
-#include "daemon/web/pages/probe_failure.hpp"
 
 namespace qw::status {
 namespace {

@@ -7,8 +7,7 @@ namespace qw::profiles::cockroachdb {
 inline constexpr ProblemProfile kProblems[] = {
     {.code = ProblemCode::ranges_unavailable,
      .metric = metric::kCockroachdbUnavailableRanges,
-     .first_step = "Bring back the nodes that are down, with their disks. Do not decommission any node in "
-                   "the meantime."}};
+     .first_step = "Do not decommission any node in the meantime."}};
 
 inline constexpr SystemProfile kProfile{.problems = kProblems};
 

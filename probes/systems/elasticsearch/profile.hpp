@@ -7,8 +7,7 @@ namespace qw::profiles::elasticsearch {
 inline constexpr ProblemProfile kProblems[] = {
     {.code = ProblemCode::shards_leaderless,
      .metric = metric::kShardsLeaderless,
-     .first_step = "Start the nodes that are down, with their existing data. Do not allocate a stale or "
-                   "empty primary, which loses data."}};
+     .first_step = "Do not allocate a stale or empty primary, which loses data."}};
 
 inline constexpr AlarmProfile kAlarms[] = {
     {.name = "flood_stage",

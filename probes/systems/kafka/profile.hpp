@@ -7,12 +7,10 @@ namespace qw::profiles::kafka {
 inline constexpr ProblemProfile kProblems[] = {
     {.code = ProblemCode::partitions_leaderless,
      .metric = metric::kKafkaPartitionsLeaderless,
-     .first_step = "Start the brokers that are down, with their existing data. Do not force an unclean "
-                   "election, which loses messages."},
+     .first_step = "Do not force an unclean election, which loses messages."},
     {.code = ProblemCode::under_min_isr,
      .metric = metric::kKafkaPartitionsUnderMinIsr,
-     .first_step = "Start the brokers that are down, or find out why their replicas are out of sync. Do not "
-                   "lower min.insync.replicas without the data's owner."}};
+     .first_step = "Do not lower min.insync.replicas without the data's owner."}};
 
 inline constexpr SystemProfile kProfile{
     .roles = {.leader = "active controller", .follower = "standby controller"},

@@ -20,8 +20,7 @@ inline constexpr ProblemProfile kProblems[] = {
                    "delete binary logs that a replica still needs."},
     {.code = ProblemCode::no_majority,
      .metric = metric::kMysqlPrimaryComponents,
-     .first_step = "Start the nodes that are down, or repair the network between the nodes. Do not bootstrap "
-                   "a new primary component unless the other nodes are definitely down."},
+     .first_step = "Do not bootstrap a new primary component unless the other nodes are definitely down."},
     {.code = ProblemCode::group_split, .metric = metric::kMysqlPrimaryComponents}};
 
 inline constexpr std::string_view kNotReady[] = {"1053"};  // ER_SERVER_SHUTDOWN

@@ -16,8 +16,8 @@ inline constexpr ProblemProfile kProblems[] = {
                    "promote a replica, make sure that the old primary is down and stays down."},
     {.code = ProblemCode::commits_hang,
      .metric = metric::kPostgresCommitsHanging,
-     .first_step = "Start or reconnect the synchronous standby, which completes the waiting commits. Do not "
-                   "turn off synchronous replication without the data's owner."}};
+     .first_step = "Check the synchronous standby and its connection. The waiting commits complete when it "
+                   "acknowledges them. Do not turn off synchronous replication without the data's owner."}};
 
 inline constexpr std::string_view kNotReady[] = {"57P03"};  // cannot_connect_now
 

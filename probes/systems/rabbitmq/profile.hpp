@@ -13,10 +13,10 @@ inline constexpr ProblemProfile kProblems[] = {
 inline constexpr AlarmProfile kAlarms[] = {
     {.name = "disk",
      .effect = "A node has reached that limit, so all publishers are blocked.",
-     .first_step = "Free disk space on the node, or start consumers for the largest queues."},
+     .first_step = "Free disk space on the node, or check the consumers of the largest queues."},
     {.name = "memory",
      .effect = "A node has reached that limit, so all publishers are blocked.",
-     .first_step = "Start consumers for the largest queues."}};
+     .first_step = "Check the consumers of the largest queues."}};
 
 inline constexpr SystemProfile kProfile{.problems = kProblems, .alarms = kAlarms};
 

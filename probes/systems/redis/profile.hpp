@@ -17,17 +17,14 @@ inline constexpr ProblemProfile kProblems[] = {
          "sure that the old primary is down. Do not start a primary that has replicas and no persistence."},
     {.code = ProblemCode::slots_unserved,
      .metric = metric::kSlotsUnserved,
-     .first_step = "Start the nodes that are down, with their existing data. Force a replica to take over "
-                   "only if its master is permanently gone."},
+     .first_step = "Force a replica to take over only if its master is permanently gone."},
     {.code = ProblemCode::failover_quorum_lost,
-     .first_step = "Start the Sentinels or cluster nodes that are down, or repair the network between them. "
-                   "Do not promote a replica while its primary is running."},
+     .first_step = "Do not promote a replica while its primary is running."},
     {.code = ProblemCode::sentinels_unreachable,
      .metric = metric::kSentinelQuorumReachable,
-     .text = "no Sentinel would replace a failed primary. Sentinels that cannot reach a "
-             "quorum:",
-     .first_step = "Run `SENTINEL CKQUORUM` on each Sentinel. Start the missing Sentinels, or open their "
-                   "port to the others."},
+     .text = "no Sentinel would replace a failed primary. Sentinels that cannot reach a quorum:",
+     .first_step = "Run `SENTINEL CKQUORUM` on each Sentinel. Check that the Sentinels are running and can "
+                   "reach each other."},
     {.code = ProblemCode::sentinels_in_tilt,
      .metric = metric::kSentinelTilt,
      .text = "no Sentinel would replace a failed primary. In TILT mode:",

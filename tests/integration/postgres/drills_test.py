@@ -142,7 +142,7 @@ class Manual(PostgresDrill):
         old, new = self.open_shop(self.up("postgres", "--standbys", "1", "--set", "autovacuum=off"), "monitor")
         sql(new, "select pg_promote()")
         self.diverge(old, new).stop()
-        self.daemon.expect_alert("SplitBrain", "The other side lacks up to")
+        self.daemon.expect_alert("SplitBrain", "unshared data: up to")
         self.assertEqual(self.daemon.values("q_split_brain_diverged_bytes"), [])
         self.assertEqual(self.daemon.alerts("DivergedWrites"), [])
 

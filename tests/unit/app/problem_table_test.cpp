@@ -123,7 +123,7 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                 Round& round) {
   std::vector<Samples::Label> own;
   for (const auto& [label, text] : labels) {
-    if (label != "error") own.push_back({.name = label, .value = text});
+    if (label != "error" && label != "votes") own.push_back({.name = label, .value = text});
   }
   samples.add(family, value, own);
   if (family.name == metric::kProbeSuccess) round.success = value == 1;
@@ -133,6 +133,11 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                                      .text = "failed",
                                      .part = std::string(labels.get("part")),
                                      .reason = static_cast<GapReason>(reason)});
+  }
+  if (family.name == metric::kLeaderClaim && labels.get("votes") == "yes") {
+    auto& claim = round.facts->claims.emplace_back();
+    claim.member = labels.get("member");
+    claim.claim = value == 1 ? Claim::leader : Claim::not_leader;
   }
   if (family.name == metric::kMemberUp && value == 0)
     round.facts->unanswered.push_back({.member = std::string(labels.get("member")),
@@ -170,7 +175,7 @@ void check_problems(const Row& check, int second, const health::Verdict& verdict
       for (const auto& problem : episode.problems) {
         if (problem.stage != health::Stage::reported) continue;
         if (!problem.code->alert.empty()) codes.emplace_back(problem.code->name);
-        texts += problem.text + " " + problem.first_step + "\n";
+        texts += problem.text + " " + problem.first_step + " " + problem.members + "\n";
       }
     }
   }

@@ -182,6 +182,25 @@ TEST_F(Estate, ACauseOfDamageIsSaidToHaveEndedOnlyWhenItHas) {
   EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("This followed a fault that has ended: Host c")));
 }
 
+TEST_F(Estate, OneLostVoterOfThreeIsNotTheCauseOfALostQuorum) {
+  static constexpr auto kTolerated = gauge(metric::kQuorumFailuresTolerated),
+                        kVoters = gauge(metric::kQuorumMembers);
+  more_ = [](const std::string& member, Round&, Samples& samples) {
+    if (!member.starts_with("b:")) return;
+    samples.add(kTolerated, -1);
+    samples.add(kVoters, 3);
+  };
+  const auto can_damage = [this] { return finder_.causes().at(0).affected.at(0).can_damage; };
+  run(2);
+  fail_host("a");
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("host_unreachable a"));
+  EXPECT_FALSE(can_damage());
+  fail_host("c");
+  run(3);
+  EXPECT_TRUE(can_damage());
+}
+
 TEST_F(Estate, TheReplicasOfAnUnreachableLeaderAreExplained) {
   run(2);
   fail_host("a");

@@ -1,8 +1,8 @@
-#include "daemon/web/pages/probe_failure.hpp"
+#include "daemon/core/model/probe_failure.hpp"
 
 #include "daemon/core/base/error_codes.hpp"
 
-namespace qw::status {
+namespace qw {
 namespace {
 
 bool was_closed(const Error& error) {
@@ -40,4 +40,4 @@ ProbeFailure failure_of(const Error& error) {
   return {.word = "probe failed"};
 }
 
-}  // namespace qw::status
+}  // namespace qw

@@ -3,7 +3,7 @@
 
 #include "daemon/core/base/error.hpp"
 
-namespace qw::status {
+namespace qw {
 
 /// What a failed probe observed.
 struct ProbeFailure {
@@ -12,4 +12,4 @@ struct ProbeFailure {
 };
 ProbeFailure failure_of(const Error& error);
 
-}  // namespace qw::status
+}  // namespace qw
