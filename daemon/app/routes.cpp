@@ -349,7 +349,8 @@ observations), `suspects` (resources of which at least one is faulty), `incident
 fault and their `dependents`.
 
 **`/api/v1/health`**: `verdict` (`state` and `summary`), `incidents` (`id`, `severity`, `headline`, `targets`, `start`, `duration_seconds`, `notified`, `paged`, `cause`,
-`first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`, `unlisted_voters`). A state is `healthy`, `unknown`, `warning` or `critical`.
+`first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`, `unlisted_voters`).
+With `target`, each also has `unmeasured`: the signals that it lacks (`signal`, `title`, `advice`). A state is `healthy`, `unknown`, `warning` or `critical`.
 `notified` means that an alert fired, and `paged` that it was critical. While it fires, the incident's `delivery` says in words whether Alertmanager accepted it.
 If no alert has fired and the one for the incident's problem is disabled, `disabled_alert` is its name. Otherwise it is `null`.
 `leader_names` has the `leaders` with the names of their hosts, for display.

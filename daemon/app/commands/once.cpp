@@ -15,6 +15,7 @@
 #include "daemon/app/commands/find_members.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/round_table.hpp"
+#include "daemon/app/commands/signal_tables.hpp"
 #include "daemon/app/commands/threshold_table.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
@@ -152,9 +153,12 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
       out << exporting::round_json((*rounds)[i], exporting::verdict_json(conditions[i])) << '\n';
   } else {
     std::vector<std::string> notes;
-    for (std::size_t i = 0; i < rounds->size(); ++i)
-      out << (i == 0 ? "" : "\n") << print_round((*rounds)[i], conditions[i], color, notes)
-          << print_threshold_table((*rounds)[i], color);
+    std::vector<RoundPtr> all;
+    for (const auto& round : *rounds) all.emplace_back(RoundPtr(), &round);
+    for (std::size_t i = 0; i < all.size(); ++i)
+      out << (i == 0 ? "" : "\n") << print_round(*all[i], conditions[i], color, notes)
+          << print_member_rtts(*all[i], color) << print_threshold_table(*all[i], color)
+          << print_unmeasured_signals(*all[i], all, color, notes);
     const bool many = rounds->size() > 1;
     if (many && !notes.empty()) out << '\n';
     out << print_notes(notes, color);

@@ -121,6 +121,20 @@ std::string recent_event_lines(std::span<wire::JsonReader> events, std::size_t m
   return out;
 }
 
+/// The daemon sends these only for `status TARGET`.
+std::string unmeasured_signal_lines(std::span<wire::JsonReader> targets) {
+  std::string out;
+  for (auto& target : targets) {
+    auto signals = target.list("unmeasured");
+    if (signals.empty()) continue;
+    out += fmt::format("\nNot measured for {} {}:\n", printable_field(target, "system"),
+                       printable_field(target, "name"));
+    for (auto& signal : signals)
+      out += fmt::format("  {}: {}\n", printable_field(signal, "title"), printable_field(signal, "advice"));
+  }
+  return out;
+}
+
 std::string omitted_targets(std::span<wire::JsonReader> targets) {
   std::map<std::string, std::size_t> by_state;
   for (auto& target : targets) ++by_state[printable_field(target, "state")];
@@ -154,6 +168,7 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   text += refused_write_lines(targets, is_brief ? 1 : targets.size());
   auto recent = health.list("recent");
   text += recent_event_lines(recent, is_brief ? 1 : kMaxRecentOnScreen);
+  text += unmeasured_signal_lines(targets);
   if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));
   return health.finish(StatusScreen{.state = state, .text = std::move(text)});
 }

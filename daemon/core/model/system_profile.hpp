@@ -24,6 +24,15 @@ struct AlarmProfile {
   bool is_partial = false;  ///< only some streams or indices reject writes
 };
 
+/// Why a signal can be missing from a target, and how to get it. For each empty field, a general text
+/// applies.
+struct UnmeasuredAdvice {
+  std::string_view leader = {};  ///< for elections and split brain
+  std::string_view replication_lag = {};
+  std::string_view consumer_lag = {};
+  std::string_view member_rtt = {};
+};
+
 /// The constant traits and advice of a system, from profile.hpp in the directory of its probe.
 struct SystemProfile {
   RoleWords roles = {};
@@ -42,6 +51,9 @@ struct SystemProfile {
   bool serves_without_leader = true;   ///< false if a member stops serving when it loses its leader
   bool queues_are_shards = false;      ///< an unavailable queue is reported as an unavailable shard
   bool counts_all_lost_messages = false;
+  bool is_cluster = true;  ///< false if the members do not work together, as with hosts or certificates
+
+  UnmeasuredAdvice unmeasured = {};
 
   /// All fields are empty if the system has no entry for the code.
   ProblemProfile problem(ProblemCode code) const {

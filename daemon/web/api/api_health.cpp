@@ -13,6 +13,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
+#include "daemon/core/model/unmeasured_signals.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
@@ -113,6 +114,15 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
                      out.key("unlisted_voters"));
 }
 
+void write_unmeasured(const Round& round, const status::View& view, JsonStream& out) {
+  out.key("unmeasured")
+      .objects(unmeasured_signals(round, view.snapshot->rounds), [](const auto& signal, JsonStream& entry) {
+        entry.key("signal").text(signal.id);
+        entry.key("title").text(signal.title);
+        entry.key("advice").text(signal.advice);
+      });
+}
+
 /// Of the incident's worst alert; empty if that is not firing.
 std::string_view delivery_of_incident(const journal::IncidentRecord& incident, const status::View& view) {
   if (!incident.alert) return {};
@@ -211,7 +221,10 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
              out.key("incidents").objects(incidents, [&view](const auto& incident, JsonStream& entry) {
                write_open_incident(incident, view, entry);
              });
-             out.key("targets").objects(targets, write_target_health);
+             out.key("targets").objects(targets, [&](const TargetVerdict& target, JsonStream& entry) {
+               write_target_health(target, entry);
+               if (!wanted.empty() && target.round != nullptr) write_unmeasured(*target.round, view, entry);
+             });
              write_recent_events(view, wanted, out.key("recent"));
            }) + '\n');
 }

@@ -8,6 +8,7 @@
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/signal_sections.hpp"
 #include "daemon/web/pages/topology.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -57,6 +58,8 @@ void write_cluster_parts(Html& html, const View& view, const Round& round, std::
   });
   write_part(html, "part-consumers", [&] { write_target_consumers(view, round, html); });
   write_part(html, "part-members", [&] { write_member_table(html, cluster); });
+  write_part(html, "part-member-rtts", [&] { write_member_rtts(round, html); });
+  write_part(html, "part-unmeasured", [&] { write_unmeasured_signals(view, round, html); });
   write_part(html, "part-week", [&] { write_target_history(view, round.target, range, html); });
   write_part(html, "part-thresholds", [&] { write_target_thresholds(round, html); });
   write_part(html, "part-details", [&] { write_target_details(html, round); });

@@ -13,6 +13,10 @@ inline constexpr AlarmProfile kAlarms[] = {
      .first_step = "Compare the members with `etcdctl endpoint hashkv`, and save a snapshot from a member "
                    "that matches the majority."}};
 
-inline constexpr SystemProfile kProfile{.roles = {.observer = "learner"}, .alarms = kAlarms};
+inline constexpr SystemProfile kProfile{
+    .roles = {.observer = "learner"},
+    .alarms = kAlarms,
+    .unmeasured = {.member_rtt = "It needs two readings of each member's /metrics, so a daemon has it after "
+                                 "about a minute, and `once` never does."}};
 
 }  // namespace qw::profiles::etcd

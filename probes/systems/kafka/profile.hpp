@@ -17,6 +17,12 @@ inline constexpr SystemProfile kProfile{
     .problems = kProblems,
     .broker_up_metric = metric::kKafkaBrokerUp,
     .queues_are_shards = true,
-    .counts_all_lost_messages = true};
+    .counts_all_lost_messages = true,
+    .unmeasured = {
+        .leader = "No broker reports a controller. With KRaft, list the controllers in `controllers`.",
+        .replication_lag = "Only the lag of KRaft voters is measured, which needs several controllers in "
+                           "`controllers`. A partition replica that lags is reported as under-replicated.",
+        .consumer_lag = "No monitored consumer group has committed offsets. Check `groups`, `topics` and the "
+                        "account's permissions."}};
 
 }  // namespace qw::profiles::kafka

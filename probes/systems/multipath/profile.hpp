@@ -3,6 +3,6 @@
 
 namespace qw::profiles::multipath {
 
-inline constexpr SystemProfile kProfile{.has_clients = false};
+inline constexpr SystemProfile kProfile{.has_clients = false, .is_cluster = false};
 
 }  // namespace qw::profiles::multipath

@@ -18,6 +18,13 @@ inline constexpr AlarmProfile kAlarms[] = {
                    "its messages.",
      .is_partial = true}};
 
-inline constexpr SystemProfile kProfile{.alarms = kAlarms};
+inline constexpr SystemProfile kProfile{
+    .alarms = kAlarms,
+    .unmeasured = {
+        .replication_lag = "No monitored stream has several replicas.",
+        .consumer_lag = "No monitored stream has a consumer. Check the filter `streams`.",
+        .member_rtt =
+            "No route has a recent time in /routez. NATS 2.9 may update it only once an hour: upgrade to "
+            "2.10, or run a daemon with a `nodes` target and a reflector on the host of each member."}};
 
 }  // namespace qw::profiles::nats

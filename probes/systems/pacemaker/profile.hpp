@@ -11,6 +11,10 @@ inline constexpr ProblemProfile kProblems[] = {
          "Run `crm_mon --one-shot` on a node, and fix the error that the resource's failed action reports."},
     {.code = ProblemCode::member_without_quorum, .metric = metric::kPacemakerQuorate}};
 
-inline constexpr SystemProfile kProfile{.problems = kProblems, .has_clients = false};
+inline constexpr SystemProfile kProfile{
+    .problems = kProblems,
+    .has_clients = false,
+    .unmeasured = {.replication_lag =
+                       "Pacemaker does not replicate data. Add a target for the database that it manages."}};
 
 }  // namespace qw::profiles::pacemaker

@@ -18,6 +18,12 @@ inline constexpr AlarmProfile kAlarms[] = {
      .effect = "A node has reached that limit, so all publishers are blocked.",
      .first_step = "Check the consumers of the largest queues."}};
 
-inline constexpr SystemProfile kProfile{.problems = kProblems, .alarms = kAlarms};
+inline constexpr SystemProfile kProfile{
+    .problems = kProblems,
+    .alarms = kAlarms,
+    .unmeasured = {
+        .leader = "Only quorum queues have leaders, and none is monitored.",
+        .replication_lag = "It needs RabbitMQ 4 and a monitored quorum queue with several replicas.",
+        .consumer_lag = "No monitored queue was found. Check `queues` and the account's permissions."}};
 
 }  // namespace qw::profiles::rabbitmq

@@ -34,6 +34,9 @@ inline constexpr ProblemProfile kProblems[] = {
 inline constexpr SystemProfile kProfile{
     .roles = {.leader = "primary", .follower = "replica", .observer = "Sentinel"},
     .problems = kProblems,
-    .serves_without_quorum = true};
+    .serves_without_quorum = true,
+    .unmeasured = {
+        .consumer_lag =
+            "No stream with a consumer group and no list is monitored. Name them in `streams` or `lists`."}};
 
 }  // namespace qw::profiles::redis

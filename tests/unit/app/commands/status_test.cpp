@@ -86,5 +86,14 @@ Last 15 minutes:
 )")) << screen->text;
 }
 
+TEST(StatusScreen, ListsTheUnmeasuredSignalsOfATarget) {
+  const auto screen = status_screen(R"({"verdict": {"state": "healthy"}, "targets": [{"name": "events",
+"system": "kafka", "unmeasured": [{"title": "clock skew", "advice": "Add a target."}]}]})",
+                                    "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  EXPECT_TRUE(screen->text.ends_with("\nNot measured for kafka events:\n  clock skew: Add a target.\n"))
+      << screen->text;
+}
+
 }  // namespace
 }  // namespace qw
