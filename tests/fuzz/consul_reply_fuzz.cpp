@@ -10,6 +10,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const auto self = qw::wire::parse_consul_self(text);
   if (self && !text.contains("raft")) std::abort();
+  if (self && self->coordinate)
+    static_cast<void>(qw::wire::estimate_round_trip(*self->coordinate, *self->coordinate));
   const auto servers = qw::wire::parse_consul_servers(text);
   if (servers && servers->size() > size) std::abort();
   static_cast<void>(qw::wire::stream_consul_gossip()->read_all(text));

@@ -5,6 +5,7 @@
 
 #include "daemon/core/base/http_date.hpp"
 #include "daemon/core/base/text.hpp"
+#include "probes/systems/etcd/wire/etcd_peer_times.hpp"
 #include "probes/systems/etcd/wire/etcd_probing.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 
@@ -36,6 +37,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(qw::is_valid_utf8(read_etcd_refusal(400, body).message()));
   require(parse_etcd_quota(body) == 0 || body.contains("quota"));
   for (const auto& [duration, count] : parse_etcd_slow_syncs(body)) require(duration > qw::Nanoseconds(0));
+  for (const auto& [id, histogram] : parse_etcd_peer_times(body))
+    require(histogram.sum_seconds >= 0 && histogram.count() >= 0);
   (void)parse_etcd_probing(body);
   (void)qw::parse_http_date(body);
   return 0;

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "probes/systems/nats/wire/nats_reply.hpp"
+#include "probes/systems/nats/wire/nats_routes.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 #include "probes/systems/temporal/wire/temporal_reply.hpp"
 
@@ -26,6 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(qw::wire::parse_nats_name(text));
   static_cast<void>(qw::wire::parse_nats_connections(text));
   static_cast<void>(qw::wire::parse_nats_raftz(text));
+  static_cast<void>(qw::wire::parse_nats_routez(text));
   static_cast<void>(qw::wire::parse_temporal_version(text));
   static_cast<void>(qw::wire::parse_temporal_queue(text));
   static_cast<void>(qw::wire::parse_temporal_workflows(text));

@@ -288,9 +288,25 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
       voters_.observe(self.bootstrap_expect, static_cast<std::uint64_t>(voters));
     }
 
+    add_round_trips(answers, facts);
     add_gaps(answers, facts);
     add_unlisted_voters(answers, facts);
     return facts;
+  }
+
+  /// Each datacenter has its own space of coordinates.
+  static void add_round_trips(std::span<const Answer<ConsulReplies>> answers, Facts& facts) {
+    for (const auto& from : answers) {
+      for (const auto& to : answers) {
+        const auto& own = from.state.self;
+        const auto& peer = to.state.self;
+        if (own.id == peer.id || own.datacenter != peer.datacenter || !own.coordinate || !peer.coordinate)
+          continue;
+        if (const auto time = wire::estimate_round_trip(*own.coordinate, *peer.coordinate))
+          facts.member_round_trips.push_back(
+              {.member = from.member, .peer = to.member, .source = "coordinates", .value = *time});
+      }
+    }
   }
 
   /// The server with the newest Raft configuration of the datacenter, or null.

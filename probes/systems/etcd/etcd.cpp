@@ -32,6 +32,7 @@
 #include "probes/systems/etcd/etcd_elections.hpp"
 #include "probes/systems/etcd/etcd_facts.hpp"
 #include "probes/systems/etcd/etcd_locks.hpp"
+#include "probes/systems/etcd/etcd_round_trips.hpp"
 #include "probes/systems/etcd/etcd_service.hpp"
 #include "probes/systems/etcd/wire/etcd_probing.hpp"
 
@@ -92,6 +93,7 @@ class Etcd final : public Probe {
         locks_(context.memory.keep<Locks>({}, context, options.locks)),
         service_(cluster_, context.memory),
         elections_(cluster_.size()),
+        round_trips_(cluster_.size(), options.access.tls.enabled),
         read_check_(context.clock, options.read_check),
         write_check_(context, options.write_check),
         connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {
@@ -129,6 +131,7 @@ class Etcd final : public Probe {
     if (second_look) co_return facts;
     service_.add_facts(answers, cluster_, facts);
     elections_.add_facts(answers, cluster_, facts);
+    round_trips_.add_facts(answers, cluster_, facts);
     if (question.risks) cluster_.add_requirements(answers, facts);
     if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
     co_await check_reads(answers, facts, write_check_.is_enabled() ? half_way(deadline) : deadline);
@@ -263,6 +266,7 @@ class Etcd final : public Probe {
     const auto body = reply && reply->status == 200 ? std::exchange(reply->body, {}) : std::string();
     answer.slow_syncs = wire::parse_etcd_slow_syncs(body);
     answer.quota = wire::parse_etcd_quota(body);
+    answer.peer_times = wire::parse_etcd_peer_times(body);
     if (!wants_peers || body.empty()) co_return;
     if (auto peers = wire::parse_etcd_peers(body)) answer.peers.value = std::move(*peers);
     answer.peers.reply = std::move(*reply);
@@ -444,6 +448,7 @@ class Etcd final : public Probe {
   std::shared_ptr<Locks> locks_;
   EtcdService service_;
   EtcdElections elections_;
+  EtcdRoundTrips round_trips_;
   ReadCheck read_check_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
@@ -524,7 +529,7 @@ const ProbeKind kEtcd{
     .asks =
         "GET /debug/vars (no permissions required). POST /v3/maintenance/status and /v3/cluster/member/list "
         "(with authentication enabled, newer versions require a user, usually without a role). GET /metrics "
-        "every 10 minutes, around elections, and from a leader that not all voters follow. If /v3 is "
+        "every 30 seconds, around elections, and from a leader that not all voters follow. If /v3 is "
         "unavailable, GET /health from one member. With `peer_port`, GET /raft/probing for the clock, and "
         "GET /members if /v3 is unavailable. With `locks`, POST /v3/kv/range and /v3/lease/timetolive. The "
         "read check sends a linearizable /v3/cluster/member/list, or /v3/kv/range "

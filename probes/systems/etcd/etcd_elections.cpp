@@ -6,7 +6,8 @@
 namespace qw::probes {
 namespace {
 
-constexpr Nanoseconds kSyncBaselineInterval = std::chrono::minutes(10);
+/// etcd updates the round-trip times to its peers this often.
+constexpr Nanoseconds kMetricsInterval = std::chrono::seconds(30);
 /// etcd counts a sync only when it has finished.
 constexpr Nanoseconds kSyncsReadAfterElection = std::chrono::seconds(8);
 
@@ -34,7 +35,7 @@ bool EtcdElections::was_handed_over(const wire::EtcdVars& leader, const Facts& f
 void EtcdElections::add_facts(std::span<const EtcdAnswer> answers, const EtcdCluster& cluster, Facts& into) {
   for (const auto& answer : answers) {
     auto& member = members_[answer.index];
-    if (answer.slow_syncs) member.next_read = answer.asked.received + kSyncBaselineInterval;
+    if (answer.slow_syncs) member.next_read = answer.asked.received + kMetricsInterval;
     const auto claim = std::ranges::find(into.claims, cluster.name(answer.index), &LeadershipClaim::member);
     const auto& vars = answer.vars.value;
     if (claim == into.claims.end() || !vars) continue;

@@ -12,7 +12,7 @@ class EtcdElections {
  public:
   explicit EtcdElections(std::size_t members) : members_(members) {}
 
-  /// Whether to read the member's /metrics, which is expensive: around elections, and rarely for a baseline.
+  /// Whether to read the member's /metrics, which is expensive: around elections, and every 30 s.
   bool wants_metrics(std::size_t index, const wire::EtcdVars& vars, SteadyTime now);
   /// Completes the claims of a round's first poll.
   void add_facts(std::span<const EtcdAnswer> answers, const EtcdCluster& cluster, Facts& into);

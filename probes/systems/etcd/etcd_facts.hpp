@@ -14,6 +14,7 @@
 #include "daemon/core/net/http_client.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
+#include "probes/systems/etcd/wire/etcd_peer_times.hpp"
 #include "probes/systems/etcd/wire/etcd_reply.hpp"
 
 /// What etcd's members said, turned into facts. The part of the etcd probe that needs no network.
@@ -45,6 +46,7 @@ struct EtcdAnswer {
   std::optional<std::vector<std::string_view>> alarms = std::nullopt;
   std::optional<wire::EtcdSlowSyncs> slow_syncs = std::nullopt;  ///< set if /metrics was requested
   std::uint64_t quota = 0;                                       ///< from /metrics; 0 if it was not read
+  wire::EtcdPeerTimes peer_times = {};                           ///< from /metrics
 };
 
 /// The cluster as far as its members have told us: state that is kept between looks.

@@ -265,10 +265,23 @@ std::optional<std::string_view> refusal_of_member(const MongoReport& report) {
   }
 }
 
+/// A member keeps the last average of a peer that no longer responds to its heartbeats.
+void add_heartbeat_times(const MongoReport& report, const MongoPeers& peers, Facts& into) {
+  if (!report.status) return;
+  for (const auto& row : report.status->rows) {
+    if (row.healthy && row.ping)
+      into.member_round_trips.push_back({.member = report.member,
+                                         .peer = member_called(row.name, peers),
+                                         .source = "heartbeat",
+                                         .value = *row.ping});
+  }
+}
+
 void add_set_member(const MongoReport& report, const MongoPeers& peers, Facts& into) {
   const auto claim = claim_of_member(report, peers);
   into.claims.push_back(claim);
   add_set_membership(report, peers, claim, into);
+  add_heartbeat_times(report, peers, into);
   // An arbiter reports a last write, but holds no data.
   if (report.hello.arbiter) return;
   add_oplog_position(report, claim, peers, into);

@@ -23,6 +23,7 @@
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_listing.hpp"
+#include "probes/systems/nats/nats_round_trips.hpp"
 #include "probes/systems/nats/nats_write_check.hpp"
 
 namespace qw::probes {
@@ -172,6 +173,8 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     auto done = co_await fetch_terms(member, answer, deadline);
     if (done) done = balancers_.observe(member, server->name);
     if (!done) co_return std::unexpected(done.error());
+    if (!is_confirmation)
+      co_await round_trips_.fetch(&member, options_.path, clock().steady(), half_way(deadline));
     co_return answer;
   }
 
@@ -248,6 +251,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     }
 
     if (round_ == nullptr) return facts;
+    std::map<std::string, std::string> members_by_id;
+    for (const auto& answer : answers) members_by_id.emplace(answer.state.jetstream.server_id, answer.member);
+    round_trips_.add_facts(members_by_id, facts);
     if (domains.size() <= 1) add_unlisted_servers(answers, facts);
     round_->members = find_unlisted(answers);
     if (round_->members.unlisted.empty()) add_missing(answers, facts);
@@ -466,6 +472,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
   SameServer same_;
   ProbeMemory::ByMember<wire::NatsUsage> connections_;  ///< at the last connection check
   Balancers balancers_;
+  NatsRoundTrips round_trips_;
   NatsRound* round_ = nullptr;
   /// Members whose list of streams was too large, and when to request it again.
   std::map<std::string, SteadyTime> too_large_;
@@ -614,7 +621,8 @@ const ProbeKind kNats{
     .system = "nats",
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
     .asks =
-        "GET /jsz, /raftz and /varz on every server. No permissions are required. The write check publishes "
+        "GET /jsz, /raftz, /routez and /varz on every server. No permissions are required. The write check "
+        "publishes "
         "one message on the client port.",
     .metrics = kNatsFamilies,
     .read = read_nats,

@@ -59,6 +59,7 @@ Result<ConsulSelf> parse_consul_self(std::string_view body) {
   // DebugConfig may change with any version, so a problem in it is not an error.
   const auto timeout = parse_duration(root.inner("DebugConfig").text("ConsulRaftHeartbeatTimeout"));
   if (timeout && *timeout < std::chrono::hours(1)) out.heartbeat_timeout = *timeout;
+  out.coordinate = read_consul_coordinate(root);
   return out;
 }
 

@@ -8,6 +8,7 @@
 
 #include "daemon/core/base/error.hpp"
 #include "daemon/core/base/time.hpp"
+#include "probes/systems/consul/wire/consul_coordinate.hpp"
 #include "probes/wire/json_items.hpp"
 
 /// The responses of a Consul server's HTTP API.
@@ -33,6 +34,7 @@ struct ConsulSelf {
   std::uint64_t last_log = 0;          ///< the index of the newest entry; 0 if it is not reported
   /// Changes with the state of the WAN gossip pool. Empty if the server knows no other datacenter.
   std::string wan_state = {};
+  std::optional<ConsulCoordinate> coordinate = std::nullopt;
 };
 /// Errors: rejected, for an agent that is no server; protocol.
 Result<ConsulSelf> parse_consul_self(std::string_view body);

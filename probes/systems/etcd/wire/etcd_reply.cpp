@@ -130,6 +130,8 @@ Result<std::vector<EtcdMember>> read_members(const json::array& list, std::uint6
       if (url == nullptr) return malformed("members.clientURLs: expected strings");
       member.client_urls.emplace_back(url->data(), url->size());
     }
+    const auto peer_urls = one.names("peerURLs");
+    member.has_peer_tls = !peer_urls.empty() && peer_urls.front().starts_with("https:");
     members.push_back(std::move(member));
   }
   return members;

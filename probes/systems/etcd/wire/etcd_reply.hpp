@@ -76,6 +76,7 @@ struct EtcdMember {
   std::uint64_t id = 0;
   std::vector<std::string> client_urls;  ///< empty before its first start
   bool learner = false;
+  bool has_peer_tls = false;
 };
 
 /// POST /v3/cluster/member/list.

@@ -115,7 +115,8 @@ Result<Status> read_status(const bson::Document& reply) {
                         .healthy = self || row.number("health") > 0,
                         .state = state_of(row.count("state")),
                         .applied_term = row.child("optime").count("t"),
-                        .applied = read_optime(row.child("optime"))});
+                        .applied = read_optime(row.child("optime")),
+                        .ping = duration_of(row.count("pingMs"), std::chrono::milliseconds(1))});
     if (!self) continue;
     out.config_term = row.count("configTerm");
     out.uptime = duration_of(row.count("uptime"), std::chrono::seconds(1));

@@ -76,6 +76,7 @@ struct Status {
     State state = State::unknown;
     std::optional<std::uint64_t> applied_term = std::nullopt;
     std::optional<OpTime> applied = std::nullopt;
+    std::optional<Nanoseconds> ping = std::nullopt;  ///< a moving average in whole milliseconds
   };
   State state = State::unknown;
   std::optional<std::uint64_t> term = std::nullopt;

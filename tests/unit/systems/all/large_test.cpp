@@ -250,7 +250,7 @@ class LargeNats : public Large {
  protected:
   ScriptedReply reply(const std::string& line) override {
     if (line.contains("/varz")) return {.body = R"({"server_name":"a"})"};
-    if (line.contains("/raftz")) return {.body = "{}"};
+    if (line.contains("/raftz") || line.contains("/routez")) return {.body = "{}"};
     std::string detail;
     if (line.contains("consumers=1")) {
       clock_.ahead += 9100ms;

@@ -419,5 +419,22 @@ TEST(ConsulGossip, ALostDatacenterIsRememberedAfterConsulHasReapedIt) {
   EXPECT_FALSE(is_lost(76, {})) << "an operator has pruned it";
 }
 
+Words at_coordinate(const Server& server, std::string_view vector, double error = 0.1) {
+  return replies(
+      http(fmt::format(R"({{"Coord":{{"Vec":[{}],"Error":{},"Adjustment":-0.001,"Height":0.002}},{})", vector,
+                       error, self(server).substr(1))));
+}
+
+TEST(Consul, EstimatesRoundTripsFromTheCoordinatesOfOneDatacenter) {
+  const Datacenter servers(
+      {at_coordinate({.number = 1, .state = "Leader"}, "0,0"), at_coordinate({.number = 2}, "0.03,-0.04"),
+       at_coordinate({.number = 3}, "0,0", /*error=*/1.5),
+       at_coordinate({.number = 4, .datacenter = "dc2"}, "0.1,0"), at_coordinate({.number = 5}, "\"0\",0")});
+  EXPECT_EQ(servers.round().facts->responded.size(), 5U);
+  EXPECT_EQ(servers.round().facts->member_round_trips.size(), 2U);
+  EXPECT_EQ(servers.value("quorumwatch_member_rtt_seconds", "peer", servers.name(0)), 0.052);
+  EXPECT_EQ(servers.value("quorumwatch_member_rtt_seconds", "peer", servers.name(1)), 0.052);
+}
+
 }  // namespace
 }  // namespace qw::probes

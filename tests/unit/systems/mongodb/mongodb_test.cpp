@@ -91,6 +91,15 @@ class MongodbSet : public ::testing::Test {
   double now_ = 0;
 };
 
+TEST_F(MongodbSet, ReportsTheHeartbeatTimeOfHealthyMembersOnly) {
+  auto& rows = reports_[0].status->rows;
+  rows[1].ping = rows[2].ping = std::chrono::milliseconds(40);
+  rows[2].healthy = false;
+  round();
+  EXPECT_EQ(facts_.member_round_trips.size(), 1U);
+  EXPECT_EQ(story_.value("member_rtt_seconds{member=A,peer=B,source=heartbeat}"), 0.04);
+}
+
 TEST_F(MongodbSet, MembersAreMatchedByTheirOwnNames) {
   round();
   EXPECT_EQ(facts_.claims[1].follows, "A");

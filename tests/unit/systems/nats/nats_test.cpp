@@ -274,5 +274,20 @@ TEST(Nats, DeferredSyncsAreARiskySetting) {
   }
 }
 
+TEST(Nats, ReportsTheFastestRouteToEachMemberOnce) {
+  auto first = nats_server("a", kLedByA);
+  first["GET /routez HTTP/1.1"] =
+      http(R"({"routes":[{"remote_id":"b","rtt":"1.5s"},{"remote_id":"b","rtt":"20.5ms"},{"remote_id":"b"},)"
+           "{\"remote_id\":\"c\",\"rtt\":\"250\xC2\xB5s\"},"
+           R"({"remote_id":"unlisted","rtt":"1ms"}]})");
+  TextCluster three(kNats, {first, nats_server("b", kLedByA), nats_server("c", kLedByA)});
+  EXPECT_EQ(three.round().facts->responded.size(), 3U) << "a failure of /routez is no failure of the server";
+  EXPECT_EQ(three.round().facts->member_round_trips.size(), 2U);
+  three.run_round();
+  EXPECT_TRUE(three.round().facts->member_round_trips.empty());
+  EXPECT_EQ(three.value("quorumwatch_member_rtt_seconds", "peer", three.name(1)), 0.0205);
+  EXPECT_EQ(three.value("quorumwatch_member_rtt_seconds", "peer", three.name(2)), 0.00025);
+}
+
 }  // namespace
 }  // namespace qw::probes
