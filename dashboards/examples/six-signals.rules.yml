@@ -30,11 +30,11 @@ groups:
           summary: "{{ $labels.consumer_group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}."
 
       - alert: SlowNetwork
-        expr: quorumwatch_rtt_seconds{system="nodes"} > 0.02
+        expr: quorumwatch_member_rtt_seconds > 0.02
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The round trip to {{ $labels.member }} takes {{ $value | humanizeDuration }}."
+          summary: "The round trip from {{ $labels.member }} to {{ $labels.peer }} takes {{ $value | humanizeDuration }}."
 
       - alert: ClockOffset
         expr: abs(quorumwatch_clock_offset_seconds{source="all"}) - quorumwatch_clock_bound_seconds > 0.1

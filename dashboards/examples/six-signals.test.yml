@@ -58,15 +58,15 @@ tests:
   - name: a slow query is not a slow network
     interval: 30s
     input_series:
-      - {series: 'quorumwatch_rtt_seconds{system="nodes",member="far",method="stamp"}', values: "0.04x12"}
-      - {series: 'quorumwatch_rtt_seconds{system="nodes",member="near",method="stamp"}', values: "0.001x12"}
+      - {series: 'quorumwatch_member_rtt_seconds{member="a",peer="far"}', values: "0.04x12"}
+      - {series: 'quorumwatch_member_rtt_seconds{member="a",peer="near"}', values: "0.001x12"}
       - {series: 'quorumwatch_rtt_seconds{system="postgres",member="busy",method="postgres"}', values: "0.05x12"}
     alert_rule_test:
       - alertname: SlowNetwork
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {severity: warning, system: nodes, member: far, method: stamp}
-            exp_annotations: {summary: The round trip to far takes 40ms.}
+          - exp_labels: {severity: warning, member: a, peer: far}
+            exp_annotations: {summary: The round trip from a to far takes 40ms.}
 
   - name: an imprecise offset does not alert, and a wrong clock alerts once
     interval: 30s

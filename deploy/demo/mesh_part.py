@@ -6,7 +6,8 @@ import clocks_part
 
 PARTS = """\
 mesh-1 mesh-2 mesh-3                    daemons with reflectors on node-1 to node-3, with a 1 ms round trip between them;
-                                        one of them at a time probes the target clocks/reference"""
+                                        one of them at a time probes the target clocks/reference
+stretched-1 stretched-2 stretched-3     an etcd cluster on those nodes, whose members talk over the same links; those daemons probe it"""
 MESH = {"mesh-1": "node-1", "mesh-2": "node-2", "mesh-3": "node-3"}
 STARVED = "mesh-2"
 # A process number in here is one that stands still most of the time: so what is broken shows, and heal need not remember it.
@@ -23,6 +24,7 @@ def start():
     shown = demo.lab("show")
     hosts = shown["hosts"]
     members, peers = (", ".join(hosts[node][way] for node in MESH.values()) for way in ("line", "address"))
+    start_stretched_etcd(hosts)
     with open(os.path.join(demo.FOLDER, "reference.yml"), "w", encoding="utf-8") as file:
         file.write(f"- targets: ['chrony://{clocks_part.own(shown)}']\n")
     path = os.path.join(demo.FOLDER, "mesh.yml")
@@ -34,6 +36,10 @@ targets:
   - system: nodes
     name: mesh
     members: [{members}]
+  - system: etcd
+    name: stretched
+    members: [{peers}]
+    interval: 5s
   - system: host
     name: localhost
     chrony: {clocks_part.own(shown)}
@@ -48,6 +54,18 @@ placement: {{peers: [{peers}]}}
         demo.lab("run", "--at", node, name, "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
                  f"--web.listen-address=0.0.0.0:{demo.DAEMON_PORT}")
     demo.lab("run", "mesh-throttle", "--", "sh", "-c", _THROTTLE)
+
+
+def start_stretched_etcd(hosts: dict[str, dict[str, str]]) -> None:
+    """Only the traffic between the members crosses the delay line, so their response time never changes."""
+    nodes = {f"stretched-{number}": node for number, node in enumerate(MESH.values(), 1)}
+    cluster = ",".join(f"{name}=http://{hosts[node]['line']}:2380" for name, node in nodes.items())
+    for name, node in nodes.items():
+        client, peer = f"http://{hosts[node]['address']}:2379", f"http://{hosts[node]['line']}:2380"
+        demo.lab("run", "--at", node, name, "--", "etcd", f"--name={name}", f"--data-dir={demo.FOLDER}/{name}",
+                 f"--listen-client-urls={client}", f"--advertise-client-urls={client}", f"--listen-peer-urls={peer}",
+                 f"--initial-advertise-peer-urls={peer}", f"--initial-cluster={cluster}", "--election-timeout=1000",
+                 "--pre-vote", "--unsafe-no-fsync", "--logger=zap", "--log-level=warn")
 
 
 def scrape_config(shown):
@@ -74,7 +92,8 @@ def loss(shown):
 def delay(shown):
     demo.lab("link", "node-1", "node-2", "--delay", "20")
     return (f"The delay between node-1 and node-2 ({line_address(shown, 'node-2')}) is now 20 ms instead of 0.5 ms, in both directions.\n"
-            "No packets are lost, and the latency to node-3 is unchanged.")
+            "No packets are lost, and the latency to node-3 is unchanged. The etcd cluster `stretched` uses this link too. Its\n"
+            "members report a moving average, so their round-trip time approaches 40 ms over about two minutes.")
 
 
 def asymmetric(shown):
@@ -97,7 +116,7 @@ def starve(shown):
 # Name: (what it does, the metric to watch, how to break it, whose metric it is).
 BREAKS = {
     "link-loss": ("drops packets in one direction", 'quorumwatch_rtt_loss_(direction_ratio|confirmed){.*"10.63.0.2"', loss, "mesh-1"),
-    "link-delay": ("adds latency to a link", 'quorumwatch_rtt_seconds{', delay, "mesh-1"),
+    "link-delay": ("adds latency to a link", 'quorumwatch_(member_)?rtt_seconds{', delay, "mesh-1"),
     "link-asymmetric": ("adds latency in one direction", 'quorumwatch_(rtt_seconds|clock_(offset|bound)_seconds){.*"10.63.0.2"',
                         asymmetric, "mesh-1"),
     "cpu-starved-peer": ("throttles a peer's CPU", 'quorumwatch_rtt_(seconds|peer_held_seconds|slow){.*"10.63.0.2"',

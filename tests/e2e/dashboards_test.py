@@ -67,7 +67,7 @@ SHOWS = [
         "postgres-cut": [("overview", "Max replication lag", 2), ("replication-lag", "Links down", 1)],
         "kafka-rebalance": [("consumer-lag", "Rebalances", 0.5)],
         "kafka-broker": [("consumer-lag", "Unhealthy partitions", 1), ("self", "Failed member probes", 0.5)],
-        "link-delay": [("overview", "Round-trip time (p99)", 0.03), ("round-trip", "Round-trip time (median)", 0.03)],
+        "link-delay": [("overview", "Response time (p99)", 0.03), ("round-trip", "Response time (median)", 0.03)],
         # Not beside clock-step: of three clocks no two would agree, and nobody is out of step with a majority.
         "clock-skew": [("overview", "Minimum clock offset", 0.2), ("clock-skew", "Clock outliers", 1)],
         "cpu-starved-peer": [("round-trip", "Peer and send delay", 0.005)],

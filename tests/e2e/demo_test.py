@@ -241,11 +241,13 @@ def mesh_behaves(prometheus):
         return 0 < of("rtt_seconds") < 0.01 and of("rtt_peer_held_seconds") < 0.005
 
     until(is_well, 60, "the mesh to be well")
-    example_is_quiet(prometheus, "SlowNetwork", member="10.63.0.2")
+    example_is_quiet(prometheus, "SlowNetwork", target="stretched")
     output([os.path.join(DEMO, "break"), "link-asymmetric"])
     until(lambda: of("rtt_seconds") > 0.03 and of("clock_bound_seconds") > 0.015, 60, "the long way, and a clock that is less sure")
     assert of("clock_state", ',state="proved_skewed"') == 0, "a wrong clock because of a long way"
-    example_alerts(prometheus, "SlowNetwork", member="10.63.0.2")
+    until(lambda: (value(prometheus, 'max(quorumwatch_member_rtt_seconds{target="stretched"})') or 0) > 0.02, 180,
+          "etcd's moving average to show the slow link")
+    example_alerts(prometheus, "SlowNetwork", target="stretched")
     output([os.path.join(DEMO, "break"), "link-loss"])
     until(lambda: of("rtt_loss_confirmed", ',direction="forward"') == 1, 60, "the loss, by its direction")
     assert "are restored" in output([os.path.join(DEMO, "heal"), "link-loss"])

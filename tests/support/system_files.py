@@ -20,8 +20,9 @@ SIGNALS = {
         {"ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "ConsumerLagLong"},
     ),
     "locks": ("Locks", {"LockNotInUse"}),
+    "member_rtt": ("Round-trip time between members", set()),
     "round_trip": (
-        "Round-trip time",
+        "Response time",
         {"RoundTripSlow", "HostUnreachable", "MonitorIsolated", "LinkFault", "ProbingBlocked"},
     ),
     "clock": (

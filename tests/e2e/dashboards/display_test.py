@@ -146,8 +146,8 @@ class Panels(unittest.TestCase):
 
     def test_a_matrix_colours_only_measured_cells(self):
         for board, title, text in [
-            ("overview", "Round-trip time (p99)", "1 ms"),
-            ("round-trip", "Round-trip time matrix (p99)", "1 ms"),
+            ("overview", "Response time (p99)", "1 ms"),
+            ("round-trip", "Response time matrix (p99)", "1 ms"),
             ("round-trip", "Packet loss", "0.100%"),
         ]:
             with self.subTest(title):

@@ -67,7 +67,7 @@ EXPECTED = {
         ("replication-lag", "Links down", "postgres .*", "1", "orange"),
     ],
     "kafka-broker": [("consumer-lag", "Brokers", ".*", "DOWN", "red")],
-    "link-delay": [("overview", "Round-trip time (p99)", "10.63.0.2 / .*", r"[\d.]+ m?s", "#.*")],
+    "link-delay": [("overview", "Response time (p99)", "10.63.0.2 / .*", r"[\d.]+ m?s", "#.*")],
 }
 
 

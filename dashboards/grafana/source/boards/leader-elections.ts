@@ -131,8 +131,8 @@ export const leaderElections = (rule: Find): Board => ({
         lines(
           {
             title: "Election timeout margin", unit: "none",
-            is: "The election timeout divided by 10 round trips to each member. Below 1, expect elections even when nothing has failed.",
-            absent: "the timeout or the round-trip time is unknown.",
+            is: "The election timeout divided by 10 round trips from each member to its leader or to the nearest majority. Below 1, expect elections even when nothing has failed.",
+            absent: "the timeout or the round-trip time between members is unknown.",
             alerts: [rule("ElectionMarginLow")], more: "round-trip",
           },
           [least(of("quorumwatch_election_timeout_margin_ratio", 'member=~"$member"'), "member"), "{{target}} {{member}}"],

@@ -254,8 +254,8 @@ export const overview = (rule: Find): Board => ({
       panels: [
         matrix(
           {
-            title: "Round-trip time (p99)", unit: "s", height: 10,
-            is: "99th percentile round-trip time over the last 5 minutes, from each daemon (column) to each member (row), by the fastest method. A slow row or column indicates a host, and a single slow cell indicates a network path.",
+            title: "Response time (p99)", unit: "s", height: 10,
+            is: "99th percentile response time over the last 5 minutes, from each daemon (column) to each member (row), by the fastest method. A slow row or column indicates a host, and a single slow cell indicates a network path.",
             absent: "that daemon does not measure this member.",
             more: "round-trip",
           },

@@ -5,6 +5,8 @@ import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const HERE = 'member=~"$member",method=~"$method"';
+/** The times between members have sources of their own, which the variable `method` does not list. */
+const MEMBER = 'member=~"$member"';
 const WAY = "{{instance}} to {{member}} {{method}}";
 const SLOW: Word[] = [[0, "no", "green"], [1, "slow", "orange"]];
 const LOST: Word[] = [[0, "not confirmed", "green"], [1, "LOSS", "orange"]];
@@ -22,12 +24,36 @@ export const roundTrip = (rule: Find): Board => ({
   ],
   rows: [
     {
-      title: "Current state",
+      title: "Between the members of each cluster",
       panels: [
         matrix(
           {
-            title: "Round-trip time matrix (p99)", unit: "s", width: 10, height: 9,
-            is: "99th percentile round-trip time over the last 5 minutes, from each daemon (column) to each member (row), by the fastest selected method. A slow row or column indicates a host, and a single slow cell indicates a network path.",
+            title: "Round-trip time between members", unit: "s", width: 12, height: 9,
+            is: "From each member (column) to each other member (row) of its cluster, as the servers report it or as the mesh measures it between their hosts.",
+            absent: "the system does not report this time, and no mesh covers both hosts. The target's status page says how to get it.",
+            runbooks: [rule("RoundTripSlow")],
+          },
+          "peer", "member",
+          `max by (member, peer) (${of("quorumwatch_member_rtt_seconds", MEMBER)})`,
+        ).id(101),
+        lines(
+          {
+            title: "Slowest peer of each member", unit: "s", width: 12, height: 9,
+            is: "The longest round-trip time from each member to another member of its cluster. The alert fires when a time stays above twice its usual value plus 10 ms.",
+            absent: "the system does not report this time, and no mesh covers both hosts.",
+            runbooks: [rule("RoundTripSlow"), rule("ElectionMarginLow")],
+          },
+          [worst(of("quorumwatch_member_rtt_seconds", MEMBER), "member"), "{{target}} {{member}}"],
+        ).id(102),
+      ],
+    },
+    {
+      title: "From the daemons to the members",
+      panels: [
+        matrix(
+          {
+            title: "Response time matrix (p99)", unit: "s", width: 10, height: 9,
+            is: "99th percentile over the last 5 minutes, from each daemon (column) to each member (row), by the fastest selected method. For a nodes target it is the round-trip time of the network, and for a cluster it includes the server's work. A slow row or column indicates a host, and a single slow cell indicates a network path.",
             absent: "that daemon does not measure this member.",
           },
           "member", "instance",
@@ -60,8 +86,8 @@ export const roundTrip = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Round-trip time (median)", unit: "s",
-            is: "Median of each probe round, from kernel timestamps if available. The time that the member held the packet is subtracted.",
+            title: "Response time (median)", unit: "s",
+            is: "Median of each probe round. For a nodes target it is the round-trip time of the network, from kernel timestamps if available. For a cluster it is the duration of a whole request.",
             absent: "the member did not respond in that probe round.",
             runbooks: [rule("RoundTripSlow")],
           },
@@ -69,16 +95,16 @@ export const roundTrip = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Round-trip time (p99)", unit: "s",
-            is: "99th percentile round-trip time over the last 5 minutes. Overestimates by at most 6% and never underestimates.",
+            title: "Response time (p99)", unit: "s",
+            is: "99th percentile over the last 5 minutes. Overestimates by at most 6% and never underestimates.",
             absent: "the member was not measured in the last 5 minutes.",
           },
           [eachWay(of("quorumwatch_rtt_p99_seconds", HERE)), WAY],
         ),
         heatmap(
           {
-            title: "Round-trip time distribution", unit: "s",
-            is: "Histogram of round-trip times to the selected members. Two bands indicate two kinds of network path, or two methods.",
+            title: "Response time distribution", unit: "s",
+            is: "Histogram of response and round-trip times to the selected members. Two bands indicate two kinds of network path, or two methods.",
             absent: "no selected member was measured.",
           },
           `sum by (le) (increase(${of("quorumwatch_rtt_distribution_seconds_bucket", HERE)}[$__rate_interval]))`,
@@ -145,20 +171,20 @@ export const roundTrip = (rule: Find): Board => ({
         lines(
           {
             title: "Election timeout margin", unit: "none",
-            is: "The election timeout divided by 10 round trips to the member. Below 1, expect elections even when nothing has failed.",
-            absent: "the timeout or the round-trip time is unknown.",
+            is: "The election timeout divided by 10 round trips from the member to its leader or to the nearest majority. Below 1, expect elections even when nothing has failed.",
+            absent: "the timeout or the round-trip time between members is unknown.",
             alerts: [rule("ElectionMarginLow")],
           },
-          [least(of("quorumwatch_election_timeout_margin_ratio", HERE), "member", "method"), "{{target}} {{member}} {{method}}"],
+          [least(of("quorumwatch_election_timeout_margin_ratio", MEMBER), "member", "method"), "{{target}} {{member}} {{method}}"],
         ),
         lines(
           {
             title: "Heartbeat margin", unit: "none",
-            is: "The heartbeat interval divided by the p99 round-trip time to the member. Below 1, at least 1% of round trips take longer than the heartbeat interval.",
-            absent: "the interval or the round-trip time is unknown.",
+            is: "The heartbeat interval divided by the round-trip time from the member to its leader or to the nearest majority. Below 1, a round trip takes longer than the heartbeat interval.",
+            absent: "the interval or the round-trip time between members is unknown.",
             alerts: [rule("HeartbeatMarginLow")],
           },
-          [least(of("quorumwatch_heartbeat_margin_ratio", HERE), "member", "method"), "{{target}} {{member}} {{method}}"],
+          [least(of("quorumwatch_heartbeat_margin_ratio", MEMBER), "member", "method"), "{{target}} {{member}} {{method}}"],
         ),
         lines(
           {
