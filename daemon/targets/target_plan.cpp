@@ -7,6 +7,7 @@
 #include "probes/common/connections/name_lookups.hpp"
 #include "probes/common/service/remembered_histories.hpp"
 #include "probes/member_nodes.hpp"
+#include "probes/mesh_round_trips.hpp"
 #include "probes/pod_probe.hpp"
 
 namespace qw {
@@ -40,6 +41,7 @@ Result<std::unique_ptr<probes::Probe>> make_probe(const config::TargetConfig& ta
   auto probe = target.pods ? probes::make_pod_probe(make, context, target.pods) : make(context);
   if (!probe) return probe;
   probe = probes::with_member_nodes(std::move(*probe), context);
+  probe = probes::with_mesh_round_trips(std::move(*probe), context);
   return probes::with_name_lookups(probes::with_remembered_histories(std::move(*probe), context), context);
 }
 

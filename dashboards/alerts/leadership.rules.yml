@@ -227,8 +227,11 @@ groups:
             Check the members' network and disk latency first.
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
-            | query | sortByLabel "reason" }}{{ or .Labels.reason (printf "The round-trip time to %s is too long for the election timeout." .Labels.member) }} {{ end }}
+            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1) or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+            (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
+            {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
+            {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
+            {{- end }} {{ end }}
           first_step: >-
             Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and
             a majority remains without it.
@@ -284,8 +287,11 @@ groups:
             {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1)` (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope
-            | query | sortByLabel "reason" }}{{ or .Labels.reason (printf "The round-trip time to %s is too long for the election timeout." .Labels.member) }} {{ end }}
+            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1) or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+            (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
+            {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
+            {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
+            {{- end }} {{ end }}
           first_step: >-
             Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections

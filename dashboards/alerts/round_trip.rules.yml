@@ -63,12 +63,13 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Network latency was too high for the election timeout in the last 5 minutes.
+          summary: The round-trip time between members is too long for the election timeout.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the election timeout was only {{ $value | printf "%.1f" }} times the
-            recommended minimum of 10 round trips to {{ $labels.member }}. Below 1, expect elections even when nothing has failed.
-            {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
-            $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.1f" }} times the recommended minimum of
+            10 round trips between {{ $labels.member }} and the other members. Below 1, expect elections even when nothing has failed.
+            {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
+            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
+            A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
             of them.
@@ -82,33 +83,54 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: Network latency exceeded the heartbeat interval in the last 5 minutes.
+          summary: The round-trip time between members exceeds the heartbeat interval.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 5 minutes, the 99th percentile round-trip time to {{ $labels.member }} was
-            longer than the heartbeat interval.
-            {{- range printf "max(quorumwatch_rtt_p99_seconds{system=%q,target=%q,member=%q,instance=%q})" $labels.system $labels.target $labels.member
-            $labels.instance | query }} The 99th percentile is {{ .Value | humanizeDuration }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than
+            the heartbeat interval.
+            {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
+            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
+            A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
             all of them.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
+      # The pairs of members whose time has been far above its baseline for a minute. The factor allows for the error of an estimate.
+      - record: quorumwatch:member_rtt:risen
+        expr: >-
+          quorumwatch_member_rtt_seconds
+          and min_over_time(quorumwatch_member_rtt_seconds[1m]) > 2 * quorumwatch_member_rtt_baseline_seconds + 0.01
+        labels: {part: members}
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
+      # All pairs of a cluster share one alert, with part="members". A cause at either end folds a pair.
       - alert: QuorumwatchRoundTripSlow
         expr: >-
           quorumwatch_rtt_slow{part!="self"} == 1
           unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
           unless on (instance, system, target, member) quorumwatch_member_up == 0
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
+          or max without (member, peer, source) (quorumwatch:member_rtt:risen
+          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
+          unless on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)"))
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Round-trip latency to a member has increased.
+          summary: A round-trip time or a response time has increased.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: for 5 minutes, the round-trip time to {{ $labels.member }} has been higher than its
+            {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
+            {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
+            {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
+            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
+            {{ if .Labels.part }}It is now {{ .Value | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
+            {{- else }}The usual time of the slowest pair is {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+            {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
             best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
+            {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
+            includes the network and the server's own work.{{ end }}
           first_step: >-
-            If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
+            {{ if eq $labels.part "members" }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.
+            {{- else if eq $labels.system "nodes" "clocks" }}If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
+            {{- else }}Check the member's load, and the path from the daemon to the member.{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
       - alert: QuorumwatchMethodDegraded

@@ -34,6 +34,7 @@ void Judgement::observe(const Facts& facts) {
   consumer_lag_.observe(facts);
   backlogs_.observe(facts);
   round_trips_.observe(facts);
+  member_round_trips_.observe(facts);
   safety_margin_.observe(facts);
   clocks_.observe(facts);
   names_.observe(facts);
@@ -50,6 +51,7 @@ void Judgement::keep_only(const MemberNames& members) {
   contacts_.keep_only(members);
   scopes_.keep_only(members);
   round_trips_.keep_only(members);
+  member_round_trips_.keep_only(members);
   clocks_.keep_only(members);
 }
 
@@ -75,7 +77,7 @@ void Judgement::report(SteadyTime now, Samples& out) {
   consumer_lag_.report(now, out);
   backlogs_.report(now, out);
   round_trips_.report(now, out);
-  safety_margin_.report(round_trips_.tails(), out);
+  safety_margin_.report(member_round_trips_.report(now, out), out);
   clocks_.report(now, out);
   names_.report(now);
   service_.report(out);
@@ -105,10 +107,10 @@ void Judgement::add_gaps(std::vector<Warning>& into) const {
 std::span<const MetricFamily* const> signal_families() {
   static const auto all = [] {
     std::vector<const MetricFamily*> families;
-    for (const auto part :
-         {Leadership::families(), Scopes::families(), Lock::families(), LockClaims::families(),
-          Replication::families(), ConsumerLag::families(), RoundTrips::families(), SafetyMargin::families(),
-          Clocks::families(), std::span<const MetricFamily* const>(kServiceFamilies)}) {
+    for (const auto part : {Leadership::families(), Scopes::families(), Lock::families(),
+                            LockClaims::families(), Replication::families(), ConsumerLag::families(),
+                            RoundTrips::families(), MemberRoundTrips::families(), SafetyMargin::families(),
+                            Clocks::families(), std::span<const MetricFamily* const>(kServiceFamilies)}) {
       families.insert(families.end(), part.begin(), part.end());
     }
     return families;

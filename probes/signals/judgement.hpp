@@ -12,6 +12,7 @@
 #include "probes/signals/locks/lock_claims.hpp"
 #include "probes/signals/membership/cluster_views.hpp"
 #include "probes/signals/names/names.hpp"
+#include "probes/signals/round_trip/member_round_trips.hpp"
 #include "probes/signals/round_trip/round_trip.hpp"
 #include "probes/signals/round_trip/safety_margin.hpp"
 #include "probes/signals/scopes.hpp"
@@ -66,6 +67,7 @@ class Judgement {
   ConsumerLag consumer_lag_;
   Backlogs backlogs_;
   RoundTrips round_trips_;
+  MemberRoundTrips member_round_trips_;
   SafetyMargin safety_margin_;
   Clocks clocks_;
   Names names_;

@@ -24,6 +24,7 @@
 #include "daemon/core/model/requirements.hpp"
 #include "daemon/core/model/role_words.hpp"
 #include "daemon/core/model/service_checks.hpp"
+#include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/wires.hpp"
 #include "daemon/web/pages/host_names.hpp"
 
@@ -242,8 +243,9 @@ class Printer {
   }
 
   std::string member_table() {
-    TextTable table(
-        relevant({"MEMBER", "UP", "ROLE", "FOLLOWS", "EPOCH", "POSITION", "BEHIND", "LINK", "RTT", "CLOCK"}));
+    const auto* const time_title = system_profile(round_.target.system).is_cluster ? "RESPONSE" : "RTT";
+    TextTable table(relevant(
+        {"MEMBER", "UP", "ROLE", "FOLLOWS", "EPOCH", "POSITION", "BEHIND", "LINK", time_title, "CLOCK"}));
     for (const auto& [name, member] : members_) table.add(relevant(row(name, member)));
     std::string out = table.print(color_);
     for (const auto& [name, member] : members_) {

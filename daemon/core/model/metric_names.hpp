@@ -107,6 +107,7 @@ inline constexpr std::string_view kLockUnreadable = "quorumwatch_lock_unreadable
 inline constexpr std::string_view kMemberDiskFault = "quorumwatch_member_disk_fault";
 inline constexpr std::string_view kMemberDiverged = "quorumwatch_member_diverged";
 inline constexpr std::string_view kMemberProbeFailuresTotal = "quorumwatch_member_probe_failures_total";
+inline constexpr std::string_view kMemberRttBaselineSeconds = "quorumwatch_member_rtt_baseline_seconds";
 inline constexpr std::string_view kMemberRttSeconds = "quorumwatch_member_rtt_seconds";
 inline constexpr std::string_view kMemberServing = "quorumwatch_member_serving";
 inline constexpr std::string_view kMemberUp = "quorumwatch_member_up";

@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "daemon/core/model/request_times.hpp"
@@ -25,6 +26,17 @@ struct RoundTrip {
   /// How much later than planned the packet was sent.
   std::optional<Nanoseconds> send_lag = std::nullopt;
 };
+
+/// The round-trip time between two members of a cluster. It is reported once for each measurement, which is
+/// less often than once per probe round for most sources.
+struct MemberRoundTrip {
+  std::string member;  ///< the end that measured it
+  std::string peer;
+  std::string source;  ///< a fixed word for the way it was measured, such as "heartbeat"
+  Nanoseconds value{};
+};
+/// The source of a time that was measured between the hosts of two members.
+inline constexpr std::string_view kMeshSource = "mesh";
 
 /// The outcome of the packets that were sent on one path to a member in one poll.
 struct PacketTrain {

@@ -11,7 +11,7 @@ namespace qw {
 struct Facts;
 
 /// The size of each list of a Facts, in the order of kFactLists. It has room for lists to come.
-using FactCounts = std::array<std::size_t, 36>;
+using FactCounts = std::array<std::size_t, 40>;
 
 /// The facts of a round, held by value behind a pointer, so that code that reads only a round's samples is
 /// not compiled again when a fact changes. To read them, include facts.hpp.

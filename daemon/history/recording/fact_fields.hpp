@@ -137,7 +137,8 @@ inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLi
     "observation",
     "requirement",
     "risky_setting",
-    "headroom"};
+    "headroom",
+    "member_trip"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. A list element begins with a field
 // that is never missing.
@@ -767,6 +768,13 @@ void fields(auto& io, Is<Headroom> auto& x) {
   io("used", x.used);
   io("limit", x.limit);
   io.text("detail", x.detail, Text::other);
+}
+
+void fields(auto& io, Is<MemberRoundTrip> auto& x) {
+  io.text("member", x.member, Text::member);
+  io.text("peer", x.peer, Text::member);
+  io.text("source", x.source, Text::word);
+  io("value", x.value);
 }
 
 }  // namespace qw::recording

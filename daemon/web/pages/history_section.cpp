@@ -141,7 +141,7 @@ void write_quantity(Html& html, std::vector<Plot<float>> plots, const Quantity& 
 void write_quantities(Html& html, const History& history, const TimeAxis& axis) {
   const auto time = [](double value) { return duration(value); };
   const auto ratio = [](double value) { return percent(value); };
-  const Quantity rtt{.title = "Round-trip time", .noun = "host", .notable = 0.01F, .print = time};
+  const Quantity rtt{.title = "Response time", .noun = "host", .notable = 0.01F, .print = time};
   const Quantity loss{.title = "Packet loss", .noun = "host", .notable = 0.01F, .print = ratio};
   const Quantity lag{.title = "Replication and consumer lag", .noun = "target", .notable = 5, .print = time};
   std::vector<Plot<float>> rtts, losses, lags;
@@ -175,7 +175,7 @@ void write_history(const View& view, Html& html) {
   write_leaders(html, view, axis);
 
   const auto details = html.in("details", {{"id", "history-details"}});
-  html.leaf("summary", "Round-trip time, packet loss and lag");
+  html.leaf("summary", "Response time, packet loss and lag");
   write_quantities(html, history, axis);
   write_axis();
 

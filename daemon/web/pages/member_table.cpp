@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "daemon/core/model/fact_members.hpp"
+#include "daemon/core/model/system_profile.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/topology.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -40,7 +41,7 @@ constexpr MemberColumn kMemberColumns[] = {
          }},
     {.name = "epoch",
      .text = [](const ClusterMember& member) { return member.epoch ? std::to_string(*member.epoch) : ""; }},
-    {.name = "round trip",
+    {.name = "response time",
      .text =
          [](const ClusterMember& member) { return member.rtt_seconds ? duration(member.rtt_seconds) : ""; }},
     {.name = "clock offset", .text = describe_clock},
@@ -65,15 +66,20 @@ void write_member_table(Html& html, const Cluster& cluster) {
                             [&column](const auto& member) { return !column.text(member).empty(); }))
       columns.push_back(&column);
   }
+  // A server's response includes its work. The packets of `nodes` and `clocks` measure only the network.
+  const auto name_of = [&cluster](const MemberColumn& column) -> std::string_view {
+    return column.name == "response time" && !system_profile(cluster.system).is_cluster ? "round trip"
+                                                                                        : column.name;
+  };
   const auto section = begin_section(html, "members", "Members");
   TableLayout layout{.columns = {"member", "state"}, .limits = kMemberRows, .more = " members"};
-  for (const auto* column : columns) layout.columns.push_back(column->name);
+  for (const auto* column : columns) layout.columns.push_back(name_of(*column));
   write_table(html, layout, cluster.members, [&](Html& row, const ClusterMember& member) {
     const auto line = row.in("tr");
     row.leaf("th", {{"scope", "row"}, {"class", "member"}}, member.name);
     write_member_state(row, member);
     for (const auto* column : columns)
-      row.leaf("td", {{"data-n", column->name}, {"class", "number"}}, column->text(member));
+      row.leaf("td", {{"data-n", name_of(*column)}, {"class", "number"}}, column->text(member));
   });
 }
 

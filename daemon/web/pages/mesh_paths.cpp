@@ -4,6 +4,7 @@
 
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/own_mesh_host.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/wires.hpp"
 
@@ -41,22 +42,11 @@ void add_shared_paths(const Round& round, const std::string& own, MeshPaths& pat
   }
 }
 
-std::string own_mesh_node(const Round& round) {
-  const auto& facts = *round.facts;
-  std::string_view own = facts.traits.own_host;
-  // With `self`, this node may have no local address. It is then the one with a clock that got no packets.
-  if (own.empty() && !facts.clocks.empty() && std::ranges::none_of(facts.trains, [&facts](const auto& train) {
-        return train.member == facts.clocks.back().member;
-      }))
-    own = facts.clocks.back().member;
-  own = machine_of(round.tuning.get(), own);
-  return std::string(own.empty() ? "this daemon" : own);
-}
-
 }  // namespace
 
 MeshPaths mesh_paths_of(const Round& round) {
-  const auto own = own_mesh_node(round);
+  const auto host = own_mesh_host(round);
+  const std::string own(host.empty() ? "this daemon" : host);
   MeshPaths paths;
   add_own_paths(round, own, paths);
   add_shared_paths(round, own, paths);

@@ -100,7 +100,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: a, window: 1m}
             exp_annotations:
-              cause: "The round-trip time to h:1 is too long for the election timeout. The network path to h is slow. "
+              cause: "The round-trip time between h:1 and the other members is too long for the election timeout. The network path to h is slow. "
               description: "etcd a: 12 leader elections in the last minute. Writes can fail or wait during each election. Check the members' network and disk latency first."
               first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"

@@ -65,6 +65,23 @@ tests:
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
+  - name: QuorumwatchUnplannedElections names a rise of the round-trip time between members
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="a",cause="unplanned"}', values: "0x4 1 2 3 4x20"}
+      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="a",cause="unknown"}', values: "0x20"}
+      - {series: 'quorumwatch:member_rtt:risen{system="etcd",target="a",member="n1",peer="n2",source="peer_probe"}', values: "0.4x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchUnplannedElections
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: "warning", system: "etcd", target: "a"}
+            exp_annotations:
+              cause: "The round-trip time from n1 to n2 has risen to 400ms. "
+              description: "etcd a: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8m."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
+              first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
+              summary: "Cluster had repeated leader elections, or a lock keeps expiring."
   - name: QuorumwatchEpochRegression
     interval: 1m
     input_series:

@@ -51,37 +51,39 @@ tests:
   - name: QuorumwatchElectionMarginLow
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="broken",member="n2",method="http"}', values: "1.2x10"}
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="fine",member="n2",method="http"}', values: "20x10"}
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="unknown",member="n2",method="http"}', values: "1.2 stale"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="broken",member="n2",method="mesh"}', values: "1.2x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="fine",member="n2",method="mesh"}', values: "20x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="unknown",member="n2",method="mesh"}', values: "1.2 stale"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n2",source="mesh"}', values: "0.083x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n3",source="mesh"}', values: "0.5x10"}
     alert_rule_test:
       - alertname: QuorumwatchElectionMarginLow
         eval_time: 3m
         exp_alerts:
-          - exp_labels: {member: "n2", method: "http", severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: in the last 5 minutes, the election timeout was only 1.2 times the recommended minimum of 10 round trips to n2. Below 1, expect elections even when nothing has failed."
+              description: "etcd broken: the election timeout is only 1.2 times the recommended minimum of 10 round trips between n2 and the other members. Below 1, expect elections even when nothing has failed. A round trip from n1 to n2 takes 83ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all of them."
-              summary: "Network latency was too high for the election timeout in the last 5 minutes."
+              summary: "The round-trip time between members is too long for the election timeout."
   - name: QuorumwatchHeartbeatMarginLow
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="broken",member="n2",method="http"}', values: "0.5x10"}
-      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="fine",member="n2",method="http"}', values: "20x10"}
-      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="unknown",member="n2",method="http"}', values: "0.5 stale"}
+      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="broken",member="n2",method="mesh"}', values: "0.5x10"}
+      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="fine",member="n2",method="mesh"}', values: "20x10"}
+      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="unknown",member="n2",method="mesh"}', values: "0.5 stale"}
     alert_rule_test:
       - alertname: QuorumwatchHeartbeatMarginLow
         eval_time: 3m
         exp_alerts:
-          - exp_labels: {member: "n2", method: "http", severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: in the last 5 minutes, the 99th percentile round-trip time to n2 was longer than the heartbeat interval."
+              description: "etcd broken: the round-trip time between n2 and the other members is longer than the heartbeat interval."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on all of them."
-              summary: "Network latency exceeded the heartbeat interval in the last 5 minutes."
+              summary: "The round-trip time between members exceeds the heartbeat interval."
   - name: QuorumwatchRoundTripSlow
     interval: 1m
     input_series:
@@ -101,7 +103,42 @@ tests:
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host."
-              summary: "Round-trip latency to a member has increased."
+              summary: "A round-trip time or a response time has increased."
+  - name: QuorumwatchRoundTripSlow reports a lasting rise between members once, and not a constant distance
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="risen",member="n1",peer="n2",source="peer_probe"}', values: "0.15x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="risen",member="n1",peer="n2",source="peer_probe"}', values: "0.002x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="risen",member="n2",peer="n1",source="peer_probe"}', values: "0.14x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="risen",member="n2",peer="n1",source="peer_probe"}', values: "0.002x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="distant",member="n1",peer="n2",source="peer_probe"}', values: "0.09x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="distant",member="n1",peer="n2",source="peer_probe"}', values: "0.08x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="local",member="n1",peer="n2",source="peer_probe"}', values: "0.005x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="local",member="n1",peer="n2",source="peer_probe"}', values: "0.0003x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="brief",member="n1",peer="n2",source="peer_probe"}', values: "0.15x3 0.002x6"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="brief",member="n1",peer="n2",source="peer_probe"}', values: "0.002x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="explained",member="n1",peer="n2",source="peer_probe"}', values: "0.15x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="explained",member="n1",peer="n2",source="peer_probe"}', values: "0.002x10"}
+      - {series: 'quorumwatch:folded:warning{system="etcd",target="explained",member="n2",kind="latency",cause="bad_path",host="h",peer="g"}', values: "10x10"}
+      - {series: 'quorumwatch_rtt_slow{system="redis",target="busy",member="n2",method="redis",part="wire"}', values: "1x10"}
+    alert_rule_test:
+      - alertname: QuorumwatchRoundTripSlow
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {part: "members", severity: "warning", system: "etcd", target: "risen"}
+            exp_annotations:
+              description: "etcd risen: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 2ms. It is now 150ms from n1 to n2."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
+              first_step: "Check the path between these members for saturation or a changed route, and both hosts for CPU starvation."
+              summary: "A round-trip time or a response time has increased."
+          - exp_labels: {member: "n2", method: "redis", part: "wire", severity: "warning", system: "redis", target: "busy"}
+            exp_annotations:
+              description: "redis busy: for 5 minutes, n2 has responded to the daemon more slowly than at its best in the last hour. The response time includes the network and the server's own work."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
+              first_step: "Check the member's load, and the path from the daemon to the member."
+              summary: "A round-trip time or a response time has increased."
   - name: QuorumwatchRoundTripSlow reports a starved peer, but not a busy one
     interval: 1m
     input_series:

@@ -92,6 +92,7 @@ void SameServer::join(Facts& facts) const {
     if (claim.follows) claim.follows = representative(*claim.follows);
   }
   for (auto& position : facts.positions) position.reported_by = representative(position.reported_by);
+  for (auto& trip : facts.member_round_trips) trip.peer = representative(trip.peer);
   for (auto& requirement : facts.requirements) {
     requirement.trigger = representative(requirement.trigger);
     for (auto& required : requirement.members) required.member = representative(required.member);
@@ -103,6 +104,7 @@ void SameServer::join(Facts& facts) const {
   rename(facts.positions, names);
   rename(facts.writers, names);
   rename(facts.round_trips, names);
+  rename(facts.member_round_trips, names);
   rename(facts.clocks, names);
   rename(facts.clock_states, names);
   rename(facts.service, names);

@@ -20,7 +20,6 @@ constexpr Nanoseconds kForgetAfter = std::chrono::minutes(10);
 /// Trains of one look. The rest waits for the next.
 constexpr std::size_t kMostTrains = 32;
 constexpr std::uint32_t kLeastPackets = 10;
-constexpr std::uint64_t kLeastOfTail = 10;
 
 struct RouteKey {
   std::string member, method;
@@ -49,11 +48,9 @@ struct ByName {
 struct RoundTrips::State {
   RttRoute* route(const RouteName& name);
   void observe_trains(const std::vector<PacketTrain>& trains);
-  void add_tail(const RouteKey& key, RttRoute& route, SteadyTime now);
 
   std::map<RouteKey, RttRoute, ByName> routes;
   std::vector<const PacketTrain*> trains;  // reused
-  std::vector<RecentTail> tails;
   BurstBudget budget;
   SteadyTime last_seen;
   std::uint64_t left_out = 0;
@@ -67,7 +64,6 @@ RoundTrips& RoundTrips::operator=(RoundTrips&&) noexcept = default;
 
 void RoundTrips::begin() {
   for (auto& [key, route] : state_->routes) route.begin();
-  state_->tails.clear();
   state_->left_out_before = state_->left_out;
 }
 
@@ -149,12 +145,9 @@ std::vector<TrainQuestion> RoundTrips::ask_trains() const {
 }
 
 void RoundTrips::report(SteadyTime now, Samples& out) {
-  auto& [routes, trains, tails, budget, last_seen, left_out, left_out_before] = *state_;
+  auto& [routes, trains, budget, last_seen, left_out, left_out_before] = *state_;
   std::erase_if(routes, [&](const auto& entry) { return entry.second.last_asked() + kForgetAfter < now; });
-  for (auto& [key, route] : routes) {
-    write_route(key.member, key.method, route, now, out);
-    if (route.asked()) state_->add_tail(key, route, now);
-  }
+  for (auto& [key, route] : routes) write_route(key.member, key.method, route, now, out);
   if (!routes.empty()) write_left_out(left_out, out);
 }
 
@@ -162,24 +155,6 @@ void RoundTrips::add_gaps(std::vector<Warning>& into) const {
   if (state_->left_out > state_->left_out_before)
     into.push_back(gap(GapPart::round_trips, GapReason::limit,
                        "only 1,024 pairs of member and method are monitored: split the target into several"));
-}
-
-/// Routes come in order of member.
-void RoundTrips::State::add_tail(const RouteKey& key, RttRoute& route, SteadyTime now) {
-  if (route.recent().count(now) < kLeastOfTail) return;
-  // At one probe per round the p99 is the maximum, so one slow reply of a busy server would set it.
-  const auto quantile = *route.recent().quantile(now, 0.99);
-  const auto p99 = std::min(quantile, route.recent().recurring_longest(now).value_or(quantile));
-  const RecentTail tail{.member = key.member, .method = key.method, .p99 = p99};
-  if (tails.empty() || tails.back().member != tail.member) {
-    tails.push_back(tail);
-  } else if (tail.p99 < tails.back().p99) {
-    tails.back() = tail;
-  }
-}
-
-std::span<const RecentTail> RoundTrips::tails() const {
-  return state_->tails;
 }
 
 std::span<const MetricFamily* const> RoundTrips::families() {

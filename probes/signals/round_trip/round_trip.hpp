@@ -1,20 +1,12 @@
 #pragma once
 #include <memory>
 #include <span>
-#include <string_view>
 #include <vector>
 
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
-
-/// The tail of the round trips to one member within the last five minutes.
-struct RecentTail {
-  std::string_view member;
-  std::string_view method;
-  Nanoseconds p99{};
-};
 
 /// How long a question and its answer take to each member, with what error, and how many are lost on the way.
 /// State is kept between rounds; no clock, no I/O.
@@ -36,11 +28,6 @@ class RoundTrips {
   void report(SteadyTime now, Samples& out);
   /// As Judgement::add_gaps().
   void add_gaps(std::vector<Warning>& into) const;
-
-  /// Of each member that answered in this round, by the method with the lowest tail: all methods take the
-  /// same way, and each adds a noise of its own. Members with fewer than ten round trips are left out. After
-  /// report(); valid until the next begin().
-  std::span<const RecentTail> tails() const;
 
   static std::span<const MetricFamily* const> families();
 

@@ -11,7 +11,9 @@ namespace {
 using enum MetricType;
 
 constexpr MetricFamily kSeconds{metric::kRttSeconds, gauge,
-                                "Median round-trip time to the member in the last probe round.",
+                                "Median time from the daemon to the member and back in the last probe round. "
+                                "For a `nodes` target, this is the round-trip time of the network. For a "
+                                "cluster, it is the response time, which includes the server's work.",
                                 "member method"};
 constexpr MetricFamily kError{metric::kRttErrorSeconds, gauge,
                               "Part of the round-trip time that may have been spent in quorumwatch or the "

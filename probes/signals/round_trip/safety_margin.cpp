@@ -1,6 +1,7 @@
 #include "probes/signals/round_trip/safety_margin.hpp"
 
 #include <algorithm>
+#include <vector>
 
 namespace qw::signals {
 namespace {
@@ -12,26 +13,57 @@ constexpr MetricFamily kElectionTimeout{
     "Election timeout, as reported by the target or set in the configuration.", ""};
 constexpr MetricFamily kElectionMargin{
     "quorumwatch_election_timeout_margin_ratio", gauge,
-    "Election timeout divided by (10 * quorumwatch_rtt_p99_seconds). "
-    "Below 1, network latency alone can cause elections. Slow round trips count only if "
-    "they recur in three of the last six 50-second periods.",
+    "Election timeout divided by 10 round trips from a voter to its leader or to the nearest majority, "
+    "whichever is further. Below 1, network latency alone can cause elections. Absent without "
+    "quorumwatch_member_rtt_seconds, whose source is the method.",
     "member method"};
 constexpr MetricFamily kHeartbeat{
     "quorumwatch_heartbeat_interval_seconds", gauge,
     "The leader's heartbeat interval, as reported by the target or set in the configuration.", ""};
 constexpr MetricFamily kHeartbeatMargin{
     "quorumwatch_heartbeat_margin_ratio", gauge,
-    "Heartbeat interval divided by quorumwatch_rtt_p99_seconds. Slow round trips count only if "
-    "they recur in three of the last six 50-second periods.",
+    "Heartbeat interval divided by the round-trip time from a voter to its leader or to the nearest "
+    "majority, whichever is further. Absent without quorumwatch_member_rtt_seconds, whose source is the "
+    "method.",
     "member method"};
 constexpr const MetricFamily* kFamilies[] = {&kElectionTimeout, &kElectionMargin, &kHeartbeat,
                                              &kHeartbeatMargin};
 
 /// Recommended for raft by etcd's tuning guide.
 constexpr double kRoundTrips = 10;
+/// MongoDB reports whole milliseconds, so a time can be 0.
+constexpr Nanoseconds kShortestRoundTrip = std::chrono::microseconds(100);
 
 double ratio(Nanoseconds time_out, Nanoseconds round_trip) {
-  return seconds(time_out) / seconds(std::max(round_trip, Nanoseconds(1)));
+  return seconds(time_out) / seconds(std::max(round_trip, kShortestRoundTrip));
+}
+
+using PairsByPeer = std::map<std::string_view, const MemberPair*>;
+
+/// Either end may have measured a pair. If both have, the member's own measurement counts.
+std::map<std::string_view, PairsByPeer> pairs_by_member(std::span<const MemberPair> pairs) {
+  std::map<std::string_view, PairsByPeer> out;
+  for (const auto& pair : pairs) {
+    out[pair.member].insert_or_assign(pair.peer, &pair);
+    out[pair.peer].try_emplace(pair.member, &pair);
+  }
+  return out;
+}
+
+/// The pair that limits a voter, or null. The nearest majority is used instead of the furthest peer, so that
+/// one distant member does not lower the margin of all the others.
+const MemberPair* limiting_pair(const PairsByPeer& pairs, std::string_view leader, const auto& voters) {
+  std::vector<const MemberPair*> to_voters;
+  for (const auto& [peer, pair] : pairs) {
+    if (voters.contains(peer)) to_voters.push_back(pair);
+  }
+  std::ranges::sort(to_voters, {}, &MemberPair::value);
+  const auto* const to_majority = to_voters.empty() ? nullptr : to_voters[(to_voters.size() - 1) / 2];
+
+  const auto to_leader = pairs.find(leader);
+  if (to_leader == pairs.end()) return to_majority;
+  return to_majority != nullptr && to_majority->value > to_leader->second->value ? to_majority
+                                                                                 : to_leader->second;
 }
 
 }  // namespace
@@ -39,7 +71,7 @@ double ratio(Nanoseconds time_out, Nanoseconds round_trip) {
 void SafetyMargin::begin() {
   election_timeout_.reset();
   heartbeat_interval_.reset();
-  members_.clear();
+  voters_.clear();
 }
 
 void SafetyMargin::observe(const Facts& facts) {
@@ -47,19 +79,25 @@ void SafetyMargin::observe(const Facts& facts) {
   if (traits.election_timeout) election_timeout_ = traits.election_timeout;
   if (traits.heartbeat_interval) heartbeat_interval_ = traits.heartbeat_interval;
   if (!election_timeout_ && !heartbeat_interval_) return;
-  for (const auto& claim : facts.claims) members_.insert(claim.member);
+  for (const auto& claim : facts.claims) {
+    if (claim.votes) voters_.insert_or_assign(claim.member, claim.follows.value_or(""));
+  }
 }
 
-void SafetyMargin::report(std::span<const RecentTail> tails, Samples& out) const {
+void SafetyMargin::report(std::span<const MemberPair> pairs, Samples& out) const {
   if (election_timeout_) out.add(kElectionTimeout, seconds(*election_timeout_));
   if (heartbeat_interval_) out.add(kHeartbeat, seconds(*heartbeat_interval_));
-  for (const auto& tail : tails) {
-    if (!members_.contains(tail.member)) continue;
+  if (voters_.empty()) return;
+  for (const auto& [member, own_pairs] : pairs_by_member(pairs)) {
+    const auto voter = voters_.find(member);
+    const auto* const pair =
+        voter == voters_.end() ? nullptr : limiting_pair(own_pairs, voter->second, voters_);
+    if (pair == nullptr) continue;
     const auto add = [&](const MetricFamily& family, double value) {
-      out.add(family, value, {{"member", tail.member}, {"method", tail.method}});
+      out.add(family, value, {{"member", voter->first}, {"method", pair->source}});
     };
-    if (election_timeout_) add(kElectionMargin, ratio(*election_timeout_, tail.p99) / kRoundTrips);
-    if (heartbeat_interval_) add(kHeartbeatMargin, ratio(*heartbeat_interval_, tail.p99));
+    if (election_timeout_) add(kElectionMargin, ratio(*election_timeout_, pair->value) / kRoundTrips);
+    if (heartbeat_interval_) add(kHeartbeatMargin, ratio(*heartbeat_interval_, pair->value));
   }
 }
 

@@ -1,30 +1,30 @@
 #pragma once
+#include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 
 #include "daemon/core/model/facts.hpp"
-#include "probes/signals/round_trip/round_trip.hpp"
+#include "probes/signals/round_trip/member_round_trips.hpp"
 
 namespace qw::signals {
 
-/// How far the time-outs of a consensus protocol are above the round trips that it runs over: the flap is
-/// foreseen before it happens. An election time-out should be ten round trips or more; with heartbeats that
-/// come less apart than a round trip takes, one lost packet looks like a dead leader.
+/// Compares the timeouts of a consensus protocol with the round-trip times between its members. An election
+/// timeout should be at least ten round trips, and a heartbeat interval at least one.
 class SafetyMargin {
  public:
   void begin();
   void observe(const Facts& facts);
-  /// Only where the target tells its time-outs, and only for members that take part in the protocol, as they
-  /// say who leads. `tails`: of the round trips of this round.
-  void report(std::span<const RecentTail> tails, Samples& out) const;
+  /// A margin needs both a known timeout and a measured pair. The daemon's own distance from the members
+  /// cannot cause an election, so it is never a substitute.
+  void report(std::span<const MemberPair> pairs, Samples& out) const;
 
   static std::span<const MetricFamily* const> families();
 
  private:
   std::optional<Nanoseconds> election_timeout_, heartbeat_interval_;
-  std::set<std::string, std::less<>> members_;  ///< that claimed anything in this round
+  /// The voters that reported their role in this round, with the leader that each follows.
+  std::map<std::string, std::string, std::less<>> voters_;
 };
 
 }  // namespace qw::signals
