@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "config/cause_fields.hpp"
+#include "config/derived_meshes.hpp"
 #include "config/document.hpp"
 #include "config/file_fields.hpp"
 #include "config/files.hpp"
@@ -80,6 +81,7 @@ class FileReader {
     read_targets(reading_, document, targets);
     for (const auto& file : known_files_ != nullptr ? *known_files_ : find_target_files(root, patterns))
       read_target_file(file);
+    derived_meshes_.complete(config_.targets);
   }
 
   void read_defaults(Reader& fields) {
@@ -164,6 +166,7 @@ class FileReader {
       if (!target) continue;
       check_unique(reading, definition, target->common);
       if (target->common.tuning) check_scrape_labels(reading, definition, *target->common.tuning);
+      if (!grouped) derived_meshes_.note(reading, definition, target->common, config_.targets.size());
       (grouped ? config_.templates : config_.targets).push_back(std::move(*target));
     }
   }
@@ -199,6 +202,7 @@ class FileReader {
   const std::vector<TargetFile>* known_files_;
   std::vector<Problem> problems_elsewhere_;  // in target files
   Config config_;
+  DerivedMeshes derived_meshes_;
   std::shared_ptr<TargetDefaults> defaults_ = std::make_shared<TargetDefaults>();
   std::set<std::string> clashing_labels_;  // each is reported for the first target that has it
   // The file and line of each target, by system and name.

@@ -87,6 +87,7 @@ targets:
   # The hosts: round-trip time, packet loss per direction and clock offset. Use the same list and a reflector on every node.
   - system: nodes
     name: mesh
+    # `from_targets` in place of the list means the hosts of the other targets.
     members: [10.0.0.1, 10.0.0.2, 10.0.0.3]
     # In order of preference. A node without a reflector is probed with the next method.
     methods: [stamp, icmp]

@@ -9,6 +9,7 @@
 #include "config/pod_source.hpp"
 #include "config/values.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/mesh_hosts.hpp"
 
 namespace qw::config {
 
@@ -105,6 +106,12 @@ static AddressSources implied_sources(std::string_view key, const AddressRule& r
 bool Reader::addresses(std::string_view key, std::vector<std::string>* texts, const AddressRule& rule,
                        std::string_view doc) {
   const Entry* entry = keys_.find(key);
+  if (entry != nullptr && entry->value->text == kFromTargets && reading_.found != nullptr) {
+    const bool is_found = Fields::addresses(key, texts, rule, doc);
+    if (const auto hosts = reading_.found->find(entry->value->text); hosts != reading_.found->end())
+      texts->insert(texts->end(), hosts->second.begin(), hosts->second.end());
+    return is_found;
+  }
   const bool implied = entry == nullptr && !rule.default_dns.empty();
   if (!implied && (entry == nullptr || entry->value->kind != Node::Kind::mapping))
     return Fields::addresses(key, texts, rule, doc);

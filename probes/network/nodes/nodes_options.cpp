@@ -9,6 +9,7 @@
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/base/typed_text.hpp"
+#include "daemon/core/model/mesh_hosts.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/network/nodes/wire/stamp.hpp"
 
@@ -50,7 +51,8 @@ void declare(config::Fields& fields, Written& written) {
   written.finds_members = fields.addresses(
       "members", &written.members, {.canonical = canonical},
       "All nodes. Each entry is an address, a DNS name (all its addresses are used) or a service name with "
-      "SRV records (_stamp._udp.nodes.example). Use the same list on every node.");
+      "SRV records (_stamp._udp.nodes.example). Use the same list on every node. `from_targets` in place of "
+      "the list means the hosts of the other targets.");
   fields.optional("zones", &written.zones,
                   "Zone (rack, availability zone, region) of each member, so that a sparse mesh covers every "
                   "pair of zones. The status page shows a large mesh by zone.");
@@ -65,12 +67,14 @@ void declare(config::Fields& fields, Written& written) {
   fields.optional(
       "packets", &written.packets,
       "Fixed number of STAMP packets per address per probe round. icmp sends 50% of this number and tcp "
-      "sends 2%. By default, the number adapts: 8 to 20 on a healthy path, and up to 250 after a loss.");
+      "sends 2%. By default, the number adapts: 8 to 20 on a healthy path, and up to 250 after a loss, while "
+      "icmp sends one echo per round.");
   fields.optional(
       "spacing", &written.spacing,
       "Time between packets to the same address. Reduced if the packets would not fit in a probe round.");
   fields.optional("source_ports", &written.source_ports,
-                  "Number of source ports that stamp rotates through, to measure several equal-cost paths.");
+                  "Number of source ports that stamp rotates through, to measure several equal-cost paths. "
+                  "Unless this is 1, every third probe round also uses a new port.");
   fields.optional("tcp_port", &written.tcp_port,
                   "TCP port that is open on every member. Required for the tcp method.");
   fields.optional(
@@ -148,7 +152,10 @@ NodesOptions read_nodes_options(config::Fields& fields) {
   check_numbers(fields, written);
   check_methods(fields, written);
   NodesOptions options;
+  options.from_targets = !written.finds_members && std::erase(written.members, kFromTargets) > 0;
+  written.finds_members = written.finds_members || options.from_targets;
   options.members = read_entries(fields, written);
+  options.zones = written.zones;
   options.methods = written.methods;
   options.self = written.self;
   options.port = static_cast<std::uint16_t>(written.port);

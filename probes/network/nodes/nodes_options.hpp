@@ -13,8 +13,11 @@ namespace qw::probes {
 
 /// What a `nodes` target is configured to do.
 struct NodesOptions {
+  /// With `from_targets`, the hosts of the targets that another daemon may probe instead of this one.
   std::vector<PeerEntry> members;
-  std::vector<std::string> methods;  ///< "stamp", "icmp", "tcp", each once, as configured
+  bool from_targets = false;
+  std::map<std::string, std::string> zones;  ///< by member
+  std::vector<std::string> methods;          ///< "stamp", "icmp", "tcp", each once, as configured
   std::string self;
   std::uint16_t port = 0;
   NodesPace pace;
