@@ -1,9 +1,13 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "daemon/alerting/causes/symptoms.hpp"
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/packet_paths.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::health {
 namespace {
@@ -20,6 +24,14 @@ double value_on_path(Survey& survey, std::string_view name, const Sample* of_pat
   return sample != nullptr ? sample->value : 0;
 }
 
+/// With a short interval, even the low ICMP rate supplies enough packets.
+bool has_single_echoes(const Survey& survey, const Sample* of_path) {
+  return std::ranges::any_of(survey.round().facts->trains, [of_path](const PacketTrain& train) {
+    return is_single_echo(train) && train.member == label(of_path, "member") &&
+           train.method == label(of_path, "method");
+  });
+}
+
 /// "to", "from", or "to or from" unless exactly one direction is confirmed.
 std::string_view direction_of_loss(Survey& survey, const Sample* of_path) {
   std::set<std::string_view> confirmed;
@@ -31,14 +43,44 @@ std::string_view direction_of_loss(Survey& survey, const Sample* of_path) {
   return confirmed.contains("forward") ? "to" : "from";
 }
 
+std::string_view own_end(const Survey& survey) {
+  return machine_of(survey.round().tuning.get(), survey.round().facts->traits.own_host);
+}
+
+/// "from a to b". Without a known own host, "to b".
+std::string describe_lossy_path(const Survey& survey, std::string_view direction, const Sample* of_path) {
+  const auto own = own_end(survey);
+  const auto peer = survey.with_host(label(of_path, "member"));
+  if (own.empty()) return fmt::format("{} {}", direction, peer);
+  if (direction == "to") return fmt::format("from {} to {}", own, peer);
+  return direction == "from" ? fmt::format("from {} to {}", peer, own)
+                             : fmt::format("between {} and {}", own, peer);
+}
+
+void add_failing_flows(Survey& survey, const Sample* sample) {
+  auto& problem = survey.add(
+      ProblemCode::packet_loss, sample,
+      fmt::format("packets {} are often lost if they use a new source port, although established flows work.",
+                  describe_lossy_path(survey, "to or from", sample)));
+  problem.symptom = name(causes::Symptom::reachability);
+  problem.first_step =
+      "Check whether the connection tracking table of either host, or of a firewall between them, is full. "
+      "Otherwise, one of several equal-cost paths may drop packets.";
+  problem.entry = {.kind = journal::Kind::round_trip,
+                   .statement = "new flows to the peer fail, although established flows work",
+                   .evidence = {{std::string(metric::kRttNewFlowsFailing), "1"}},
+                   .size = std::nullopt};
+}
+
 void add_loss(Survey& survey, ProblemCode code, const Sample* sample, std::string_view size,
               std::string step) {
   const auto direction = direction_of_loss(survey, sample);
   const double ratio = value_on_path(survey, metric::kRttLossRatio, sample);
   const double packets = value_on_path(survey, metric::kRttLossSamples, sample);
-  auto& problem = survey.add(code, sample,
-                             fmt::format("{} of the packets {} {} are lost ({}).", size, direction,
-                                         survey.with_host(label(sample, "member")), label(sample, "method")));
+  auto& problem =
+      survey.add(code, sample,
+                 fmt::format("{} of the packets {} are lost ({}).", size,
+                             describe_lossy_path(survey, direction, sample), label(sample, "method")));
   problem.value = ratio;
   problem.symptom = name(causes::Symptom::reachability);
   problem.first_step = std::move(step);
@@ -56,7 +98,9 @@ void add_loss(Survey& survey, ProblemCode code, const Sample* sample, std::strin
 void find_packet_loss(Survey& survey) {
   for (const auto* sample :
        survey.select(metric::kRttLossRatio, [](double ratio) { return ratio > kHeavyLoss; })) {
-    if (value_on_path(survey, metric::kRttLossSamples, sample) < kLeastPackets) continue;
+    if (value_on_path(survey, metric::kRttLossSamples, sample) < kLeastPackets ||
+        has_single_echoes(survey, sample))
+      continue;
     add_loss(
         survey, ProblemCode::heavy_packet_loss, sample, "more than 20%",
         fmt::format("Check the network interfaces and links between the quorumwatch host and {} for errors "
@@ -69,6 +113,13 @@ void find_packet_loss(Survey& survey) {
         survey, ProblemCode::packet_loss, sample, "about 1% or more",
         "Check whether other paths to the member also lose packets. Then check the network interfaces at "
         "both ends for errors and drops.");
+  }
+  for (const auto* sample : survey.select(metric::kRttNewFlowsFailing, is_positive)) {
+    const auto is_same_path = [sample](const Sample* loss) {
+      return path_of(loss) == path_of(sample) && label(loss, "direction") == "any";
+    };
+    if (std::ranges::none_of(survey.select(metric::kRttLossConfirmed, is_positive), is_same_path))
+      add_failing_flows(survey, sample);
   }
 }
 

@@ -126,6 +126,7 @@ tests:
       - {series: 'quorumwatch_clock_synchronised{system="clocks",target="unknown",member="db2:5432",source="ntp"}', values: "0 stale"}
       - {series: 'quorumwatch_clock_synchronised{system="host",target="no-rtcsync",member="localhost",source="kernel"}', values: "0x20"}
       - {series: 'quorumwatch_clock_synchronised{system="host",target="no-rtcsync",member="localhost",source="chrony"}', values: "1x20"}
+      - {series: 'quorumwatch_clock_synchronised{system="host",target="pod",member="localhost",source="kernel"}', values: "0x20"}
       - {series: 'quorumwatch_clock_synchronised{system="nodes",target="twamp-light",member="router",source="stamp"}', values: "0x20"}
     alert_rule_test:
       - alertname: QuorumwatchClockUnsynchronised
@@ -134,6 +135,13 @@ tests:
           - exp_labels: {member: "db2:5432", severity: "warning", source: "ntp", system: "clocks", target: "broken"}
             exp_annotations:
               description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised (source: ntp)."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
+              first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."
+              summary: "A member reports that its clock is not synchronised."
+          - exp_labels: {member: "localhost", severity: "warning", source: "kernel", system: "host", target: "pod"}
+            exp_annotations:
+              description: "host pod: localhost has reported for 15 minutes that its clock is not synchronised (source: kernel). The clock may still be correct: without `rtcsync` in its configuration, chronyd does not update the kernel's status."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
               first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."

@@ -18,6 +18,7 @@
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/own_clock.hpp"
 #include "probes/network/nodes/departed_peers.hpp"
+#include "probes/network/nodes/derived_peers.hpp"
 #include "probes/network/nodes/icmp.hpp"
 #include "probes/network/nodes/node_name_exchange.hpp"
 #include "probes/network/nodes/nodes_look.hpp"
@@ -68,6 +69,8 @@ constexpr const MetricFamily* kFamilies[]{&kPeers,   &kProbed,      &kZonePairs,
 
 /// Of the time, for the names.
 constexpr int kResolvePercent = 25;
+/// In probe rounds. Each new flow takes an entry in the connection tracking tables on its path.
+constexpr std::uint64_t kNewFlowEvery = 3;
 
 struct NodesState {
   NodesState(const ProbeContext& context, const NodesOptions& options)
@@ -78,6 +81,8 @@ struct NodesState {
   std::vector<std::string> told;  ///< by method: why it cannot be used
   std::vector<NodesWay> ways;
   DepartedPeers departed;
+  DerivedPeers derived;
+  std::uint64_t rounds = 0;
   ReflectorChecks checks;
   std::optional<NodeNameExchange> exchange;
 };
@@ -103,11 +108,10 @@ class Nodes final : public Probe {
     if (start >= list_expires_) {
       std::set<std::string> in_use;
       for (const auto& peer : chosen_) in_use.insert(peer.name);
-      auto found = co_await find_peers(context_.net, options_.members, resolved_by, std::move(in_use));
+      auto found = co_await find_peers(context_.net, entries(), resolved_by, std::move(in_use));
       list_expires_ = start + list_lifetime(found.size());
       chosen_ = choose(std::move(found));
     }
-    report_plan(facts);
     auto peers = chosen_;
     auto own_member = own_name_;
     if (auto& exchange = kept_->exchange) {
@@ -118,6 +122,8 @@ class Nodes final : public Probe {
     keep_ways(peers, question, facts);
     // One slow peer must not use up the time for the checks of the others.
     co_await send_round(deadline - (deadline - start) / 8, facts);
+    const auto unknown = options_.from_targets ? kept_->derived.leave_out_unknown(facts, peers) : 0;
+    report_plan(unknown, facts);
     // An unreachable peer may have left the list.
     if (!facts.unanswered.empty())
       list_expires_ = std::min(list_expires_, start + list_lifetime(nodes_.size()) / 8);
@@ -127,7 +133,7 @@ class Nodes final : public Probe {
     add_zones(peers, own_member, facts);
     // A node without peers to probe has not failed, and neither has a mesh of two nodes that has lost the
     // other one. A failed round has no readings.
-    const bool is_pair = !own_member.empty() && peers.size() == 1 && facts.unanswered.size() == 1;
+    const bool is_pair = !own_member.empty() && peers.size() - unknown == 1 && facts.unanswered.size() == 1;
     if (facts.responded.empty() && (facts.unanswered.empty() || is_pair)) facts.responded.emplace_back();
     if (facts.responded.empty()) facts.readings.clear();
     // Where clocks are compared, this node's own has a vote.
@@ -142,6 +148,17 @@ class Nodes final : public Probe {
     if (method == "stamp") return std::make_unique<PacketPinger>(executor, make_stamp());
     if (method == "icmp") return std::make_unique<PacketPinger>(executor, make_icmp());
     return make_tcp(executor, options_.tcp_reset);
+  }
+
+  std::vector<PeerEntry> entries() const {
+    if (!options_.from_targets) return options_.members;
+    const auto rounds = context_.last_rounds ? context_.last_rounds() : std::vector<RoundPtr>();
+    auto hosts = hosts_of_targets(rounds, options_.members);
+    for (auto& entry : hosts) {
+      if (const auto zone = options_.zones.find(entry.host); zone != options_.zones.end())
+        entry.zone = zone->second;
+    }
+    return hosts;
   }
 
   /// The peers that this node probes.
@@ -167,9 +184,12 @@ class Nodes final : public Probe {
     return probed;
   }
 
-  void report_plan(Facts& facts) const {
-    facts.readings.push_back({&kPeers, {}, static_cast<double>(plan_->peers)});
-    facts.readings.push_back({&kProbed, {}, static_cast<double>(plan_->probed.size())});
+  /// The `unknown` peers have never replied, and must not look like a lost part of the mesh.
+  void report_plan(std::size_t unknown, Facts& facts) const {
+    facts.readings.push_back(
+        {&kPeers, {}, static_cast<double>(plan_->peers - std::min(unknown, plan_->peers))});
+    facts.readings.push_back(
+        {&kProbed, {}, static_cast<double>(plan_->probed.size() - std::min(unknown, plan_->probed.size()))});
     facts.readings.push_back({&kZonePairs, {}, plan_->zone_pairs_covered_ratio()});
     if (nodes_.size() > kMaxMeshNodes)
       facts.warnings.push_back(gap(GapPart::round_trips, GapReason::limit,
@@ -261,6 +281,7 @@ class Nodes final : public Probe {
     std::vector<std::vector<NodeShare>> shares(pingers_.size());
     const auto raised = static_cast<std::size_t>(
         std::ranges::count_if(kept_->ways, &AdaptiveRate::is_raised, &NodesWay::rate));
+    const bool tests_new_flows = ++kept_->rounds % kNewFlowEvery == 0;
     for (std::size_t i = 0; i < kept_->ways.size(); ++i) {
       if (!kept_->ways[i].probed) continue;
       const auto limit = options_.pace.is_adaptive
@@ -268,8 +289,10 @@ class Nodes final : public Probe {
                              : kMostPackets;
       const auto plan = kept_->ways[i].ladder.plan();
       for (std::size_t m = 0; m < plan.size(); ++m) {
-        shares[m].push_back(
-            {.way = i, .packets = packets_of(pingers_[m]->method(), plan[m], options_.pace), .limit = limit});
+        shares[m].push_back({.way = i,
+                             .packets = packets_of(pingers_[m]->method(), plan[m], options_.pace),
+                             .limit = limit,
+                             .tests_new_flow = tests_new_flows && kept_->ways[i].reflects});
       }
     }
     const SteadyTime start = context_.clock.steady();
@@ -313,8 +336,11 @@ class Nodes final : public Probe {
     for (std::size_t m = 0; m < pingers_.size(); ++m) {
       const bool tcp = pingers_[m]->method() == "tcp_info";
       const auto lanes = pingers_[m]->method() == kStamp ? options_.pace.source_ports : 1;
-      auto orders = make_orders(nodes, shares[m], tcp ? options_.tcp_port.value_or(0) : std::uint16_t(0),
-                                lanes, extra ? kBurstSpacing : options_.pace.spacing, start, deadline);
+      auto orders =
+          pingers_[m]->method() == "icmp" && options_.pace.is_adaptive
+              ? make_single_echoes(nodes, shares[m], start, deadline)
+              : make_orders(nodes, shares[m], tcp ? options_.tcp_port.value_or(0) : std::uint16_t(0), lanes,
+                            extra ? kBurstSpacing : options_.pace.spacing, start, deadline);
       looked.methods.push_back(pingers_[m]->method());
       looked.ways.push_back(ways_of(orders));
       for (auto& order : orders) order.extra = extra;
@@ -385,6 +411,7 @@ const ProbeKind kNodes{
         "net.ipv4.ping_group_range or CAP_NET_RAW), or a TCP handshake.",
     .metrics = kFamilies,
     .read = read,
+    .reads_others = true,
 };
 
 }  // namespace qw::probes

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "daemon/core/model/packet_paths.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -11,6 +13,8 @@ void append(Facts& facts, TrainOutcome&& outcome) {
   const bool responded = outcome.train.received > 0 || !outcome.trips.empty();
   if (responded && (facts.responded.empty() || facts.responded.back().member != outcome.train.member))
     facts.responded.push_back({outcome.train.member});
+  // Firewalls and virtual switches handle the first packet of a flow more slowly than the others.
+  if (is_new_flow(outcome.train)) outcome.trips.clear();
   if (outcome.train.sent > 0) facts.trains.push_back(std::move(outcome.train));
   std::ranges::move(outcome.trips, std::back_inserter(facts.round_trips));
   std::ranges::move(outcome.clocks, std::back_inserter(facts.clocks));
@@ -59,7 +63,10 @@ void NodesLook::judge(std::vector<NodesWay>& all, const LastHeard& last_heard, c
 void NodesLook::adapt_rates(std::vector<NodesWay>& all) const {
   for (std::size_t m = 0; m < methods.size(); ++m) {
     std::map<std::size_t, std::vector<const PacketTrain*>> by_way;
-    for (std::size_t k = 0; k < outcomes[m].size(); ++k) by_way[ways[m][k]].push_back(&outcomes[m][k].train);
+    for (std::size_t k = 0; k < outcomes[m].size(); ++k) {
+      const auto& train = outcomes[m][k].train;
+      if (!is_new_flow(train) && !is_single_echo(train)) by_way[ways[m][k]].push_back(&train);
+    }
     for (const auto& [way, trains] : by_way) all[way].rate.observe(trains);
   }
 }

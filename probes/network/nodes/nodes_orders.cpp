@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
+
+#include "daemon/core/model/packet_paths.hpp"
 
 namespace qw::probes {
 namespace {
@@ -13,6 +16,30 @@ constexpr std::uint32_t kKnock = 3;
 constexpr std::uint32_t kShortTrain = 5;
 /// Each is a connection to somebody's server.
 constexpr std::uint32_t kMostHandshakes = 50;
+/// With the first echo, that is one per second at the default interval.
+constexpr std::uint32_t kEchoRetries = 4;
+
+/// The rest of the time is for the replies.
+Nanoseconds sending_window(SteadyTime start, SteadyTime deadline) {
+  return std::max(Nanoseconds(0), (deadline - start) / 5 * 3);
+}
+
+/// Moves packets from the last `lanes` orders to a further lane, so that their total stays the same.
+void add_new_flow(std::vector<TrainOrder>& orders, std::uint32_t lanes) {
+  const auto established = std::span(orders).last(lanes);
+  auto flow = established.front();
+  flow.path = flow.to.address().to_string().append(kNewFlowSuffix);
+  flow.lane = lanes;
+  flow.every *= flow.packets - 1;
+  flow.packets = kNewFlowPackets;
+  flow.replaces_port = true;
+  for (auto& order : established.first(kNewFlowPackets)) {
+    --order.packets;
+    // The last packet keeps its time, and so still shares a wake-up with the other lanes.
+    if (order.packets > 1) order.every = order.every * order.packets / (order.packets - 1);
+  }
+  orders.push_back(std::move(flow));
+}
 
 }  // namespace
 
@@ -39,7 +66,7 @@ std::vector<TrainOrder> make_orders(std::span<const NodeWay> ways, std::span<con
                                     std::uint16_t to_port, std::uint32_t lanes, Nanoseconds spacing,
                                     SteadyTime start, SteadyTime deadline) {
   std::vector<TrainOrder> orders;
-  const Nanoseconds window = std::max(Nanoseconds(0), (deadline - start) / 5 * 3);
+  const Nanoseconds window = sending_window(start, deadline);
   const auto most =
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(window / kShortestSpacing, 1, kMostPackets));
   for (std::size_t i = 0; i < shares.size(); ++i) {
@@ -60,6 +87,25 @@ std::vector<TrainOrder> make_orders(std::span<const NodeWay> ways, std::span<con
                         .every = step * lanes,
                         .in_two_bursts = packets < full && packets <= lanes * kShortTrain});
     }
+    if (shares[i].tests_new_flow && lanes >= kNewFlowPackets && packets >= lanes + kNewFlowPackets)
+      add_new_flow(orders, lanes);
+  }
+  return orders;
+}
+
+std::vector<TrainOrder> make_single_echoes(std::span<const NodeWay> ways, std::span<const NodeShare> shares,
+                                           SteadyTime start, SteadyTime deadline) {
+  std::vector<TrainOrder> orders;
+  for (const auto& share : shares) {
+    if (share.packets == 0) continue;
+    const auto& way = ways[share.way];
+    orders.push_back({.member = way.member,
+                      .path = way.to.address().to_string().append(kSingleEchoSuffix),
+                      .to = way.to,
+                      .packets = 1 + kEchoRetries,
+                      .first = start,
+                      .every = sending_window(start, deadline) / kEchoRetries,
+                      .stops_at_reply = true});
   }
   return orders;
 }

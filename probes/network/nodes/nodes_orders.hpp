@@ -34,6 +34,7 @@ struct NodeShare {
   /// If lower than `packets`, only this many are sent, over the same time. They leave together with those of
   /// other ports and addresses, because a wake-up costs more than a packet.
   std::uint32_t limit = kMostPackets;
+  bool tests_new_flow = false;  ///< two of the packets leave from a new source port
 };
 
 /// How many packets a method sends for its share; never none for a share that is one.
@@ -48,5 +49,9 @@ std::uint32_t burst_of(std::string_view method, std::uint32_t packets);
 std::vector<TrainOrder> make_orders(std::span<const NodeWay> ways, std::span<const NodeShare> shares,
                                     std::uint16_t to_port, std::uint32_t lanes, Nanoseconds spacing,
                                     SteadyTime start, SteadyTime deadline);
+/// The default for ICMP, which many hosts limit to one echo per second. Each address with a share gets one
+/// echo. Only a missing reply causes retries, which tell packet loss from an outage.
+std::vector<TrainOrder> make_single_echoes(std::span<const NodeWay> ways, std::span<const NodeShare> shares,
+                                           SteadyTime start, SteadyTime deadline);
 
 }  // namespace qw::probes

@@ -201,6 +201,7 @@ void PacketLane::took(const net::Datagram& answer) {
   }
   if (understood->followed_up) correct_sample(way.samples, *understood->followed_up);
   if (!returned || way.outcome == nullptr) return;
+  way.last_round_trip = returned->value;
   way.samples.push_back(
       {.returned = *returned, .reads_clock = understood->reads_clock, .bearer = sequence == way.bearer});
   if (!understood->state) return;

@@ -24,6 +24,7 @@ struct PacketWay {
   std::vector<std::uint32_t> drop_counts;  ///< the first and last that the reflector reported in this train
   std::uint64_t used;                      ///< the train in which it was ordered last
   TrainOutcome* outcome = nullptr;         ///< of the train under way; null: it has none
+  Nanoseconds last_round_trip{};
 
   /// An answer that counts: the peer may have a second word on it until the train ends.
   struct Sample {

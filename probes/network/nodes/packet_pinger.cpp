@@ -33,6 +33,13 @@ struct Release {
   }
 };
 
+/// A retry is not sent while the reply to the first packet may still be on its way.
+bool is_needless_retry(const Due& due) {
+  const auto waited = due.at - due.order->first;
+  return due.order->stops_at_reply && waited > Nanoseconds{} &&
+         (due.way->book.has_reply() || waited < 2 * due.way->last_round_trip);
+}
+
 /// A reflector may drop all packets from one source port, so its count applies to all ports.
 void share_drop_counts(std::span<const Due> dues) {
   std::map<PacketWay*, net::Endpoint> ways;
@@ -79,6 +86,7 @@ Task<std::vector<TrainOutcome>> PacketPinger::send(std::vector<TrainOrder> order
   ++self.train;
   for (auto& order : orders) {
     if (!self.method->has_ports()) order.to.port(0);
+    if (order.replaces_port) self.lanes.erase({order.to.address().is_v6(), order.lane});
   }
   std::vector<TrainOutcome> outcomes(orders.size());
   const auto dues = self.schedule(orders, outcomes);
@@ -148,6 +156,8 @@ std::vector<Due> PacketPinger::Impl::schedule(std::span<const TrainOrder> orders
       continue;
     }
     auto& way = (*opened)->way(order.to, train);
+    if (order.replaces_port && !dues.empty() && dues.back().order->to == order.to)
+      way.book.adopt_wait(dues.back().way->book);
     way.begin(outcome);
     const auto packets = std::min(order.packets, kMostPackets);
     for (std::uint32_t k = 0; k < packets; ++k) {
@@ -179,6 +189,7 @@ Task<bool> PacketPinger::Impl::depart(std::span<const Due> dues, std::span<Packe
     const auto count = static_cast<std::size_t>(later - dues.begin());
     send_together(dues.first(count));
     dues = dues.subspan(count);
+    while (!dues.empty() && is_needless_retry(dues.front())) dues = dues.subspan(1);
   }
   for (auto* lane : used) lane->sending_done();
   co_return on_time;
@@ -193,12 +204,15 @@ void PacketPinger::Impl::send_together(std::span<const Due> dues) {
     const auto spent = std::chrono::steady_clock::now() - began;
     auto* const lane = dues.front().lane;
     batch.clear();
+    std::size_t taken = 0;
     for (const auto& due : dues) {
       if (due.lane != lane || batch.size() == PacketLane::kBatch) break;
+      ++taken;
+      if (is_needless_retry(due)) continue;
       batch.push_back({.way = due.way, .to = due.order->to, .planned = due.at + spent, .bearer = due.bearer});
     }
     lane->send(batch);
-    dues = dues.subspan(batch.size());
+    dues = dues.subspan(taken);
   }
 }
 

@@ -23,6 +23,8 @@ struct TrainOrder {
   bool extra = false;   ///< asked for by a signal
   /// Half of the packets leave with the first and half with the last, which wakes both hosts only twice.
   bool in_two_bursts = false;
+  bool stops_at_reply = false;  ///< the packets after the first are only retries
+  bool replaces_port = false;   ///< the lane gets a new source port first
 
   SteadyTime departure(std::uint32_t packet) const {
     if (in_two_bursts) packet = 2 * packet < packets ? 0 : packets - 1;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "daemon/core/model/packet_paths.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -9,6 +11,8 @@ using boost::asio::ip::address;
 
 constexpr std::size_t kBuckets = 4096;
 constexpr Nanoseconds kSweepEvery = std::chrono::seconds(1);
+/// Senders test new flows with a few packets from a port that they never use again.
+constexpr Nanoseconds kShortSessionIdle = std::chrono::minutes(2);
 
 std::uint64_t mix(std::uint64_t hash, std::uint64_t value) {
   hash = (hash ^ value) * 0x9e37'79b9'7f4a'7c15U;
@@ -53,7 +57,7 @@ std::size_t ReflectorSessions::Hash::operator()(const Key& key) const {
 std::optional<std::uint32_t> ReflectorSessions::count(const Key& key, SteadyTime now) {
   auto found = known_.find(key);
   if (found == known_.end()) {
-    if (known_.size() >= kMost) forget_idle(now);
+    forget_idle(now);
     if (known_.size() >= kMost) return std::nullopt;
     found = known_.try_emplace(key).first;
   }
@@ -85,7 +89,9 @@ std::optional<SteadyTime> ReflectorSessions::last_heard(const address& from) con
 void ReflectorSessions::forget_idle(SteadyTime now) {
   if (now - swept_ < kSweepEvery) return;
   swept_ = now;
-  std::erase_if(known_, [now](const auto& entry) { return now - entry.second.last > kIdle; });
+  std::erase_if(known_, [now](const auto& entry) {
+    return now - entry.second.last > (entry.second.next <= kNewFlowPackets ? kShortSessionIdle : kIdle);
+  });
 }
 
 }  // namespace qw::probes

@@ -60,6 +60,9 @@ class TrainBook {
                                    const std::optional<Reflected>& reflected);
   /// Of this train.
   std::size_t outstanding() const { return sent_ - received_; }
+  bool has_reply() const { return received_ > 0; }
+  /// For a path without a history of its own: waits for replies as long as `other` does.
+  void adopt_wait(const TrainBook& other) { wait_ = other.wait_; }
   /// When answers that have not come by then are given up; nothing has been sent: at once.
   SteadyTime give_up_at() const { return last_sent_ + wait_.wait(); }
   /// The counts of this train; `asked.received` is the end of waiting. Names are left to the caller.

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <utility>
+
+#include "daemon/core/model/packet_paths.hpp"
 
 namespace qw::signals {
 namespace {
@@ -94,7 +97,13 @@ void LossVerdict::look(const Look& look) {
   spread_.look(look.at, look.sent, lost - std::min(lost, late));
 }
 
+void LossVerdict::add_single_echo(const Look& look) {
+  if (look.late > 0) echoes_.retract_last();
+  echoes_.add(look.lost > look.late);
+}
+
 std::uint64_t LossVerdict::packets(SteadyTime now) {
+  if (echoes_.trials() > 0) return echoes_.trials();
   return test_.confirmed() || !spread_.confirmed(now) ? test_.packets() : spread_.packets(now);
 }
 
@@ -202,8 +211,32 @@ void RttRoute::add_to_look(const RoundTrip& trip, Nanoseconds value) {
   if (trip.held) held_.push_back(*trip.held);
 }
 
-/// A long silence is an outage of the member or its host. It is reported as such, and is no packet loss.
 void RttRoute::add(std::span<const PacketTrain* const> trains) {
+  std::vector<const PacketTrain*> established;
+  std::ranges::copy_if(trains, std::back_inserter(established),
+                       [](const PacketTrain* train) { return !is_new_flow(*train); });
+  add_established(established);
+  for (const auto* train : trains) {
+    if (is_new_flow(*train)) add_new_flow(*train, established);
+  }
+}
+
+/// The loss ratio leaves these packets out: extra packets would use the established flows, and dilute them.
+void RttRoute::add_new_flow(const PacketTrain& train, std::span<const PacketTrain* const> established) {
+  PacketCounts counts;
+  counts.add(train);
+  counts.lost_somewhere = counts.sent - counts.received;
+  counts_.add(counts);
+  // On a path that loses other packets too, those of the new flow may be lost by chance.
+  const bool is_conclusive = !established.empty() && std::ranges::all_of(established, [](const auto* other) {
+    return other->received > 0 && other->received >= other->sent;
+  });
+  if (train.received > 0 || (is_conclusive && train.sent >= kNewFlowPackets))
+    new_flows_.add(train.received == 0);
+}
+
+/// A long silence is an outage of the member or its host. It is reported as such, and is no packet loss.
+void RttRoute::add_established(std::span<const PacketTrain* const> trains) {
   const bool unanswered = std::ranges::all_of(
       trains, [](const PacketTrain* train) { return train->received + train->late == 0; });
   Counted look;
@@ -212,6 +245,7 @@ void RttRoute::add(std::span<const PacketTrain* const> trains) {
     last_asked_ = std::max(last_asked_, train->asked.received);
     degraded_ |= !train->degraded_from.empty();
     tells_direction_ |= train->lost_forward.has_value() && train->lost_backward.has_value();
+    has_single_echoes_ = is_single_echo(*train);
     look.extra |= train->extra;
     look.counts.add(*train);
   }
@@ -269,6 +303,7 @@ void RttRoute::judge(const Counted& counted, std::span<const std::uint64_t> plac
   minute_.at(at).add(look);
   const auto lost = look.sent - look.received;
   last_look_clean_ = lost == 0;
+  if (has_single_echoes_) return loss_.add_single_echo({at, look.sent, lost, look.late});
   loss_.look({at, look.sent, lost, look.late, extra, places});
   if (tells_direction_) {
     const auto forward = places.first(std::min<std::size_t>(places.size(), look.lost_forward));
@@ -283,7 +318,7 @@ void RttRoute::judge(const Counted& counted, std::span<const std::uint64_t> plac
 }
 
 RttRoute::Wish RttRoute::wish(SteadyTime now) const {
-  if (!has_trains() || last_look_silent_) return {};
+  if (!has_trains() || last_look_silent_ || has_single_echoes_) return {};
   Wish wish;
   for (const auto* verdict : {&loss_, &forward_, &backward_}) {
     const auto& test = verdict->test();

@@ -11,6 +11,7 @@
 #include "probes/signals/round_trip/delay_watch.hpp"
 #include "probes/signals/round_trip/loss_spread.hpp"
 #include "probes/signals/round_trip/loss_test.hpp"
+#include "probes/signals/round_trip/repeated_failures.hpp"
 #include "probes/signals/round_trip/rtt_histogram.hpp"
 #include "probes/signals/round_trip/time_slots.hpp"
 
@@ -26,7 +27,11 @@ class LossVerdict {
     std::span<const std::uint64_t> places = {};  ///< as in LossTest
   };
   void look(const Look& look);
-  bool confirmed(SteadyTime now) { return test_.confirmed() || spread_.confirmed(now); }
+  /// Takes the place of look() for a poll with a single echo.
+  void add_single_echo(const Look& look);
+  bool confirmed(SteadyTime now) {
+    return test_.confirmed() || spread_.confirmed(now) || echoes_.confirmed();
+  }
   std::uint64_t packets(SteadyTime now);
   const LossTest& test() const { return test_; }
 
@@ -40,6 +45,7 @@ class LossVerdict {
 
   LossTest test_;
   LossSpread spread_;
+  RepeatedFailures echoes_;
   std::deque<Tail> tails_;  ///< not yet counted in `test_`
 };
 
@@ -107,6 +113,7 @@ class RttRoute {
   LossVerdict& loss() { return loss_; }
   LossVerdict& loss_forward() { return forward_; }
   LossVerdict& loss_backward() { return backward_; }
+  const RepeatedFailures& new_flows() const { return new_flows_; }
   DelayPart& wire() { return wire_; }
   DelayPart& peer() { return peer_; }
   DelayPart& self() { return self_; }
@@ -137,6 +144,8 @@ class RttRoute {
     PacketCounts counts;
     bool extra = false;
   };
+  void add_established(std::span<const PacketTrain* const> trains);
+  void add_new_flow(const PacketTrain& train, std::span<const PacketTrain* const> established);
   void add_to_look(const RoundTrip& trip, Nanoseconds value);
   Path* path(const std::string& name, SteadyTime now);
   void count_path(const PacketTrain& train, bool silent, PacketCounts& look);
@@ -153,6 +162,8 @@ class RttRoute {
   PacketCounts counts_;
   TimeSlots<PacketCounts, 6> minute_{std::chrono::seconds(10)};
   LossVerdict loss_, forward_, backward_;
+  RepeatedFailures new_flows_;
+  bool has_single_echoes_ = false;
   DelayShift shift_;
   DelayPart wire_, peer_, self_;
   SteadyTime last_asked_;

@@ -4,6 +4,7 @@
 #include <initializer_list>
 
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/packet_paths.hpp"
 
 namespace qw::signals {
 namespace {
@@ -96,16 +97,21 @@ constexpr MetricFamily kConfirmed{metric::kRttLossConfirmed, gauge,
 constexpr MetricFamily kConfirmedSamples{
     "quorumwatch_rtt_loss_confirmed_samples", gauge,
     "Number of packets on which quorumwatch_rtt_loss_confirmed is based.", "member method direction"};
+constexpr MetricFamily kNewFlows{
+    metric::kRttNewFlowsFailing, gauge,
+    "1 if STAMP packets from new source ports repeatedly get no reply, while those from the established "
+    "ports do. These packets are not part of the loss ratios.",
+    "member method"};
 constexpr MetricFamily kLeftOut{"quorumwatch_rtt_left_out_total", counter,
                                 "Round trips and packet bursts dropped because the target has more than "
                                 "1,024 pairs of member and method.",
                                 ""};
 constexpr const MetricFamily* kFamilies[] = {
-    &kSeconds, &kError,     &kTail,        &kDistribution,  &kJitter,     &kHeld,
-    &kSendLag, &kSlow,      &kDegraded,    &kPaths,         &kPathSpread, &kPathLoss,
-    &kSent,    &kReceived,  &kLate,        &kDuplicate,     &kReordered,  &kDisturbed,
-    &kLost,    &kLossRatio, &kLossSamples, &kLossDirection, &kConfirmed,  &kConfirmedSamples,
-    &kLeftOut};
+    &kSeconds,  &kError,     &kTail,        &kDistribution,  &kJitter,     &kHeld,
+    &kSendLag,  &kSlow,      &kDegraded,    &kPaths,         &kPathSpread, &kPathLoss,
+    &kSent,     &kReceived,  &kLate,        &kDuplicate,     &kReordered,  &kDisturbed,
+    &kLost,     &kLossRatio, &kLossSamples, &kLossDirection, &kConfirmed,  &kConfirmedSamples,
+    &kNewFlows, &kLeftOut};
 
 class RouteWriter {
  public:
@@ -214,6 +220,7 @@ void write_route(std::string_view member, std::string_view method, RttRoute& rou
       out.add(kDegraded, route.degraded() ? 1.0 : 0.0);
       write_slow_parts(route, now, out);
       write_loss(route, now, out);
+      if (route.new_flows().trials() > 0) out.add(kNewFlows, route.new_flows().confirmed() ? 1.0 : 0.0);
     }
     write_counts(route, out);
   }

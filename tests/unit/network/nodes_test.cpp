@@ -5,6 +5,9 @@
 #include <boost/asio/ip/udp.hpp>
 
 #include "config/config.hpp"
+#include "daemon/core/model/packet_paths.hpp"
+#include "daemon/core/model/tuning.hpp"
+#include "probes/network/nodes/derived_peers.hpp"
 #include "probes/network/nodes/nodes_orders.hpp"
 #include "probes/network/nodes/reflector.hpp"
 #include "probes/probe.hpp"
@@ -37,6 +40,13 @@ std::vector<std::string> configure(const std::string& keys, ProbeMaker* maker = 
   return problems;
 }
 
+std::shared_ptr<Round> round_with_members(std::string system, const std::vector<std::string>& members) {
+  auto round = std::make_shared<Round>();
+  round->target = {.system = std::move(system), .name = "other"};
+  for (const auto& member : members) round->facts->responded.push_back({member});
+  return round;
+}
+
 /// A `nodes` probe, and peers for it on loopback.
 class NodesTest : public ::testing::Test {
  protected:
@@ -46,7 +56,8 @@ class NodesTest : public ::testing::Test {
     ProbeMaker maker;
     const auto problems = configure(keys, &maker);
     ASSERT_TRUE(problems.empty()) << problems.front();
-    auto made = maker({.net = net_, .clock = clock_, .memory = memory_});
+    auto made =
+        maker({.net = net_, .clock = clock_, .last_rounds = [this] { return rounds_; }, .memory = memory_});
     ASSERT_TRUE(made);
     probe_ = std::move(*made);
   }
@@ -84,6 +95,7 @@ class NodesTest : public ::testing::Test {
   std::map<std::string, std::unique_ptr<Reflector>> reflectors_;
   std::uint16_t port_ = 0;
   ProbeMemory memory_;
+  std::vector<RoundPtr> rounds_;  ///< of the other targets
   std::unique_ptr<Probe> probe_;
 };
 
@@ -268,6 +280,96 @@ TEST_F(NodesTest, AWayThatIsCutInOneDirectionIsNamedByThePacketsThatStillComeThe
   const auto train = ask().trains.at(0);
   EXPECT_EQ(train.lost_forward, train.sent);
   EXPECT_EQ(train.lost_backward, 0U);
+}
+
+TEST_F(NodesTest, ADerivedHostIsJudgedOnlyAfterItsFirstReply) {
+  const auto port = reflect("127.0.0.2");
+  reflect("127.0.0.3");
+  make(fmt::format("members: from_targets, methods: [stamp], port: {}, packets: 4, spacing: 2ms", port));
+  EXPECT_FALSE(ask().responded.empty()) << "a mesh without hosts has not failed";
+
+  rounds_ = {round_with_members("etcd", {"127.0.0.2:2379", "127.0.0.3:2379", "127.0.0.4:2379"})};
+  auto facts = ask();
+  EXPECT_EQ(facts.responded.size(), 2U);
+  EXPECT_TRUE(facts.unanswered.empty());
+  EXPECT_EQ(std::ranges::count(facts.trains, "127.0.0.4", &PacketTrain::member), 0);
+  EXPECT_EQ(reading(facts, "quorumwatch_mesh_probed_peers"), 2);
+
+  reflectors_.erase("127.0.0.3");
+  facts = ask();
+  ASSERT_EQ(facts.unanswered.size(), 1U);
+  EXPECT_EQ(facts.unanswered[0].member, "127.0.0.3");
+}
+
+TEST_F(NodesTest, DerivesTheHostsOfATargetThatAnotherDaemonProbes) {
+  const auto port = reflect("127.0.0.2");
+  const auto read_members = [](config::Fields& fields) {
+    std::vector<std::string> members;
+    fields.addresses("members", &members, {}, "");
+    return std::any();
+  };
+  const std::vector<config::Kind> kinds{
+      {.system = "etcd", .summary = "", .read = read_members},
+      {.system = "nodes", .summary = "", .read = [](config::Fields& fields) {
+         return std::any(kNodes.read(fields));
+       }}};
+  const auto loaded = config::load_text(fmt::format(R"(
+placement: {{peers: [127.0.0.2]}}
+targets:
+  - {{system: nodes, name: mesh, members: from_targets, methods: [stamp], port: {}, packets: 4}}
+  - {{system: etcd, name: shared, members: ["http://127.0.0.2:2379"], placement: one_node}})",
+                                                    port),
+                                        "test.yml", kinds);
+  ASSERT_TRUE(loaded.problems.empty()) << loaded.problems[0].print();
+  probe_ = *std::any_cast<ProbeMaker>(loaded.config.targets[0].plan)({.net = net_, .clock = clock_});
+  EXPECT_EQ(ask().responded.at(0).member, "127.0.0.2");
+  EXPECT_THAT(configure("members: [from_targets, a]"), testing::ElementsAre(HasSubstr("the whole list")));
+}
+
+TEST(DerivedPeers, AreTheMachinesOfTheUserWithOneNameEach) {
+  const auto managed = round_with_members("postgres", {"alias.example:5432"});
+  managed->facts->traits.managed_service = true;
+  const auto named = round_with_members("redis", {"db-1.internal:6379", "10.0.0.1:26379", "[fd00::1]:6379"});
+  named->tuning = std::make_shared<Tuning>(Tuning{
+      .labels = {},
+      .thresholds = {},
+      .consumers = {},
+      .hosts = std::make_shared<HostNames>(HostNames{{"10.0.0.1", "db-1"}, {"db-1.internal", "db-1"}})});
+  const std::vector<RoundPtr> rounds{
+      managed, named,
+      round_with_members("kafka", {"b-1.x.kafka.eu-west-1.amazonaws.com:9092", "10.0.0.2:9092"}),
+      round_with_members("clocks", {"ntp://ntp.example"}),
+      round_with_members("mysql", {"/run/mysqld.sock", "localhost:3306"})};
+  std::vector<std::string> hosts;
+  for (const auto& entry : hosts_of_targets(rounds, {})) hosts.push_back(entry.host);
+  EXPECT_THAT(hosts, testing::ElementsAre("10.0.0.1", "10.0.0.2", "fd00::1"));
+}
+
+TEST_F(NodesTest, SendsOneEchoPerRoundByDefault) {
+  make("members: [127.0.0.2], methods: [icmp]");
+  const auto first = ask();
+  if (!first.unanswered.empty()) {
+    ASSERT_THAT(first.unanswered[0].error.message(), HasSubstr("sockets require"));
+    GTEST_SKIP() << first.unanswered[0].error.message();
+  }
+  EXPECT_EQ(first.trains.at(0).sent, 1U);
+  EXPECT_TRUE(is_single_echo(first.trains.at(0)));
+  make("members: [127.0.0.2], methods: [icmp], packets: 10");
+  EXPECT_EQ(ask().trains.at(0).sent, 5U);
+}
+
+TEST_F(NodesTest, TestsANewFlowInEveryThirdRoundWithoutMorePackets) {
+  const auto port = reflect("127.0.0.2");
+  make(fmt::format("members: [127.0.0.2], methods: [stamp], port: {}, packets: 12, spacing: 2ms", port));
+  ask();
+  for (int round = 2; round <= 6; ++round) {
+    const auto facts = ask();
+    std::uint64_t sent = 0;
+    for (const auto& train : facts.trains) sent += train.sent;
+    EXPECT_LE(sent, 12U + 4) << "each established port has one packet for the follow-up timestamp";
+    ASSERT_EQ(std::ranges::count_if(facts.trains, is_new_flow), round % 3 == 0 ? 1 : 0);
+    EXPECT_EQ(facts.trains.back().received, facts.trains.back().sent);
+  }
 }
 
 TEST(NodesOptions, AreCheckedAsAWhole) {

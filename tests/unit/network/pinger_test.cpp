@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <boost/asio/ip/tcp.hpp>
+#include <set>
 
 #include "probes/network/nodes/icmp.hpp"
 #include "probes/network/nodes/reflector.hpp"
@@ -184,6 +185,41 @@ TEST_P(PingerTest, WhatIsLostIsNotWaitedForUntilTheDeadline) {
   outcomes = send(pinger, {order((*socket)->local(), 12)}, milliseconds(8000));
   EXPECT_EQ(outcomes[0].train.received, 12U);
   EXPECT_EQ(outcomes[0].train.late, 1U) << "it is no success of either train";
+}
+
+TEST_P(PingerTest, RetriesEndWithTheFirstReply) {
+  const auto socket = net::DatagramSocket::open(loop_.executor(), {.local = any()}).value();
+  std::uint32_t seen = 0;
+  loop_.spawn(play(*socket, [&seen](net::Bytes bytes) {
+    std::vector<std::vector<std::byte>> replies;
+    if (++seen > 2) replies.push_back(reflect(*wire::read_stamp_request(bytes), seen));
+    return replies;
+  }));
+  PacketPinger pinger(loop_.executor(), make_stamp());
+  auto retried = order(socket->local(), 5);
+  retried.every = milliseconds(100);
+  retried.stops_at_reply = true;
+  const auto train = send(pinger, {retried}, milliseconds(5000)).at(0).train;
+  EXPECT_EQ(train.sent, 3U);
+  EXPECT_EQ(train.received, 1U);
+}
+
+TEST_P(PingerTest, AReplacedPortIsANewFlow) {
+  const auto socket = net::DatagramSocket::open(loop_.executor(), {.local = any()}).value();
+  PacketPinger pinger(loop_.executor(), make_stamp());
+  const auto count_ports = [&](bool replaces) {
+    std::set<std::uint16_t> ports;
+    for (int i = 0; i < 3; ++i) {
+      auto one = order(socket->local(), 1);
+      one.replaces_port = replaces;
+      send(pinger, {one}, milliseconds(50));
+      const auto arrivals = socket->take();
+      for (const auto& datagram : arrivals.datagrams) ports.insert(datagram.from.port());
+    }
+    return ports.size();
+  };
+  EXPECT_EQ(count_ports(false), 1U);
+  EXPECT_GT(count_ports(true), 1U);
 }
 
 TEST_P(PingerTest, ACancelledTrainLeavesNothingBehind) {

@@ -110,6 +110,44 @@ class Mesh {
   double time_ = 0;
 };
 
+TEST(RoundTrips, ConfirmAndClearTheLossOfSingleEchoesWithoutExtraPackets) {
+  Mesh mesh;
+  const auto confirmed = [&mesh] { return mesh.value("rtt_loss_confirmed", "direction=any"); };
+  for (int losses = 0; losses < 4; ++losses) {
+    mesh.round({mesh.train(1, 1, "b#single")});
+    EXPECT_EQ(confirmed(), 0);
+    mesh.round({mesh.train(2, 1, "b#single")});
+    EXPECT_TRUE(mesh.wanted.empty());
+  }
+  for (int i = 0; i < 12; ++i) {
+    EXPECT_EQ(confirmed(), 1);
+    mesh.round({mesh.train(1, 1, "b#single")});
+  }
+  EXPECT_EQ(confirmed(), 0);
+}
+
+TEST(RoundTrips, IgnoreRareLossesOfSingleEchoes) {
+  Mesh mesh;
+  for (int i = 0; i < 200; ++i) {
+    mesh.round({mesh.train(i % 25 == 0 ? 2 : 1, 1, "b#single")});
+    ASSERT_EQ(mesh.value("rtt_loss_confirmed", "direction=any"), 0);
+  }
+}
+
+TEST(RoundTrips, ReportFailingNewFlowsOnlyWhileEstablishedOnesWork) {
+  Mesh healthy, lossy;
+  for (int i = 0; i < 4; ++i) {
+    healthy.round({healthy.train(18, 18, "b#0"), healthy.train(2, 0, "b#new")});
+    EXPECT_EQ(healthy.value("rtt_new_flows_failing"), i == 3 ? 1 : 0);
+    lossy.round({lossy.train(18, 9, "b#0"), lossy.train(2, 0, "b#new")});
+  }
+  EXPECT_EQ(healthy.value("rtt_loss_ratio"), 0);
+  EXPECT_EQ(healthy.value("rtt_sent_total"), 80);
+  EXPECT_EQ(healthy.value("rtt_lost_total", "direction=unknown"), 8);
+  EXPECT_TRUE(healthy.wanted.empty());
+  EXPECT_EQ(lossy.value("rtt_new_flows_failing"), -1);
+}
+
 TEST(RoundTrips, CountPackets) {
   Mesh mesh;
   for (int i = 0; i < 3; ++i) {
