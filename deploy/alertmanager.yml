@@ -64,6 +64,8 @@ route:
       routes: *receivers
     # The hosts of a lost rack are found within a minute, and share one notification.
     - {matchers: ['kind="lost_together"'], group_by: [cluster], group_wait: 1m, routes: *receivers}
+    # Slow or lossy paths between several hosts, such as those of two sites.
+    - {matchers: ['kind="several_paths"'], group_by: [cluster], routes: *receivers}
     # A host or its network. These causes have no `system` or `target` label.
     - matchers: ['alertname=~"Quorumwatch(HostPartitioned|HostUnreachable|MonitorIsolated|LinkFault)"']
       group_by: [cluster, host]

@@ -22,6 +22,7 @@ struct Site {
   bool has_lost_most_peers = false;
   std::size_t mesh_size = 0;     ///< of the largest mesh that includes this daemon
   bool has_lost_target = false;  ///< most members of another target are unreachable
+  std::map<std::string, std::string, std::less<>> zones = {};  ///< by host
 };
 
 /// The model of the installation: which resources each observation depends on.

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/evidence.hpp"
 #include "daemon/alerting/causes/locate.hpp"
 #include "daemon/alerting/causes/lost_groups.hpp"
@@ -175,8 +176,12 @@ void absorb(Finding& into, const Finding& other) {
 std::vector<Finding> diagnose(std::span<const Observation* const> observations, const Site& site,
                               const Causes& before) {
   std::vector<Finding> findings;
+  std::set<const Observation*> undecided;
   for (auto& diagnosis : locate(observations, site)) {
-    if (!settle_doubts(diagnosis, before)) continue;
+    if (!settle_doubts(diagnosis, before)) {
+      undecided.insert(diagnosis.failures.begin(), diagnosis.failures.end());
+      continue;
+    }
     keep_known_link(diagnosis, before);
     auto cause = name_cause(diagnosis, site);
     if (!cause) continue;
@@ -190,6 +195,7 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
 
   keep_unreachable_hosts(findings, before);
   join_lost_hosts(findings, observations, site, before);
+  merge_degraded_paths(findings, observations, undecided, site, before);
   join_equal(findings);
   join_paths(findings);
 

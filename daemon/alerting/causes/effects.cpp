@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/member_links.hpp"
 
 namespace qw::causes {
@@ -34,7 +35,7 @@ class Reach {
       const bool is_degraded = failure->outcome == Outcome::lossy || failure->outcome == Outcome::slow ||
                                failure->step == Step::large_echo;
       if (failure->origin.empty() && is_degraded) degraded_hosts_.insert(failure->host);
-      if (!cause_->peer.empty() && failure->observer != failure->host) {
+      if ((!cause_->peer.empty() || has_several_paths(*cause_)) && failure->observer != failure->host) {
         paths_.emplace(failure->observer, failure->host);
         paths_.emplace(failure->host, failure->observer);
       }
@@ -90,6 +91,8 @@ class Reach {
   /// The loss on a path is confirmed before the path counts as bad, and a cut begins as loss.
   bool loses_packets(const MemberState& member) const {
     if (!member.pinged || (cause_->kind != Kind::bad_path && cause_->kind != Kind::link_fault)) return false;
+    // If one of several equal-cost paths fails, the other pairs of these hosts lose some new flows.
+    if (has_several_paths(*cause_) && includes(std::string(own_))) return includes(member.host);
     if (!paths_.empty()) return paths_.contains({own_, member.host});
     return member.host == cause_->host || cause_->host == own_;
   }

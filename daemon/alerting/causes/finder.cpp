@@ -83,6 +83,7 @@ struct Survey {
 
   std::vector<Finding> find_faults(const Causes& before) {
     for (const auto* target : targets) {
+      site.zones.insert(target->zones.begin(), target->zones.end());
       // A member that has been unreachable since the start has not shown its role.
       if (std::ranges::none_of(target->members, &MemberState::was_clustered)) continue;
       for (const auto& member : target->members) site.cluster_hosts.insert(member.host);

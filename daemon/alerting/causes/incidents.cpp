@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::causes {
@@ -33,6 +34,7 @@ bool is_about_host_network(const Cause& cause) {
 
 /// Daemons on different sides of a network fault describe it differently, but name the same hosts.
 std::string subject_of(const Cause& cause) {
+  if (has_several_paths(cause)) return "several paths";
   const bool is_network =
       is_about_host_network(cause) || cause.kind == Kind::link_fault || cause.kind == Kind::bad_path;
   const auto [first, second] = cause.ends();
@@ -43,7 +45,7 @@ std::string subject_of(const Cause& cause) {
 bool is_obscured(const Cause& lost, const Causes& causes) {
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
-                  std::ranges::binary_search(cause.hosts, lost.host);
+                  (cause.kind == lost.kind && std::ranges::binary_search(cause.hosts, lost.host));
          });
 }
 
@@ -108,7 +110,7 @@ bool Incidents::is_intermittent(const Incident& incident, SteadyTime now) {
   if (incident.episodes < kEpisodesOfFlapping || !incident.last || alert_of(incident.last->kind).empty())
     return false;
   // Each episode of a group may have other hosts.
-  if (!incident.last->hosts.empty()) return false;
+  if (incident.last->kind == Kind::host_unreachable && !incident.last->hosts.empty()) return false;
   if (incident.is_present) return now - incident.episode_began < kLastingEpisode;
   // The longest gap may be two gaps around an episode that was too short to diagnose.
   return now - incident.last_seen <

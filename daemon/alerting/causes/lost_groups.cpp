@@ -98,7 +98,9 @@ std::map<std::string, SteadyTime> find_lost_group(const std::vector<Finding>& fi
     if (cause.kind == Kind::host_unreachable)
       lost.emplace(cause.host, std::ranges::min(failures, {}, &Observation::since)->since);
   }
-  const auto known = std::ranges::find_if(before, [](const Cause& cause) { return !cause.hosts.empty(); });
+  const auto known = std::ranges::find_if(before, [](const Cause& cause) {
+    return cause.kind == Kind::host_unreachable && !cause.hosts.empty();
+  });
 
   std::map<std::string, SteadyTime> group;
   for (const auto& [host, since] : lost) {
@@ -181,7 +183,7 @@ void join_lost_hosts(std::vector<Finding>& findings, std::span<const Observation
 }
 
 Causes split_by_host(const Cause& cause, const std::function<const Tuning*(const TargetId&)>& tuning_of) {
-  if (cause.hosts.empty()) return {cause};
+  if (cause.kind != Kind::host_unreachable || cause.hosts.empty()) return {cause};
   std::map<std::string, std::vector<Affected>> by_host;
   for (const auto& all : cause.affected) {
     const auto* const tuning = tuning_of(all.target);

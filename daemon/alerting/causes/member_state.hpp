@@ -67,6 +67,7 @@ struct MemberClock {
 struct Path {
   std::uint64_t sent = 0, received = 0;  ///< in the latest round
   bool lossy = false, slow = false, starved = false, one_way = false;
+  bool has_single_echoes = false;
   double loss_ratio = 0, rtt_seconds = 0;
 };
 
@@ -119,6 +120,7 @@ struct MemberState {
   Streak wrong_clock;
   Path path;
   std::optional<SteadyTime> last_loss;
+  double usual_rtt_seconds = 0;  ///< 0 if unknown
   Streak bad_path, clean_path;
   Reported large_packets, disk;
   Streak failing_writes;

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/member_links.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -112,8 +113,16 @@ class TargetObserver {
   void add_packet_failures(const MemberState& member) {
     if (confirms(member.bad_path)) {
       const auto& path = member.path;
-      if (path.lossy) add(member, Step::echo, Outcome::lossy, member.bad_path).value = path.loss_ratio;
-      if (path.slow) add(member, Step::echo, Outcome::slow, member.bad_path).value = path.rtt_seconds;
+      if (path.lossy) {
+        auto& loss = add(member, Step::echo, Outcome::lossy, member.bad_path);
+        loss.value = path.loss_ratio;
+        if (path.has_single_echoes) loss.detail = kSingleEchoes;
+      }
+      if (path.slow) {
+        auto& delay = add(member, Step::echo, Outcome::slow, member.bad_path);
+        delay.value = path.rtt_seconds;
+        delay.detail = fmt::format("{:.3g}", member.usual_rtt_seconds);
+      }
     }
     const auto& large = member.large_packets;
     if (large.outcome != Outcome::succeeded && confirms(large.streak))

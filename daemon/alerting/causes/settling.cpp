@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
+
 namespace qw::causes {
 namespace {
 
@@ -34,7 +36,10 @@ bool Settling::is_settled(const Finding& finding, SteadyTime now) const {
   return std::ranges::none_of(reported_, [&](const auto& entry) {
     const auto& earlier = entry.second;
     return earlier.ended != SteadyTime::max() && finding.failures.size() < earlier.most_failures &&
-           (earlier.hosts.contains(cause.host) || earlier.hosts.contains(cause.peer));
+           (earlier.hosts.contains(cause.host) || earlier.hosts.contains(cause.peer) ||
+            (has_several_paths(cause) &&
+             std::ranges::any_of(
+                 cause.hosts, [&](const auto& host) { return earlier.hosts.contains(host); })));
   });
 }
 

@@ -12,6 +12,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/packet_paths.hpp"
 #include "daemon/core/model/round.hpp"
 #include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -27,6 +28,10 @@ constexpr double kHarmfulRttSeconds = 0.1;
 constexpr double kStarvedSeconds = 0.1;
 /// The loss ratio covers a minute, so it outlasts a repair. Loss counts only while packets are still lost.
 constexpr Nanoseconds kLossIsCurrent = std::chrono::seconds(15);
+/// A lossy path often delivers the only echo of several probe rounds in a row.
+constexpr Nanoseconds kEchoLossIsCurrent = std::chrono::seconds(60);
+/// How much of a rise the usual round-trip time follows in a round, until the signal calls the path slow.
+constexpr double kUsualRttFollows = 1.0 / 256;
 /// A check that is not made in every round keeps its result for this long.
 constexpr Nanoseconds kReportKept = std::chrono::seconds(20);
 
@@ -131,20 +136,42 @@ void read_clocks(TargetState& target, const Round& round) {
   target.own_clock_wrong.note(pages && any_sample(round, metric::kClockOwnOutlier, is_above_zero), round);
 }
 
+bool is_losing_packets(const MemberState& member, const Round& round) {
+  return member.last_loss && round.finished - *member.last_loss <
+                                 (member.path.has_single_echoes ? kEchoLossIsCurrent : kLossIsCurrent);
+}
+
+void read_zones(TargetState& target, const Round& round) {
+  target.zones.clear();
+  for_each_sample(round, metric::kMeshZoneInfo, [&](const PackedLabels& labels, double) {
+    target.zones.emplace(machine_of(round.tuning.get(), labels.get("peer")), labels.get("zone"));
+  });
+}
+
+void note_usual_rtt(MemberState& member) {
+  const double rtt = member.path.rtt_seconds;
+  auto& usual = member.usual_rtt_seconds;
+  if (rtt == 0 || member.path.slow) return;
+  usual = usual == 0 ? rtt : std::min(rtt, usual + ((rtt - usual) * kUsualRttFollows));
+}
+
 void read_paths(TargetState& target, const Round& round) {
   target.without_most_peers.note(has_lost_most_peers(round), round);
   if (round.facts->trains.empty()) return;
   for_each_sample(round, metric::kMeshPeers, [&target](const PackedLabels&, double peers) {
     target.mesh_peers = static_cast<std::size_t>(peers);
   });
+  read_zones(target, round);
   for (const auto& train : round.facts->trains) {
     auto* member = target.find(train.member);
-    if (member == nullptr) continue;
+    if (member == nullptr || is_new_flow(train)) continue;
     member->pinged = true;
     if (member->failure) {
       member->path.one_way = member->path.one_way || train.lost_forward == train.sent;
       continue;
     }
+    member->path.has_single_echoes =
+        (member->path.sent == 0 || member->path.has_single_echoes) && is_single_echo(train);
     member->path.sent += train.sent;
     member->path.received += train.received;
     if (train.received < train.sent) member->last_loss = round.finished;
@@ -157,8 +184,7 @@ void read_paths(TargetState& target, const Round& round) {
     member.path.rtt_seconds = std::max(member.path.rtt_seconds, value);
   });
   for_each_member(target, round, metric::kRttLossConfirmed, [&](MemberState& member, const auto&, double) {
-    member.path.lossy = member.path.loss_ratio >= kHarmfulLoss && member.last_loss &&
-                        round.finished - *member.last_loss < kLossIsCurrent;
+    member.path.lossy = member.path.loss_ratio >= kHarmfulLoss && is_losing_packets(member, round);
   });
   for_each_member(target, round, metric::kRttSlow, [](MemberState& member, const auto& labels, double) {
     if (labels.has("part", "wire")) member.path.slow = member.path.rtt_seconds >= kHarmfulRttSeconds;
@@ -167,6 +193,7 @@ void read_paths(TargetState& target, const Round& round) {
                   [](MemberState& member, const auto&, double value) {
                     member.path.starved = member.path.starved || value >= kStarvedSeconds;
                   });
+  for (auto& member : target.members) note_usual_rtt(member);
 }
 
 void read_backends(TargetState& target, const Round& round) {
@@ -287,8 +314,9 @@ void extend_other_streaks(MemberState& member, const RoundFlags& flags, bool own
   // A starved peer drops packets itself. It does not make the wire slow: its delay is measured separately.
   const auto& path = member.path;
   member.bad_path.note(path.sent > 0 && (path.slow || (path.lossy && !path.starved)), round);
-  const bool loses_few =
-      static_cast<double>(path.received) >= static_cast<double>(path.sent) * (1 - kHarmfulLoss / 2);
+  const bool loses_few = path.has_single_echoes ? !is_losing_packets(member, round)
+                                                : static_cast<double>(path.received) >=
+                                                      static_cast<double>(path.sent) * (1 - kHarmfulLoss / 2);
   member.clean_path.note(path.sent > 0 && loses_few && !path.slow && !path.lossy, round);
   // A server that has exited, or a replica that receives nothing, has no writes that could fail.
   const bool has_no_writes =

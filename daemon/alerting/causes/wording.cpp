@@ -9,26 +9,18 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
 
 namespace qw::causes {
 namespace {
 
-/// As for QuorumwatchHeavyPacketLoss, which the cause replaces.
-constexpr double kPagingLoss = 0.2;
 /// A replica whose connection is cut stalls only until its timeout, which is 60 s in PostgreSQL and Redis.
 constexpr Nanoseconds kCutIsNoticed = std::chrono::seconds(90);
 
-/// Rounds to `digits` significant digits, so that measurement noise does not change the summary.
-std::string approximately(double seconds, int digits) {
-  const double size = std::max(std::abs(seconds), 1e-6);
-  const double step = size >= 600 ? 60 : std::pow(10.0, std::floor(std::log10(size)) + 1 - digits);
-  return "about " + spoken_duration(std::round(size / step) * step);
-}
-
 std::string offset_in_words(double seconds) {
-  return approximately(seconds, 2) + (seconds > 0 ? " ahead" : " behind");
+  return "about " + rounded_duration(seconds, 2) + (seconds > 0 ? " ahead" : " behind");
 }
 
 bool is_by_daemon(const Observation& observation) {
@@ -315,11 +307,9 @@ class Wording {
             ? fmt::format("The network path between {} {}.", ends_of(*path), state)
             : fmt::format("The network link of {} {}.",
                           link->first.empty() ? "quorumwatch" : fmt::format("host {}", link->first), state);
-    if (const auto* slow = first([](const Observation& failure) { return failure.outcome == Outcome::slow; }))
-      cause.summary += fmt::format(" The round-trip time is {}.", approximately(slow->value, 1));
-    cause.critical = any([](const Observation& failure) {
-      return failure.outcome == Outcome::lossy && failure.value > kPagingLoss;
-    });
+    if (any(Outcome::slow))
+      cause.summary += fmt::format(" The round-trip time is {}.", describe_delay(diagnosis_->failures));
+    cause.critical = any(is_paging_loss);
     return cause;
   }
 
@@ -401,6 +391,12 @@ class Wording {
 };
 
 }  // namespace
+
+std::string rounded_duration(double seconds, int digits) {
+  const double size = std::max(std::abs(seconds), 1e-6);
+  const double step = size >= 600 ? 60 : std::pow(10.0, std::floor(std::log10(size)) + 1 - digits);
+  return spoken_duration(std::round(size / step) * step);
+}
 
 std::optional<Cause> name_cause(const Diagnosis& diagnosis, const Site& site) {
   return Wording(diagnosis, site).cause();

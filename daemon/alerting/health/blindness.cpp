@@ -84,9 +84,10 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
     const auto* const affected = cause.find(id);
     if (affected == nullptr) continue;
     // A path that only the daemon uses hides a member, but cannot harm its cluster.
-    const bool is_own_path = !own_host_.empty() && !cause.peer.empty() &&
-                             (cause.host == own_host_ || cause.peer == own_host_) &&
-                             survey.select(metric::kMemberUp, "host", own_host_).empty();
+    const bool is_end = cause.peer.empty() ? std::ranges::binary_search(cause.hosts, own_host_)
+                                           : cause.host == own_host_ || cause.peer == own_host_;
+    const bool is_own_path =
+        !own_host_.empty() && is_end && survey.select(metric::kMemberUp, "host", own_host_).empty();
     if (is_own_path && !affected->obstructed.empty()) is_blind = true;
     if (!affected->blind) continue;
     is_blind = true;

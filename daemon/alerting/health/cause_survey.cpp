@@ -1,5 +1,6 @@
 #include "daemon/alerting/health/cause_survey.hpp"
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/lost_groups.hpp"
 #include "daemon/alerting/health/presence.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -18,6 +19,16 @@ constexpr double kLastReportCounts = 90;
 bool needs_responses(const Code& code) {
   using enum ProblemCode;
   return code.id == leader_disk_fault || code.id == disk_fault || code.id == clock_skewed;
+}
+
+/// Whether the problem is about one path that has become a part of a wider fault.
+bool is_merged_path(const Problem& problem, const causes::Causes& all) {
+  const auto merged = std::ranges::find_if(all, causes::has_several_paths);
+  const auto peer = problem.labels.get("peer");
+  if (merged == all.end() || peer.empty()) return false;
+  const causes::Resource path{
+      .type = causes::Resource::Type::path, .first = problem.labels.get("host"), .second = peer};
+  return std::ranges::binary_search(merged->suspects, describe(path));
 }
 
 }  // namespace
@@ -154,6 +165,7 @@ Evidence CauseSurvey::evidence_for(const Problem& problem, SteadyTime now) {
   }
   const auto unknown = sum.cluster_responds ? Evidence::missing : Evidence::awaited;
   if (still_blinding_.contains(problem.labels)) return unknown;
+  if (problem.is_headline && is_merged_path(problem, *causes_)) return Evidence::awaited;
   if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return unknown;
   // Servers exit when their disk is full, and then no longer report it.
   if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;

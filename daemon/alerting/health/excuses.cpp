@@ -1,6 +1,7 @@
 #include "daemon/alerting/health/excuses.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "daemon/alerting/health/subject.hpp"
@@ -12,6 +13,8 @@ namespace {
 
 /// How long a warning waits for the alert of its cause, so that a cause never produces silence.
 constexpr double kWaitForCause = 330;
+/// How long heavy packet loss waits for the page about its link.
+constexpr double kWaitForLinkPage = 60;
 
 /// The problem of this code about the member of `other`, or null.
 auto* find_of_member(auto& episodes, ProblemCode code, const Problem& other, std::string_view scope = {}) {
@@ -28,16 +31,32 @@ bool is_sent_for(const Problem* reported, const Code& other, const Policy& polic
   return reported != nullptr && reported->stage == Stage::reported && policy.covers(*reported, other);
 }
 
-bool has_alert_of_cause(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
-                        const Policy& policy) {
+std::span<const Problem> problems_of_cause(const Sample* symptom, const Diagnosis& diagnosis) {
   Problem wanted;
   for (const auto& [name, value] : symptom->series->labels) {
     if (name != "system" && name != "target" && name != "member") wanted.labels.set(name, value);
   }
   const auto episode = diagnosis.episodes->find({Group::cause, identity_of(wanted)});
-  return episode != diagnosis.episodes->end() &&
-         std::ranges::any_of(episode->second.problems,
+  if (episode == diagnosis.episodes->end()) return {};
+  return episode->second.problems;
+}
+
+bool has_alert_of_cause(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
+                        const Policy& policy) {
+  return std::ranges::any_of(problems_of_cause(symptom, diagnosis),
                              [&](const Problem& cause) { return is_sent_for(&cause, code, policy); });
+}
+
+/// The wait of a link's page starts again when further paths change the diagnosis.
+bool awaits_page_of_link(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
+                         const Policy& policy) {
+  return code.id == ProblemCode::heavy_packet_loss && symptom->value < kWaitForLinkPage &&
+         std::ranges::any_of(
+             problems_of_cause(symptom, diagnosis),
+             [&](const Problem& cause) {
+               return cause.code->id == ProblemCode::link_failing && cause.presence == Presence::observed &&
+                      cause.wait_reason != WaitReason::overridden && policy.covers(cause, code);
+             });
 }
 
 /// A symptom outlasts its cause by 2 minutes, in which the cluster recovers.
@@ -49,7 +68,9 @@ bool has_cause_ended(const Sample* symptom, const TargetId& target, const causes
 
 bool is_explained_by(const Sample* symptom, const Problem& problem, const Episodes& own,
                      const Diagnosis& diagnosis, const Policy& policy) {
-  if (has_alert_of_cause(symptom, *problem.code, diagnosis, policy)) return true;
+  if (has_alert_of_cause(symptom, *problem.code, diagnosis, policy) ||
+      awaits_page_of_link(symptom, *problem.code, diagnosis, policy))
+    return true;
   // Only a page hides a page, except for the lag and the lost packets of a member that is down.
   const auto cause = label(symptom, "cause");
   const bool is_process = cause == name(causes::Kind::process_unresponsive);

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/health/finders.hpp"
 
 namespace qw::health {
@@ -13,6 +14,9 @@ struct CauseWords {
 };
 
 std::string step_for_path(const causes::Cause& cause) {
+  if (has_several_paths(cause))
+    return "Check the links and routers that these paths share for errors, drops, saturation or a changed "
+           "route. The status page lists the measurements.";
   const auto [host, peer] = cause.ends();
   const bool is_degraded = cause.kind == causes::Kind::bad_path;
   return fmt::format(
@@ -85,7 +89,7 @@ Labels labels_of_cause(const causes::Cause& cause) {
   out.set("cause", name(cause.kind == causes::Kind::bad_path ? causes::Kind::link_fault : cause.kind));
   if (!host.empty()) out.set("host", host);
   if (!peer.empty()) out.set("peer", peer);
-  if (!cause.hosts.empty()) out.set("kind", "lost_together");
+  if (!cause.hosts.empty()) out.set("kind", has_several_paths(cause) ? "several_paths" : "lost_together");
   return out;
 }
 

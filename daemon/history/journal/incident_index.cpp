@@ -96,6 +96,8 @@ bool reports_cause(const Event& alert, const Event& cause) {
   const auto kind = label_of_alert(alert, "cause");
   const auto host = label_of_alert(alert, "host");
   if (kind.empty()) return false;
+  if (label_of_alert(alert, "kind") == "several_paths")
+    return cause.what == "bad_path" && cause.subject.empty();
   if (host.empty()) return kind == cause.what;
   if (label_of_alert(alert, "kind") == "lost_together") return kind == cause.what && cause.subject.empty();
   const auto is_end = [&cause](std::string_view end) {

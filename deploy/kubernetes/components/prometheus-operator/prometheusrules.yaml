@@ -162,6 +162,8 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has reported for 15 minutes that its clock is not synchronised
               (source: {{ $labels.source }}).
+              {{- if eq $labels.source "kernel" }} The clock may still be correct: without `rtcsync` in its configuration, chronyd does not
+              update the kernel's status.{{ end }}
             first_step: >-
               Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
             host: *host

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <set>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "tests/unit/alerting/causes/claims.hpp"
 #include "tests/unit/alerting/causes/simulated_daemon.hpp"
 
@@ -38,13 +39,27 @@ ResourceNames faulty_resources(const Installation& site, const Faults& faults) {
   return names;
 }
 
+/// A cause with several paths claims that each of them is faulty.
+void add_each_path(const causes::Finding& finding, causes::Causes& into) {
+  for (const auto& path : finding.suspects) {
+    auto& part = into.emplace_back(finding.cause);
+    part.host = path.second;
+    part.peer = path.first;
+    part.suspects = {describe(path)};
+  }
+}
+
 causes::Causes diagnose_causes(const std::vector<const Observation*>& observations,
                                const causes::Site& site) {
   causes::Causes found;
   for (auto& finding : causes::diagnose(observations, site, {})) {
     // Which of many failures are listed may depend on their order.
     finding.cause.evidence.clear();
-    found.push_back(std::move(finding.cause));
+    if (has_several_paths(finding.cause)) {
+      add_each_path(finding, found);
+    } else {
+      found.push_back(std::move(finding.cause));
+    }
   }
   return found;
 }

@@ -1,0 +1,34 @@
+#pragma once
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/alerting/causes/diagnose.hpp"
+
+namespace qw::causes {
+
+/// Observation::detail of a loss that rests on a few ICMP echoes. That of a delay is the usual round-trip
+/// time in seconds.
+inline constexpr std::string_view kSingleEchoes = "single echoes";
+
+/// Whether the observation is packet loss that justifies a page.
+bool is_paging_loss(const Observation& observation);
+
+/// "about 500 ms, usually 40 ms". Empty if none of the failures is a delay.
+std::string describe_delay(std::span<const Observation* const> failures);
+
+/// Whether the cause is the result of merge_degraded_paths(). It has all ends in `hosts`, and no `host`.
+inline bool has_several_paths(const Cause& cause) {
+  return cause.kind == Kind::bad_path && !cause.hosts.empty();
+}
+
+/// Makes one finding of all slow and lossy paths, if there are several. Daemons see different paths of a
+/// fault between sites, so the finding has no host of its own and is the same on all of them.
+/// `undecided` has the failures whose diagnosis waits for the next observations.
+void merge_degraded_paths(std::vector<Finding>& findings, std::span<const Observation* const> observations,
+                          const std::set<const Observation*>& undecided, const Site& site,
+                          const Causes& before);
+
+}  // namespace qw::causes
