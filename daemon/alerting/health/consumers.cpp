@@ -8,6 +8,8 @@
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/model/consumer_metric_names.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -176,6 +178,17 @@ void describe_retention(Problem& problem, const ConsumerRow& row) {
                    .size = std::nullopt};
 }
 
+/// A lower bound does not show whether the backlog is a minute or a month old.
+std::string describe_claimed_age(Survey& survey, const Problem& problem) {
+  const auto* const stamp = survey.find(metric::kConsumerOldestMessageTimestampSeconds, problem.labels);
+  if (problem.precision != "at least" || stamp == nullptr || stamp->value <= 0 ||
+      stamp->value > seconds(survey.round().at))
+    return "";
+  const auto text = format_time(WallTime(std::chrono::seconds(std::llround(stamp->value))));
+  return fmt::format(" According to its producer, the oldest message is from about {} {} UTC.",
+                     text.substr(0, 10), text.substr(11, 5));
+}
+
 bool is_of_consumer(const Problem& problem) {
   return problem.code->metric.starts_with(metric::kConsumerPrefix);
 }
@@ -260,6 +273,7 @@ void describe_consumer_problems(Survey& survey) {
     } else {
       describe_retention(problem, row);
     }
+    problem.text += describe_claimed_age(survey, problem);
   }
 }
 

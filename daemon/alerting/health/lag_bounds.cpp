@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/health/consumer_bounds.hpp"
 #include "daemon/alerting/health/survey.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
 namespace {
 
-/// Seconds. A new probe soon measures a shorter lag again.
-constexpr double kShortestKept = 10;
 /// The distance between two marks, as a part of the lag.
 constexpr double kMarkSpacing = 0.125;
 constexpr std::size_t kMaxBounds = 256;
@@ -31,35 +30,12 @@ struct Positions {
   }
 };
 
-/// Returns the lag that the marks prove.
-double follow_replica(LagBound& bound, const ReplicaPosition& replica, std::optional<std::uint64_t> leader,
-                      double measured, double elapsed) {
-  // The marks say nothing about another log, or about a replica that was restored from a backup.
-  if (bound.lineage != replica.lineage || replica.position < bound.position) bound = {};
-  bound.lineage = replica.lineage;
-  bound.position = replica.position;
-  auto& marks = bound.marks;
-  std::erase_if(marks, [&](const LagBound::Mark& mark) { return mark.position <= replica.position; });
-  // Without a leader, the lag does not grow.
-  for (auto& mark : marks) mark.age += leader ? elapsed : 0;
-
-  const double lag = marks.empty() ? measured : std::max(measured, marks.front().age);
-  if (marks.empty() || marks.front().position != replica.position + 1)
-    marks.insert(marks.begin(), {.position = replica.position + 1});
-  marks.front().age = lag;
-  if (leader > marks.back().position && marks.back().age >= lag * kMarkSpacing &&
-      marks.size() < LagBound::kMaxMarks)
-    marks.push_back({.position = *leader, .age = -seconds(replica.delay.value_or(Nanoseconds{}))});
-  return lag;
-}
-
-}  // namespace
-
-RoundPtr continue_lag(LagBounds& bounds, const RoundPtr& round, double elapsed) {
-  for (auto& [key, bound] : bounds) bound.is_resumed |= round->number == 1;
+RoundPtr continue_replica_lag(std::map<LagBounds::Replica, LagBound>& bounds, const RoundPtr& round,
+                              double elapsed) {
   const Survey survey(*round);
   if (bounds.empty() &&
-      survey.select(metric::kReplicationLagSeconds, [](double lag) { return lag >= kShortestKept; }).empty())
+      survey.select(metric::kReplicationLagSeconds, [](double lag) { return lag >= LagBound::kShortestKept; })
+          .empty())
     return round;
 
   const Positions positions(*round->facts);
@@ -74,7 +50,7 @@ RoundPtr continue_lag(LagBounds& bounds, const RoundPtr& round, double elapsed) 
 
   std::shared_ptr<Round> raised;
   for (const auto* sample : survey.select(metric::kReplicationLagSeconds)) {
-    const LagBounds::key_type key(label(sample, "scope"), label(sample, "member"));
+    const LagBounds::Replica key(label(sample, "scope"), label(sample, "member"));
     const auto found = positions.members.find(key);
     if (found == positions.members.end() || (bounds.size() >= kMaxBounds && !bounds.contains(key))) continue;
     const auto& replica = *found->second;
@@ -82,19 +58,54 @@ RoundPtr continue_lag(LagBounds& bounds, const RoundPtr& round, double elapsed) 
     auto& bound = bounds[key];
     // An exact measurement outranks the marks.
     if (!inexact.contains(key)) bound.is_resumed = false;
-    const double lag = follow_replica(
-        bound, replica, leader == positions.leaders.end() ? std::nullopt : std::optional(leader->second),
-        sample->value, elapsed);
+    LagBound::Progress progress{.lineage = replica.lineage,
+                                .position = replica.position,
+                                .delay = seconds(replica.delay.value_or(Nanoseconds{}))};
+    if (leader != positions.leaders.end()) progress.end = leader->second;
+    // Without a leader, the lag does not grow.
+    const double lag = bound.follow(progress, sample->value, progress.end ? elapsed : 0);
     if (bound.is_resumed && lag > sample->value) {
       if (!raised) raised = std::make_shared<Round>(*round);
       raised->samples[static_cast<std::size_t>(sample - round->samples.data())].value = lag;
-    } else if (sample->value < kShortestKept) {
+    } else if (sample->value < LagBound::kShortestKept) {
       bounds.erase(key);
     } else {
-      for (auto& mark : bound.marks) mark.age = std::min(mark.age, sample->value);
+      bound.limit_to(sample->value);
     }
   }
   return raised ? raised : round;
+}
+
+}  // namespace
+
+double LagBound::follow(const Progress& progress, double measured, double elapsed) {
+  // The marks say nothing about another log, or about a reader that was restored or rewound.
+  if (lineage != progress.lineage || progress.position < position) *this = {};
+  lineage = progress.lineage;
+  position = progress.position;
+  std::erase_if(marks, [this](const Mark& mark) { return mark.position <= position; });
+  for (auto& mark : marks) mark.age += elapsed;
+
+  const double lag = marks.empty() ? measured : std::max(measured, marks.front().age);
+  if (marks.empty() || marks.front().position != position + 1)
+    marks.insert(marks.begin(), {.position = position + 1});
+  marks.front().age = lag;
+  const auto end = progress.end.value_or(0);
+  if (end > marks.back().position && marks.back().age >= lag * kMarkSpacing && marks.size() < kMaxMarks)
+    marks.push_back({.position = end, .age = -progress.delay});
+  return lag;
+}
+
+void LagBound::limit_to(double measured) {
+  for (auto& mark : marks) mark.age = std::min(mark.age, measured);
+}
+
+RoundPtr continue_lag(LagBounds& bounds, const RoundPtr& round, double elapsed) {
+  if (round->number == 1) {
+    for (auto& [key, bound] : bounds.replicas) bound.is_resumed = true;
+    for (auto& [key, bound] : bounds.consumers) bound.is_resumed = true;
+  }
+  return continue_consumer_lag(bounds, continue_replica_lag(bounds.replicas, round, elapsed), elapsed);
 }
 
 }  // namespace qw::health

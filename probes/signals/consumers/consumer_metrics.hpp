@@ -1,4 +1,5 @@
 #pragma once
+#include "daemon/core/model/consumer_metric_names.hpp"
 #include "daemon/core/model/metric.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -24,6 +25,13 @@ inline constexpr MetricFamily kError{
     "(message timestamps), told (reported by the queue) or at_least (the age of the oldest message is "
     "unknown, so the lag is a lower bound and the error is +Inf).",
     "consumer_group topic method"};
+inline constexpr MetricFamily kOldestTimestamp{
+    metric::kConsumerOldestMessageTimestampSeconds, gauge,
+    "Unix time that the producer set on the oldest unconsumed message, which may have arrived much later. "
+    "For "
+    "Kafka, it is approximate, and present only while the lag in seconds is a lower bound. For RabbitMQ, it "
+    "needs the message property timestamp.",
+    "consumer_group topic"};
 inline constexpr MetricFamily kBlocked{
     metric::kConsumerLagBlockedMessages, gauge,
     "Messages in the lag that cannot be consumed until an open transaction ends.", "consumer_group topic"};
@@ -62,12 +70,12 @@ inline constexpr MetricFamily kStatus{
     "groups export only statuses seen in the last hour.",
     "consumer_group topic status"};
 inline constexpr MetricFamily kPartitionMessages{
-    "quorumwatch_consumer_partition_lag_messages", gauge,
+    metric::kConsumerPartitionLagMessages, gauge,
     "Messages that the group has not consumed in the partition. Exported only for the most lagging and "
     "unhealthy partitions.",
     "consumer_group topic partition"};
 inline constexpr MetricFamily kPartitionSeconds{
-    "quorumwatch_consumer_partition_lag_seconds", gauge,
+    metric::kConsumerPartitionLagSeconds, gauge,
     "Age of the group's oldest unconsumed message in the partition. Exported only for the most lagging and "
     "unhealthy partitions.",
     "consumer_group topic partition"};
@@ -135,33 +143,12 @@ inline constexpr MetricFamily kPauseLimit{
         "three of "
         "its usual gaps between commits. Present with quorumwatch_consumer_pause_seconds.",
     .labels = "consumer_group topic"};
-inline constexpr const MetricFamily* kFamilies[] = {&kMessages,
-                                                    &kSeconds,
-                                                    &kError,
-                                                    &kBlocked,
-                                                    &kUnknown,
-                                                    &kBeyondEnd,
-                                                    &kLost,
-                                                    &kRetention,
-                                                    &kRate,
-                                                    &kCatchUp,
-                                                    &kSkew,
-                                                    &kStatus,
-                                                    &kPartitionMessages,
-                                                    &kPartitionSeconds,
-                                                    &kPartitionStatus,
-                                                    &kMembers,
-                                                    &kRebalances,
-                                                    &kRebalanceSeconds,
-                                                    &kLeftOut,
-                                                    &kUnacknowledged,
-                                                    &kRedelivered,
-                                                    &kDeadLetters,
-                                                    &kDropped,
-                                                    &kPurpose,
-                                                    &kPartitions,
-                                                    &kAllowedPause,
-                                                    &kPause,
-                                                    &kPauseLimit};
+inline constexpr const MetricFamily* kFamilies[] = {
+    &kMessages,        &kSeconds,      &kError,       &kOldestTimestamp,   &kBlocked,
+    &kUnknown,         &kBeyondEnd,    &kLost,        &kRetention,         &kRate,
+    &kCatchUp,         &kSkew,         &kStatus,      &kPartitionMessages, &kPartitionSeconds,
+    &kPartitionStatus, &kMembers,      &kRebalances,  &kRebalanceSeconds,  &kLeftOut,
+    &kUnacknowledged,  &kRedelivered,  &kDeadLetters, &kDropped,           &kPurpose,
+    &kPartitions,      &kAllowedPause, &kPause,       &kPauseLimit};
 
 }  // namespace qw::signals::consumer_metrics

@@ -1,6 +1,7 @@
 #include "probes/signals/consumers/consumer_samples.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <tuple>
 #include <unordered_set>
@@ -10,7 +11,7 @@ namespace qw::signals {
 namespace {
 
 /// As many as any group and topic has with what is the group's, besides its statuses.
-constexpr std::size_t kMostOfTopic = 18;
+constexpr std::size_t kMostOfTopic = 19;
 /// Without those for which is_only_for_queues() holds.
 constexpr std::size_t kLogStatuses = kConsumerStatuses - 5;
 constexpr std::size_t kMostOfPartition = 3;
@@ -66,6 +67,8 @@ class Writer {
     if (sum.in) add(consumer_metrics::kRate, *sum.in, {"direction", "in"});
     if (sum.out) add(consumer_metrics::kRate, *sum.out, {"direction", "out"});
     if (!sum.seconds) return;
+    if (report.oldest_timestamp)
+      add(consumer_metrics::kOldestTimestamp, std::round(seconds(*report.oldest_timestamp)));
     if (is_informative(*sum.seconds)) add(consumer_metrics::kSeconds, sum.seconds->value);
     add(consumer_metrics::kError, std::max(sum.seconds->below, sum.seconds->above),
         {"method", method(sum.seconds->by)});

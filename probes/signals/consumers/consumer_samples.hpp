@@ -13,6 +13,7 @@ struct ConsumerReport {
   Consumer* consumer;
   LagSummary sum;
   bool told;  ///< in this round; else nothing but that it is unknown
+  std::optional<WallTime> oldest_timestamp = std::nullopt;  ///< LagSummary::claimed on the wall clock
 };
 
 /// Writes the samples of all groups, at most `detail.series_limit` series: what is in trouble first, then

@@ -67,6 +67,12 @@ class Worst {
   double sure_ = 0, possible_ = 0;
 };
 
+void note_claim(const Place& place, LagSummary& sum) {
+  const bool is_bound = place.lag > 0 && place.dated && place.dated_by == DatedBy::at_least;
+  if (is_bound && place.stamped != SteadyTime{})
+    sum.claimed = std::min(sum.claimed.value_or(place.stamped), place.stamped);
+}
+
 void add_rates(const Consumer& consumer, LagSummary& sum) {
   const auto* base = consumer.base();
   if (!base) return;
@@ -138,6 +144,7 @@ LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t
       blocked += log->end - std::min(log->end, std::max(log->stable_end, place.position(*log)));
     }
     if (const auto lag = lag_seconds(group, consumer, place, round)) worst.add(place, *lag);
+    note_claim(place, sum);
     if (log && !perhaps_nothing_waits(group, consumer, place)) {
       const auto left = time_until_lost(*consumer.log, *log, place, group.looked());
       if (left && (!sum.retention || *left < *sum.retention)) sum.retention = left;

@@ -25,6 +25,8 @@ struct LagSummary {
   std::optional<double> blocked, beyond_end;
   std::optional<LagSeconds> seconds;  ///< of the worst partition
   const Place* worst = nullptr;
+  /// The oldest producer's timestamp in the partitions whose lag is only a lower bound.
+  std::optional<SteadyTime> claimed;
   std::optional<double> skew;  ///< the largest lag to the mean
   std::optional<double> in, out, catch_up, retention;
 };

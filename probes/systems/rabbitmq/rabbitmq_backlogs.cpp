@@ -8,6 +8,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
+#include "probes/signals/consumers/consumer_metrics.hpp"
 
 namespace qw::probes {
 
@@ -21,6 +22,9 @@ namespace {
 
 /// A new queue has no statistics for up to one collection interval, 5 s by default.
 constexpr Nanoseconds kFirstStatistics = std::chrono::seconds(15);
+
+/// These series are outside the limit for consumers.
+constexpr std::size_t kMaxHeadTimestamps = 1000;
 
 std::uint64_t beyond(std::uint64_t all, std::uint64_t part) {
   return all - std::min(all, part);
@@ -91,6 +95,7 @@ void RabbitmqBacklogs::add(const Listed& listed, Facts& into) {
   const auto uncounted_before = std::exchange(uncounted_since_, {});
   first_uncounted_.reset();
   std::vector<std::string> uncounted, dropping;
+  std::size_t timestamps = 0;
   into.backlogs.reserve(static_cast<std::size_t>(std::ranges::count(listed.monitored, true)));
   for (std::size_t i = 0; !listed.queues.empty(); ++i, listed.queues.pop_front()) {
     if (!listed.monitored[i]) continue;
@@ -107,6 +112,10 @@ void RabbitmqBacklogs::add(const Listed& listed, Facts& into) {
       continue;
     } else {
       add_counts(queue, backlog);
+      if (queue.head_timestamp > 0 && backlog.waiting > 0 && ++timestamps <= kMaxHeadTimestamps)
+        Readings(into)
+            .of("topic", backlog.topic)
+            .add(signals::consumer_metrics::kOldestTimestamp, queue.head_timestamp);
       const auto errors = moved.find(backlog.topic);
       add_failures(queue, errors == moved.end() ? std::nullopt : std::optional(errors->second), backlog);
       if (const auto dropped = count_dropped(queue); dropped > 0) {

@@ -59,5 +59,19 @@ TEST_F(Stamped, RetentionCountsFromTheStamps) {
   EXPECT_NEAR(*story.of("retention_seconds"), 3600 - truth(), 601);
 }
 
+TEST_F(Stamped, ALowerBoundComesWithTheProducersTimestamp) {
+  story.stamp_error = -kYear;
+  story.write("t", 0, 100);
+  story.group("g").commit("t", 0, 50);
+  story.pass(11'000);
+  idle(3);
+  EXPECT_EQ(story.error()->method, "at_least");
+  EXPECT_NEAR(story.of("oldest_message_timestamp_seconds").value_or(0), seconds(kStoryBegan) - (kYear / 1000),
+              600);
+  story.group("g").commit("t", 0, 100);
+  idle(1);
+  EXPECT_FALSE(story.of("oldest_message_timestamp_seconds"));
+}
+
 }  // namespace
 }  // namespace qw::signals

@@ -36,6 +36,7 @@ void read_queue_counts(JsonReader& from, RabbitmqQueue& out) {
   out.unacknowledged = from.if_count("messages_unacknowledged");
   out.consumers = from.if_count("consumers");
   out.dead_letters = from.if_count("messages_dlx");
+  out.head_timestamp = from.if_count("head_message_timestamp").value_or(0);
   // Counters that have never moved are left out; rates are there unless all statistics are off.
   if (!from.has("message_stats") && !from.has("messages_details")) return;
   const auto count = [stats = from.if_inner("message_stats")](std::string_view key) {

@@ -71,6 +71,7 @@ struct RabbitmqQueue {
   // Nullopt if statistics are disabled or not yet available.
   std::optional<std::uint64_t> messages, ready, unacknowledged, consumers;
   std::optional<std::uint64_t> dead_letters;  ///< that a quorum queue still holds
+  std::uint64_t head_timestamp = 0;  ///< that the publisher set on the first message, in Unix time; 0: none
   // Only AMQP 0-9-1 channels feed these. Nullopt where other clients may be at work.
   std::optional<std::uint64_t> published, done, redelivered;
   std::uint64_t delivered = 0;
@@ -88,7 +89,7 @@ struct RabbitmqQueues {
 /// The columns to request. Requesting all of them costs ten times as much.
 inline constexpr std::string_view kRabbitmqColumns =
     "name,vhost,type,state,node,exclusive,auto_delete,messages_dlx,arguments,effective_policy_definition,"
-    "delivery_limit,slave_nodes,synchronised_slave_nodes,"
+    "delivery_limit,slave_nodes,synchronised_slave_nodes,head_message_timestamp,"
     "messages,messages_ready,messages_unacknowledged,messages_details.rate,consumers,leader,members,online,"
     "message_stats.publish,message_stats.ack,message_stats.redeliver,message_stats.deliver_get,"
     "message_stats.deliver_no_ack,message_stats.get_no_ack";
