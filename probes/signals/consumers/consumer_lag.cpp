@@ -23,7 +23,7 @@ constexpr Nanoseconds kPause = std::chrono::seconds(15);
 
 // Names come from the network.
 constexpr std::size_t kMostGroups = 200'000;
-// Groups of a coordinator that does not answer are remembered for so long.
+// A missing group is kept this long while a member is unreachable that may be its coordinator.
 constexpr Nanoseconds kRemembered = std::chrono::hours(1);
 // While a group moves to another coordinator, no broker may list it.
 constexpr std::uint32_t kRoundsUntilForgotten = 3;
@@ -36,6 +36,14 @@ struct Pending {
   PartitionState* log;
   bool young;
 };
+
+/// Whether the probe knows of a coordinator that did not report its groups.
+bool lacks_coordinator(const Facts& facts) {
+  return std::ranges::any_of(facts.warnings, [](const Warning& warning) {
+    return warning.part == name(GapPart::consumer_groups) &&
+           (warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable);
+  });
+}
 
 struct Hash {
   using is_transparent = void;
@@ -54,7 +62,7 @@ struct ConsumerLag::State {
   enum class Awaits : std::uint8_t { groups, reads, offsets, nothing } awaits = Awaits::groups;
   bool told = false;         ///< of groups and topics, in this round
   bool told_before = false;  ///< all of them, in some round
-  bool incomplete = false;   ///< somebody was silent then
+  bool incomplete = false;   ///< a member or a coordinator was unavailable then
   SteadyTime now;            ///< the newest look at a group, or the end of the last round
   SteadyTime paused_until;
   SteadyTime hour;  ///< in which statuses are noted as held
@@ -83,6 +91,7 @@ struct ConsumerLag::State {
   void take_answers(const std::vector<OffsetAt>& answers);
   void plan_questions();
   void judge_all();
+  ConsumerReport report_on(const Group& group, Consumer& consumer) const;
 };
 
 ConsumerLag::ConsumerLag() : state_(std::make_unique<State>()) {}
@@ -146,11 +155,12 @@ std::vector<OffsetQuestion> ConsumerLag::ask_offsets() {
 void ConsumerLag::State::take_up(const Facts& facts) {
   if (facts.groups.empty() && facts.topics.empty() && facts.unanswered.empty() && groups.empty()) return;
   told = true;
-  incomplete = !facts.unanswered.empty();
+  const bool may_hide_groups = lacks_coordinator(facts);
+  incomplete = may_hide_groups || !facts.unanswered.empty();
   detail = facts.traits.consumers;
   for (const auto& topic : facts.topics) logs.observe(topic, round);
   for (const auto& group : facts.groups) take_up(group);
-  forget_groups();
+  if (!may_hide_groups) forget_groups();
   for (auto& [name, group] : groups) {
     if (group->round == round) reads.consider(*group, round);
   }
@@ -320,6 +330,17 @@ void ConsumerLag::State::judge_all() {
   }
 }
 
+ConsumerReport ConsumerLag::State::report_on(const Group& group, Consumer& consumer) const {
+  ConsumerReport report{.group = &group,
+                        .consumer = &consumer,
+                        .sum = {},
+                        .told = group.round == round || consumer.is_forgotten()};
+  if (report.told) report.sum = summarize(group, consumer, round);
+  const auto& tie = logs.tie();
+  if (report.sum.claimed && tie) report.oldest_timestamp = tie->wall(*report.sum.claimed);
+  return report;
+}
+
 void ConsumerLag::report(SteadyTime now, Samples& out) {
   auto& state = *state_;
   if (std::exchange(state.beginning, false)) state.start_listing();
@@ -336,9 +357,7 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
   reports.reserve(state.groups.size());
   for (auto& [name, group] : state.groups) {
     for (auto& consumer : group->consumers) {
-      const bool told = group->round == state.round || consumer.is_forgotten();
-      reports.push_back({.group = group.get(), .consumer = &consumer, .sum = {}, .told = told});
-      if (told) reports.back().sum = summarize(*group, consumer, state.round);
+      reports.push_back(state.report_on(*group, consumer));
     }
   }
   state.unexported = write_consumers(reports, state.detail, state.round, out);

@@ -46,9 +46,9 @@ constexpr int kGreetPercent = 50;
 constexpr int kMetadataPercent = 65;
 constexpr int kLatePercent = 75;
 constexpr int kGroupsPercent = 88;
-/// Of the time of the groups, beside which they are asked for: who waits for a dead controller is not to hold
-/// up the rest.
-constexpr int kReassignmentsPercent = 50;
+/// Of the time of the groups, for the requests that run beside them and wait for other machines:
+/// reassignments wait for the controller, and share groups for the leaders of their partitions.
+constexpr int kForwardedPercent = 50;
 /// A controller that is silent leaves half of the time to second looks.
 constexpr int kControllersPercent = 50;
 constexpr std::string_view kGroupsAndOffsets = "groups and offsets";
@@ -131,6 +131,8 @@ class Kafka final : public Probe {
       pace_.report(kKafkaSubject, facts);
       add_own_readings(facts);
       brokers_.add_warnings(facts);
+      if (!lists_in_background_ && has_responsive_broker())
+        brokers_.add_missing_coordinators(cluster_, facts);
       rights_.add_warnings(facts);
       reassignments_.add_warnings(facts);
       named_controller_.add_warnings(facts);
@@ -209,6 +211,8 @@ class Kafka final : public Probe {
     out.insert(out.end(), voters.begin(), voters.end());
   }
 
+  bool has_responsive_broker() { return std::ranges::any_of(brokers_.all(), &KafkaBroker::well); }
+
   const KafkaBroker* broker_named(const std::string& name) {
     const auto all = brokers_.all();
     const auto found = std::ranges::find(all, name, &KafkaBroker::name);
@@ -246,20 +250,22 @@ class Kafka final : public Probe {
   }
 
   Task<void> ask_offsets(const Question& question, Facts& facts, SteadyTime deadline) {
-    brokers_.begin_round();
     KafkaEnds ends(cluster_, brokers_, rights_);
-    const auto responsive = brokers_.well(0);
     co_await ends.ask_at(question.offsets, facts, deadline);
-    excuse_timeouts(responsive);
-    brokers_.add_unanswered(facts);
   }
 
   /// In a large cluster, brokers that have just responded may only have had too little time. Returns whether
   /// any of them timed out.
   bool excuse_timeouts(const std::vector<KafkaBroker*>& responsive) const {
+    if (!is_large_) return false;
     bool any = false;
     for (auto* broker : responsive) {
-      if (!is_large_ || !broker->trouble || broker->trouble->error.kind() != ErrorKind::timeout) continue;
+      const auto is_excused = [](const auto& entry) {
+        return entry.first != KafkaLane::share_groups && entry.first != KafkaLane::disks &&
+               entry.second.error.kind() == ErrorKind::timeout;
+      };
+      if (std::erase_if(broker->failures, is_excused) > 0) any = true;
+      if (!broker->trouble || broker->trouble->error.kind() != ErrorKind::timeout) continue;
       broker->trouble.reset();
       any = broker->well = true;
     }
@@ -323,7 +329,7 @@ class Kafka final : public Probe {
   void add_own_readings(Facts& facts) {
     // Who tells something has a round trip, but for a broker that has just come back. A bootstrap address
     // alone is no answer: it tells of brokers, and nothing of groups or offsets.
-    if (facts.round_trips.empty() && std::ranges::none_of(brokers_.all(), &KafkaBroker::well)) {
+    if (facts.round_trips.empty() && !has_responsive_broker()) {
       facts.readings.clear();
       facts.topics.clear();
       facts.traits.listing_deferred = false;
@@ -371,27 +377,31 @@ class Kafka final : public Probe {
     co_await greet_all(groups, facts, late_until, false);
     const auto listing_started = clock_.steady();
     const auto responsive = brokers_.well(0);
-    std::vector<Task<bool>> tasks;
-    tasks.push_back(groups.ask(adviser(), groups_until));
-    tasks.push_back(reassignments_.query(cluster_, brokers_, part(groups_until, kReassignmentsPercent)));
-    co_await async::all(std::move(tasks));
+    auto share_groups = groups.split_share_groups();
     KafkaEnds ends(cluster_, brokers_, rights_);
-    for (const auto& topic : kept_->events) topic.request_ends(cluster_);
-    const std::size_t moved = co_await ends.ask(adviser(), deadline);
+    const SteadyTime forwarded_until = part(groups_until, kForwardedPercent);
+    std::vector<Task<bool>> tasks;
+    tasks.push_back(share_groups.ask(nullptr, forwarded_until));
+    tasks.push_back(reassignments_.query(cluster_, brokers_, forwarded_until));
+    tasks.push_back(read_offsets(groups, groups_until, ends, deadline));
+    co_await async::all(std::move(tasks));
+    const std::size_t moved = co_await ends.ask_added(deadline);
     auto* const other = adviser();
-    if (moved > 0 && other) {
+    // Metadata is an essential request, so it is not sent when too little time is left.
+    if (moved > 0 && other && clock_.steady() < groups_until) {
       const bool told = co_await ask_metadata(*other, deadline);
       if (told) co_await ends.ask_moved(deadline);
     }
     const auto took = clock_.steady() - listing_started;
     if (!defers_groups_) {
-      is_large_ = has_large_metadata_ || groups.size() >= kManyKafkaGroups;
+      is_large_ = has_large_metadata_ || groups.size() + share_groups.size() >= kManyKafkaGroups;
       lists_in_background_ = excuse_timeouts(responsive);
     }
     const bool large = has_large_metadata_ || pace_.cost() > Nanoseconds{};
     co_await async::run_borrowed(large ? pool_ : nullptr, [&] {
       if (lists_in_background_) return;
       groups.move_to(facts);
+      share_groups.move_to(facts);
       cluster_.add_logs(facts);
     });
     if (!defers_groups_ && !lists_in_background_)
@@ -403,6 +413,14 @@ class Kafka final : public Probe {
     if (const auto error = std::exchange(metadata_error_, std::nullopt); error && !cluster_.is_fresh())
       facts.warnings.push_back(
           gap(GapPart::partitions, gap_reason(*error), "cannot read the metadata: " + error->message()));
+    co_return true;
+  }
+
+  Task<bool> read_offsets(KafkaGroups& groups, SteadyTime groups_until, KafkaEnds& ends,
+                          SteadyTime deadline) {
+    co_await groups.ask(adviser(), groups_until);
+    for (const auto& topic : kept_->events) topic.request_ends(cluster_);
+    co_await ends.ask(adviser(), deadline);
     co_return true;
   }
 
@@ -422,7 +440,9 @@ class Kafka final : public Probe {
     for (auto* broker : brokers_.well(cluster_.round())) {
       if (broker->connection.is_open()) return broker;
     }
-    return nullptr;
+    const auto responsive = brokers_.well(cluster_.round());
+    const auto usable = std::ranges::find_if(responsive, &KafkaBroker::is_usable);
+    return usable == responsive.end() ? nullptr : *usable;
   }
 
   Task<void> greet_all(KafkaGroups& groups, Facts& facts, SteadyTime deadline, bool first_tells_metadata) {
@@ -452,15 +472,16 @@ class Kafka final : public Probe {
     };
     add(Asks::round_trip, kafka::ApiVersionsRequest());
     if (with_metadata) add(Asks::metadata, kafka::MetadataRequest());
-    if (!defers_groups_) add(Asks::groups, kafka::ListGroupsRequest());
     if (checks_visibility_) add(Asks::visibility, kafka::MetadataRequest{std::vector{kAbsentTopic}});
+    const bool names_controller = controllers_.empty() && KafkaNamedController::is_named_by(connection);
+    for (int i = 0; names_controller && i < KafkaNamedController::kTimes; ++i)
+      add(Asks::controller, KafkaNamedController::request());
+    const std::size_t essential = asks.size();
+    if (!defers_groups_) add(Asks::groups, kafka::ListGroupsRequest());
     if (clock_.steady() >= broker.next_disks && connection.version(kafka::Api::describe_log_dirs)) {
       broker.next_disks = clock_.steady() + kKafkaDisksInterval;
       add(Asks::disks, kafka::DescribeLogDirsRequest());
     }
-    const bool names_controller = controllers_.empty() && KafkaNamedController::is_named_by(connection);
-    for (int i = 0; names_controller && i < KafkaNamedController::kTimes; ++i)
-      add(Asks::controller, KafkaNamedController::request());
     const KafkaTake take = [&](std::size_t i, const KafkaReply& reply) -> Result<void> {
       switch (asks[i]) {
         case Asks::round_trip:
@@ -474,7 +495,7 @@ class Kafka final : public Probe {
         case Asks::disks:
           return take_disks(broker, reply, facts);
         case Asks::controller:
-          return named_controller_.take(broker, reply, i + 1 == asks.size(), facts);
+          return named_controller_.take(broker, reply, i + 1 == essential, facts);
       }
       return {};
     };

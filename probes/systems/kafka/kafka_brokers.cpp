@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "daemon/core/model/warnings.hpp"
 
@@ -13,6 +14,18 @@ namespace {
 /// A cluster of more would be a mistake in somebody's reply.
 constexpr std::size_t kMostBrokers = 1000;
 constexpr std::string_view kAdvertised = " (the broker advertises this address: advertised.listeners)";
+
+/// A request that the broker accepted, but did not answer. Share groups wait for other brokers instead.
+const Unanswered* find_stalled_request(const KafkaBroker& broker) {
+  const auto is_stall = [](const Unanswered& failure) {
+    return failure.error.kind() == ErrorKind::timeout && failure.error.step() > ErrorStep::connect;
+  };
+  if (!broker.well) return broker.trouble && is_stall(*broker.trouble) ? &*broker.trouble : nullptr;
+  for (const auto& [lane, failure] : broker.failures) {
+    if (lane != KafkaLane::share_groups && is_stall(failure)) return &failure;
+  }
+  return nullptr;
+}
 
 }  // namespace
 
@@ -27,7 +40,9 @@ void KafkaBrokers::update(const KafkaCluster& cluster) {
   const auto expected = cluster.expected();
   for (const auto& broker : brokers_) {
     broker->announced = false;
-    broker->gone = !std::ranges::binary_search(expected, broker->address.id);
+    // If another broker has taken the address, its replies must not count for this one.
+    broker->gone = !std::ranges::binary_search(expected, broker->address.id) ||
+                   std::ranges::count(cluster.brokers(), broker->name(), &KafkaAddress::name) > 0;
   }
   for (const auto& address : cluster.brokers()) {
     const auto known = std::ranges::find_if(brokers_, [&address](const auto& broker) {
@@ -60,11 +75,12 @@ void KafkaBrokers::recall_names(std::map<std::string, std::string>& stored) {
     taken.insert(broker->name());
   }
   recalled_.clear();
+  displaced_.clear();
   for (const auto id : missed_) {
     const auto found = stored.find(std::to_string(id));
+    if (found == stored.end()) continue;
     // Another broker may have taken over the address.
-    if (found == stored.end() || !taken.insert(found->second).second) continue;
-    recalled_[id] = found->second;
+    (taken.insert(found->second).second ? recalled_ : displaced_)[id] = found->second;
     current.insert(*found);
   }
   stored = std::move(current);
@@ -74,7 +90,7 @@ void KafkaBrokers::recall_names(std::map<std::string, std::string>& stored) {
 /// If the bootstrap list has every other broker under its advertised address, the address that is left over
 /// belongs to the only missing broker.
 void KafkaBrokers::name_by_elimination(const std::set<std::string>& taken) {
-  if (missed_.size() != 1 || !recalled_.empty()) return;
+  if (missed_.size() != 1 || !recalled_.empty() || !displaced_.empty()) return;
   std::set<std::string> left;
   for (const auto& address : configured_) left.insert(address.print());
   for (const auto& name : taken) {
@@ -87,6 +103,7 @@ void KafkaBrokers::begin_round() {
   std::erase_if(brokers_, [](const auto& broker) { return broker->gone; });
   for (const auto& broker : brokers_) {
     broker->trouble.reset();
+    broker->failures.clear();
     broker->throttled = false;
     broker->named_controller.reset();
   }
@@ -142,26 +159,74 @@ Task<bool> KafkaBrokers::open(KafkaBroker& broker, std::string_view what, Steady
   co_return false;
 }
 
+KafkaConnection& KafkaBrokers::own_connection(KafkaBroker& broker, KafkaLane lane) const {
+  auto found = broker.lanes.find(lane);
+  if (found == broker.lanes.end()) {
+    const auto purpose = fmt::format("lane {}", std::to_underlying(lane));
+    found = broker.lanes.emplace(lane, access_.connect(broker.connection.address(), purpose)).first;
+  }
+  return found->second;
+}
+
 Task<bool> KafkaBrokers::converse(KafkaBroker& broker, std::string_view what,
                                   std::vector<KafkaRequest> requests, KafkaTake take, SteadyTime deadline) {
   if (requests.empty()) co_return true;
-  const SteadyTime since = access_.clock.steady();
-  auto done = co_await broker.connection.exchange(std::move(requests), std::move(take), deadline);
-  // One that lets us wait for a quota is not silent.
-  broker.throttled = broker.connection.is_throttled();
-  broker.well = done.has_value() || broker.throttled;
-  if (!broker.well) fail_broker(broker, what, since, done.error());
-  co_return done.has_value();
+  std::map<KafkaLane, Batch> batches;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    const auto lane = lane_of(requests[i].api);
+    const bool is_separate = lane == KafkaLane::share_groups || broker.lanes.contains(lane);
+    auto& batch = batches[is_separate ? lane : KafkaLane::essential];
+    batch.requests.push_back(std::move(requests[i]));
+    batch.indexes.push_back(i);
+  }
+  std::vector<Task<bool>> tasks;
+  for (auto& [lane, batch] : batches) {
+    auto& connection = lane == KafkaLane::essential ? broker.connection : own_connection(broker, lane);
+    tasks.push_back(send(broker, connection, what, std::move(batch), take, deadline));
+  }
+  if (tasks.size() == 1) co_return co_await std::move(tasks.front());
+  const auto answered = co_await async::all(std::move(tasks));
+  co_return std::ranges::count(answered, false) == 0;
 }
 
-void KafkaBrokers::refused(KafkaBroker& broker, std::string_view what, RequestTimes asked,
-                           const Error& error) {
-  if (!broker.trouble) broker.trouble = Unanswered{broker.name(), asked, error.within(what)};
+Task<bool> KafkaBrokers::send(KafkaBroker& broker, KafkaConnection& connection, std::string_view what,
+                              Batch batch, const KafkaTake& take, SteadyTime deadline) {
+  const SteadyTime since = access_.clock.steady();
+  std::vector<KafkaLane> lanes;
+  for (const auto& request : batch.requests) lanes.push_back(lane_of(request.api));
+  std::size_t answered = 0;
+  const KafkaTake count = [&](std::size_t i, const KafkaReply& reply) {
+    auto taken = take(batch.indexes[i], reply);
+    if (taken) answered = i + 1;
+    return taken;
+  };
+  Result<void> done;
+  // The greeting has checked the main connection in this round.
+  if (&connection != &broker.connection || !connection.is_open()) done = co_await connection.open(deadline);
+  if (done) done = co_await connection.exchange(std::move(batch.requests), count, deadline);
+  // A broker that delays replies because of a quota is not failing.
+  broker.throttled = broker.throttled || connection.is_throttled();
+  if (done || connection.is_throttled()) co_return done.has_value();
+
+  const auto lane = lanes[answered];
+  if (lane == KafkaLane::essential) {
+    broker.well = false;
+    fail_broker(broker, what, since, done.error());
+    co_return false;
+  }
+  refused(broker, lane, {since, access_.clock.steady()}, done.error());
+  if (done.error().kind() == ErrorKind::timeout) own_connection(broker, lane);
+  co_return false;
+}
+
+void KafkaBrokers::refused(KafkaBroker& broker, KafkaLane lane, RequestTimes asked, const Error& error) {
+  broker.failures.try_emplace(lane, Unanswered{broker.name(), asked, error});
 }
 
 void KafkaBrokers::fail_broker(KafkaBroker& broker, std::string_view what, SteadyTime sent,
                                const Error& error) {
-  refused(broker, what, {sent, access_.clock.steady()}, error);
+  if (!broker.trouble)
+    broker.trouble = Unanswered{broker.name(), {sent, access_.clock.steady()}, error.within(what)};
 }
 
 void KafkaBrokers::add_unanswered(Facts& into) const {
@@ -172,13 +237,45 @@ void KafkaBrokers::add_unanswered(Facts& into) const {
 
 void KafkaBrokers::add_warnings(Facts& into) const {
   for (const auto& broker : brokers_) {
-    if (broker->gone || !broker->throttled) continue;
+    if (broker->gone) continue;
+    for (const auto& [lane, failure] : broker->failures) {
+      if (broker->well) into.warnings.push_back(failed_kafka_request(lane, failure.error, broker->name()));
+    }
+    if (!broker->throttled) continue;
     into.warnings.push_back(
         gap(GapPart::consumer_groups, GapReason::timeout,
             "the broker is throttling quorumwatch for exceeding a quota, so some requests do not finish in "
             "time: raise request_percentage and consumer_byte_rate for the quorumwatch user",
             broker->name()));
   }
+}
+
+/// The leader of each partition of __consumer_offsets coordinates a share of the groups.
+void KafkaBrokers::add_missing_coordinators(const KafkaCluster& cluster, Facts& into) {
+  const auto* const offsets = cluster.offsets_topic();
+  if (offsets == nullptr) return;
+  std::size_t missing = 0;
+  for (const auto& partition : offsets->partitions) {
+    const auto* const leader = find(partition.leader);
+    if (!partition.hidden && (leader == nullptr || !leader->well)) ++missing;
+  }
+  if (missing == 0) return;
+  into.warnings.push_back(gap(
+      GapPart::consumer_groups, GapReason::unavailable,
+      fmt::format("some consumer groups are not monitored because their coordinator is unavailable: {} of "
+                  "{} partitions of __consumer_offsets {} no leader that responds",
+                  missing, offsets->partitions.size(), missing == 1 ? "has" : "have")));
+}
+
+std::string KafkaBrokers::describe_missing(std::int32_t id) const {
+  if (recalled_.contains(id)) return fmt::format("broker {} is missing from the cluster", id);
+  if (!displaced_.contains(id)) return "the broker is missing from the cluster and its address is unknown";
+  for (const auto& broker : brokers_) {
+    if (!broker->gone && broker->name() == displaced_.at(id))
+      return fmt::format("broker {} is missing from the cluster, and its address now belongs to broker {}",
+                         id, broker->address.id);
+  }
+  return fmt::format("broker {} is missing from the cluster", id);
 }
 
 void KafkaBrokers::add_readings(const KafkaCluster& cluster, Facts& into) const {
@@ -189,11 +286,8 @@ void KafkaBrokers::add_readings(const KafkaCluster& cluster, Facts& into) const 
   }
   if (!cluster.is_fresh()) return;
   for (const auto id : missed_) {
-    const bool known = recalled_.contains(id);
-    const std::string name = known ? recalled_.at(id) : fmt::format("broker {}", id);
-    const auto reason = known ? fmt::format("broker {} is missing from the cluster", id)
-                              : "the broker is missing from the cluster and its address is unknown";
-    into.unanswered.push_back({name, {now, now}, Error(ErrorKind::unreachable, reason)});
+    const std::string name = recalled_.contains(id) ? recalled_.at(id) : fmt::format("broker {}", id);
+    into.unanswered.push_back({name, {now, now}, Error(ErrorKind::unreachable, describe_missing(id))});
     into.readings.push_back({&kKafkaBrokerUp, {{"member", name}}, 0.0});
   }
 }
@@ -205,10 +299,8 @@ void KafkaBrokers::add_hung_leaders(const KafkaCluster& cluster, Facts& into) co
   if (!cluster.is_fresh() || !missed_.empty() || std::ranges::any_of(brokers_, is_missing)) return;
   std::map<std::int32_t, const Unanswered*> hung;
   for (const auto& broker : brokers_) {
-    if (broker->gone || broker->well || !broker->trouble) continue;
-    const auto& error = broker->trouble->error;
-    if (error.kind() == ErrorKind::timeout && error.step() > ErrorStep::connect)
-      hung[broker->address.id] = &*broker->trouble;
+    const auto* const stalled = broker->gone ? nullptr : find_stalled_request(*broker);
+    if (stalled != nullptr) hung[broker->address.id] = stalled;
   }
   if (hung.empty()) return;
   const auto leaders = cluster.leaders();

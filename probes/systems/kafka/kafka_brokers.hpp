@@ -9,6 +9,7 @@
 
 #include "probes/systems/kafka/kafka_cluster.hpp"
 #include "probes/systems/kafka/kafka_connection.hpp"
+#include "probes/systems/kafka/kafka_lanes.hpp"
 
 namespace qw::probes {
 
@@ -31,6 +32,9 @@ struct KafkaBroker {
   KafkaBroker(KafkaAddress its_address, KafkaConnection its_connection)
       : address(std::move(its_address)), connection(std::move(its_connection)) {}
   const std::string& name() const { return address.name; }
+  /// Whether to send it further requests in this round. A connection that an optional request lost is opened
+  /// again.
+  bool is_usable() const { return well && (connection.is_open() || (reached && !throttled)); }
 
   KafkaAddress address;
   KafkaConnection connection;
@@ -43,6 +47,8 @@ struct KafkaBroker {
   std::optional<std::int32_t> named_controller;  ///< in the conversation that is going on
   std::uint64_t greeted = 0;                     ///< the round in which it last told its groups
   std::optional<Unanswered> trouble;             ///< of this round
+  std::map<KafkaLane, Unanswered> failures;      ///< of optional requests in this round
+  std::map<KafkaLane, KafkaConnection> lanes;    ///< those with a connection of their own
   SteadyTime next_disks;                         ///< when to request its disk space again
 };
 
@@ -71,12 +77,12 @@ class KafkaBrokers {
 
   /// Makes sure of the connection; a trouble of the broker where that fails.
   Task<bool> open(KafkaBroker& broker, std::string_view what, SteadyTime deadline);
-  /// Asks over an open connection; a trouble of the broker where that fails. `what` names what was not learnt
-  /// then.
+  /// Sends the requests, and returns whether all were answered. If an essential one fails, the broker is
+  /// unreachable, and `what` names the step. Any other failure is a gap. Essential requests must come first.
   Task<bool> converse(KafkaBroker& broker, std::string_view what, std::vector<KafkaRequest> requests,
                       KafkaTake take, SteadyTime deadline);
-  /// The broker answered, but not what was asked.
-  void refused(KafkaBroker& broker, std::string_view what, RequestTimes asked, const Error& error);
+  /// The broker replied to an optional request with an error code.
+  static void refused(KafkaBroker& broker, KafkaLane lane, RequestTimes asked, const Error& error);
 
   /// Kafka omits a dead broker from its metadata. Names such a broker from `stored`, which maps IDs to the
   /// last known names, and updates `stored`. Its alerts then keep their labels when the daemon restarts.
@@ -85,12 +91,24 @@ class KafkaBrokers {
   /// Who did not answer in this round.
   void add_unanswered(Facts& into) const;
   void add_warnings(Facts& into) const;
+  /// Reports a gap while some consumer groups have no coordinator that could list them.
+  void add_missing_coordinators(const KafkaCluster& cluster, Facts& into);
   /// Which brokers answer, and whom the cluster misses.
   void add_readings(const KafkaCluster& cluster, Facts& into) const;
   /// Reports failing writes for each broker that hangs but remains a partition leader.
   void add_hung_leaders(const KafkaCluster& cluster, Facts& into) const;
 
  private:
+  /// The requests of one connection, and their indexes in the conversation.
+  struct Batch {
+    std::vector<KafkaRequest> requests;
+    std::vector<std::size_t> indexes;
+  };
+
+  KafkaConnection& own_connection(KafkaBroker& broker, KafkaLane lane) const;
+  Task<bool> send(KafkaBroker& broker, KafkaConnection& connection, std::string_view what, Batch batch,
+                  const KafkaTake& take, SteadyTime deadline);
+  std::string describe_missing(std::int32_t id) const;
   void name_by_elimination(const std::set<std::string>& taken);
   void fail_broker(KafkaBroker& broker, std::string_view what, SteadyTime sent, const Error& error);
 
@@ -98,7 +116,8 @@ class KafkaBrokers {
   std::vector<net::HostPort> configured_;
   std::vector<std::unique_ptr<KafkaBroker>> brokers_;
   std::vector<std::int32_t> missed_;
-  std::map<std::int32_t, std::string> recalled_;  ///< the last known names of those in `missed_`
+  std::map<std::int32_t, std::string> recalled_;   ///< the last known names of those in `missed_`
+  std::map<std::int32_t, std::string> displaced_;  ///< the same, if another broker has that address now
 };
 
 }  // namespace qw::probes

@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 #include <set>
+#include <utility>
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/address.hpp"
@@ -22,6 +23,7 @@ constexpr std::size_t kConfigsAtOnce = 500;
 constexpr std::size_t kConfigsOnRequest = 2500;
 constexpr std::uint64_t kConfigRounds = 60;
 constexpr std::uint64_t kConfigRetryRounds = 5;
+constexpr std::size_t kMaxMissingBrokers = 1000;
 constexpr std::size_t kMostName = 255;
 constexpr std::int32_t kMostPartitions = 1'000'000;  // of one topic; real ones have thousands
 
@@ -47,6 +49,10 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
         {broker.id, net::HostPort{host, port}.print(), host, port, sanitize(broker.rack.value_or(""))});
   }
   std::ranges::sort(brokers_, {}, &KafkaAddress::id);
+  missing_.clear();
+  disputed_.clear();
+  hides_brokers_ = std::ranges::count(reply.all_partitions, kafka::ErrorCode::listener_not_found,
+                                      &kafka::MetadataReply::Partition::error) > 0;
   for (const auto& said : reply.topics) {
     is_outdated_ |= said.error != kafka::ErrorCode::none;
     auto found = topics_.find(said.name);
@@ -64,13 +70,14 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
       topic.partitions.clear();
       topic.configs_round = 0;
     }
-    update(topic, reply.partitions(said));
+    update(topic, reply, reply.partitions(said));
     if (wants_risks_) place(topic, reply, said);
   }
   forget_deleted();
 }
 
-void KafkaCluster::update(KafkaTopic& topic, std::span<const kafka::MetadataReply::Partition> said) {
+void KafkaCluster::update(KafkaTopic& topic, const kafka::MetadataReply& reply,
+                          std::span<const kafka::MetadataReply::Partition> said) {
   for (const auto& one : said) {
     if (one.index < 0 || one.index >= kMostPartitions) continue;
     const auto index = static_cast<std::size_t>(one.index);
@@ -88,7 +95,38 @@ void KafkaCluster::update(KafkaTopic& topic, std::span<const kafka::MetadataRepl
     partition.replicas = one.replicas;
     partition.in_sync = one.in_sync;
     partition.confirmed = round_;
+    const std::size_t ids = std::size_t{one.replicas} + one.in_sync;
+    if (!hides_brokers_ && one.first_id + ids <= reply.all_ids.size())
+      discount_missing_brokers(partition, std::span(reply.all_ids).subspan(one.first_id, ids));
   }
+}
+
+bool KafkaCluster::is_live(std::int32_t broker) const {
+  return std::ranges::binary_search(brokers_, broker, {}, &KafkaAddress::id);
+}
+
+/// Redpanda lists every replica as in sync, and names the previous leader of a partition that has none. `ids`
+/// are the replicas, followed by the ISR.
+void KafkaCluster::discount_missing_brokers(KafkaPartition& partition, std::span<const std::int32_t> ids) {
+  const auto note = [](std::set<std::int32_t>& into, std::int32_t id) {
+    if (into.size() < kMaxMissingBrokers) into.insert(id);
+  };
+  for (const auto id : ids.first(partition.replicas)) {
+    if (!is_live(id)) note(missing_, id);
+  }
+  // Kafka keeps the last leader in the ISR of an offline partition, which already counts as offline.
+  if (partition.leader < 0) return;
+  for (const auto id : ids.subspan(partition.replicas)) {
+    if (is_live(id)) continue;
+    --partition.in_sync;
+    note(disputed_, id);
+  }
+  if (!is_live(partition.leader)) note(disputed_, std::exchange(partition.leader, -1));
+}
+
+const KafkaTopic* KafkaCluster::offsets_topic() const {
+  const auto found = topics_.find(std::string_view("__consumer_offsets"));
+  return found == topics_.end() ? nullptr : &found->second;
 }
 
 void KafkaCluster::forget_deleted() {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -126,6 +127,8 @@ class KafkaCluster {
   /// Null: there is no such topic, or the filter does not want it.
   KafkaTopic* find(std::string_view topic);
   KafkaPartition* find(std::string_view topic, std::int32_t partition);
+  /// __consumer_offsets, whatever the filter selects. Null if it is absent or hidden from the user.
+  const KafkaTopic* offsets_topic() const;
   bool wants(std::string_view topic) const { return filter_.wants(topic); }
   /// A group has to do with it, so that its offsets are asked in this round.
   void want(KafkaTopic& topic);
@@ -155,7 +158,11 @@ class KafkaCluster {
   bool has_replicated_topic() const;
   bool is_in_one_rack(const Placement& placement) const;
   void add_replication_risks(Facts& into) const;
-  void update(KafkaTopic& topic, std::span<const wire::kafka::MetadataReply::Partition> said);
+  void update(KafkaTopic& topic, const wire::kafka::MetadataReply& reply,
+              std::span<const wire::kafka::MetadataReply::Partition> said);
+  bool is_live(std::int32_t broker) const;
+  void discount_missing_brokers(KafkaPartition& partition, std::span<const std::int32_t> ids);
+  void add_partition_gaps(std::uint64_t hidden, Facts& into) const;
   void forget_deleted();
 
   NameFilter filter_;
@@ -167,6 +174,10 @@ class KafkaCluster {
   std::vector<KafkaAddress> brokers_;
   std::unordered_map<std::string, KafkaTopic, TextHash, std::equal_to<>> topics_;
   std::vector<KafkaTopic*> wanted_;
+  // Of the last metadata.
+  bool hides_brokers_ = false;       ///< some live brokers lack our listener, and so are not listed
+  std::set<std::int32_t> missing_;   ///< brokers that have replicas, but are not live
+  std::set<std::int32_t> disputed_;  ///< those of them that are listed as a leader or as in sync
 
   bool wants_risks_ = false;
   std::map<Placement, std::vector<const KafkaTopic*>>

@@ -113,6 +113,13 @@ void count(const KafkaTopic& topic, const KafkaPartition& partition, bool affect
   }
 }
 
+/// "broker 3, broker 5"
+std::string name_brokers(const std::set<std::int32_t>& ids) {
+  std::vector<std::string> names;
+  for (const auto id : ids) names.push_back(fmt::format("broker {}", id));
+  return name_some(names);
+}
+
 }  // namespace
 
 bool KafkaTopic::has_unwritable_partition() const {
@@ -146,7 +153,10 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
     // The users' topics come before internal ones such as __consumer_offsets.
     std::ranges::sort(faulty.topics, {}, [](auto name) { return std::pair(name.starts_with('_'), name); });
     add(family, faulty.count);
-    into.readings.back().detail = sanitize(name_some(faulty.topics));
+    auto& detail = into.readings.back().detail = sanitize(name_some(faulty.topics));
+    // An address does not identify a broker, because another one may have taken it.
+    if (faulty.count > 0 && !missing_.empty())
+      detail += "; missing from the cluster: " + name_brokers(missing_);
   };
   add(kKafkaBrokers, brokers_.size());
   add(kKafkaPartitions, counts.partitions);
@@ -158,13 +168,22 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
   add(kKafkaNotPreferred, counts.not_preferred);
   for (const auto& [id, led] : counts.led)
     into.readings.push_back({&kKafkaBrokerLeaders, {{"member", name_of(id)}}, static_cast<double>(led)});
-  if (counts.hidden == 0 || brokers_.empty()) return;
+  add_partition_gaps(counts.hidden, into);
+}
+
+void KafkaCluster::add_partition_gaps(std::uint64_t hidden, Facts& into) const {
+  if (!disputed_.empty())
+    into.warnings.push_back(gap(
+        GapPart::partitions, GapReason::unsupported,
+        fmt::format("the metadata lists brokers that are not live as leaders or in-sync replicas ({}), so "
+                    "they are counted as down; more partitions may be offline or under-replicated",
+                    name_brokers(disputed_))));
+  if (hidden == 0 || brokers_.empty()) return;
   into.warnings.push_back(
       gap(GapPart::partitions, GapReason::unsupported,
           fmt::format("{} {} not monitored because the leader lacks the listener used at {} "
                       "(LISTENER_NOT_FOUND): configure that listener on every broker",
-                      counts.hidden, counts.hidden == 1 ? "partition is" : "partitions are",
-                      brokers_.front().name)));
+                      hidden, hidden == 1 ? "partition is" : "partitions are", brokers_.front().name)));
 }
 
 }  // namespace qw::probes

@@ -83,9 +83,9 @@ OffsetAt answer_to(const OffsetQuestion& question, const kafka::ListOffsetsReply
 
 }  // namespace
 
-KafkaEnds::ByLeader KafkaEnds::by_leader(bool only_moved) const {
+KafkaEnds::ByLeader KafkaEnds::by_leader(bool only_moved, std::size_t first_topic) const {
   ByLeader shares;
-  for (auto* topic : cluster_.wanted()) {
+  for (auto* topic : std::span(cluster_.wanted()).subspan(first_topic)) {
     for (std::size_t i = 0; i < topic->partitions.size(); ++i) {
       const auto& partition = topic->partitions[i];
       if (partition.leader < 0 || (only_moved && !partition.moved)) continue;
@@ -97,7 +97,13 @@ KafkaEnds::ByLeader KafkaEnds::by_leader(bool only_moved) const {
 
 Task<std::size_t> KafkaEnds::ask(KafkaBroker* configs, SteadyTime deadline) {
   const ByLeader shares = by_leader(false);
+  asked_topics_ = cluster_.wanted().size();
   co_return co_await ask(shares, configs, deadline);
+}
+
+Task<std::size_t> KafkaEnds::ask_added(SteadyTime deadline) {
+  const ByLeader shares = by_leader(false, std::min(asked_topics_, cluster_.wanted().size()));
+  co_return co_await ask(shares, nullptr, deadline);
 }
 
 Task<std::size_t> KafkaEnds::ask_moved(SteadyTime deadline) {
@@ -115,12 +121,12 @@ Task<std::size_t> KafkaEnds::ask(const ByLeader& shares, KafkaBroker* configs, S
   bool configs_asked = configs == nullptr;
   for (const auto& [leader, partitions] : shares) {
     auto* const broker = brokers_.find(leader);
-    if (!broker || !broker->well || !broker->connection.is_open()) continue;
+    if (!broker || !broker->is_usable()) continue;
     const bool configs_too = broker == configs;
     configs_asked = configs_asked || configs_too;
     tasks.push_back(ask_share(*broker, partitions, configs_too, deadline));
   }
-  const bool alone = !configs_asked && configs->well && configs->connection.is_open();
+  const bool alone = !configs_asked && configs->is_usable();
   if (alone) tasks.push_back(ask_share(*configs, kNothing, true, deadline));
   co_await async::all(std::move(tasks));
   std::size_t moved = 0;
@@ -234,12 +240,13 @@ Task<void> KafkaEnds::ask_at(const std::vector<OffsetQuestion>& questions, Facts
 
 Task<bool> KafkaEnds::ask_share_at(KafkaBroker& broker, std::vector<const OffsetQuestion*> questions,
                                    Facts& into, SteadyTime deadline) {
-  const bool open = co_await brokers_.open(broker, "fetching offsets by timestamp", deadline);
-  if (!open) co_return false;
+  auto& connection = brokers_.aside(broker);
+  const auto opened = co_await connection.open(deadline);
+  if (!opened) co_return false;
   const auto layers = layers_of(questions);
   std::vector<KafkaRequest> requests;
   requests.reserve(layers.size());
-  for (const auto& layer : layers) requests.push_back(request_at(broker.connection, layer));
+  for (const auto& layer : layers) requests.push_back(request_at(connection, layer));
   const KafkaTake take = [&layers, &into](std::size_t i, const KafkaReply& reply) -> Result<void> {
     const auto read = kafka::ListOffsetsReply::read(reply.body, reply.version);
     if (!read) return std::unexpected(read.error());
@@ -252,8 +259,9 @@ Task<bool> KafkaEnds::ask_share_at(KafkaBroker& broker, std::vector<const Offset
     }
     return {};
   };
-  co_return co_await brokers_.converse(broker, "fetching offsets by timestamp", std::move(requests), take,
-                                       deadline);
+  // After a failure, the lag stays marked as a lower bound, or keeps its larger error.
+  const auto done = co_await connection.exchange(std::move(requests), take, deadline);
+  co_return done.has_value();
 }
 
 }  // namespace qw::probes

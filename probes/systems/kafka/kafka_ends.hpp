@@ -9,8 +9,7 @@
 
 namespace qw::probes {
 
-/// What the leaders of partitions say of their logs. What a leader does not say stays unknown, and it has a
-/// trouble.
+/// What the leaders of partitions say of their logs. What a leader does not say stays unknown.
 class KafkaEnds {
  public:
   KafkaEnds(KafkaCluster& cluster, KafkaBrokers& brokers, KafkaRights& rights)
@@ -20,9 +19,11 @@ class KafkaEnds {
   /// `configs` is asked for the topics' configuration too; null: nobody. Returns how many partitions are led
   /// by another one than it was thought.
   Task<std::size_t> ask(KafkaBroker* configs, SteadyTime deadline);
+  /// The same for the topics that have become wanted since ask().
+  Task<std::size_t> ask_added(SteadyTime deadline);
   /// Asks again for the partitions that were led by another one.
   Task<std::size_t> ask_moved(SteadyTime deadline);
-  /// Offsets by timestamp.
+  /// Offsets by timestamp. They wait for a disk or a remote store, so they use the second connection.
   Task<void> ask_at(const std::vector<OffsetQuestion>& questions, Facts& into, SteadyTime deadline);
 
  private:
@@ -32,7 +33,7 @@ class KafkaEnds {
   };
   using ByLeader = std::map<std::int32_t, std::vector<Placed>>;
 
-  ByLeader by_leader(bool only_moved) const;
+  ByLeader by_leader(bool only_moved, std::size_t first_topic = 0) const;
   Task<std::size_t> ask(const ByLeader& shares, KafkaBroker* configs, SteadyTime deadline);
   Task<bool> ask_share(KafkaBroker& broker, const std::vector<Placed>& partitions, bool configs,
                        SteadyTime deadline);
@@ -45,6 +46,7 @@ class KafkaEnds {
   KafkaCluster& cluster_;
   KafkaBrokers& brokers_;
   KafkaRights& rights_;
+  std::size_t asked_topics_ = 0;  ///< the first ones of the wanted topics
 };
 
 }  // namespace qw::probes

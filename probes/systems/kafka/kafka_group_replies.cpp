@@ -282,7 +282,8 @@ bool KafkaGroups::told_commits(Share& share, Group& group, kafka::ErrorCode erro
   } else if (error == kafka::ErrorCode::group_authorization_failed) {
     note_rights(group, error);
   } else {
-    brokers_.refused(*share.broker, kWhatCommits, reply.asked, kafka::to_error(error));
+    KafkaBrokers::refused(*share.broker, group.commits() ? KafkaLane::groups : KafkaLane::share_groups,
+                          reply.asked, kafka::to_error(error));
   }
   return false;
 }
@@ -310,24 +311,48 @@ Result<void> KafkaGroups::take_shared(Share& share, const KafkaReply& reply) {
       if (!known) continue;
       cluster_.want(*known);
       for (const auto& partition : read->partitions(one)) {
-        if (partition.start < 0 || partition.lag < 0 || partition.error != kafka::ErrorCode::none) continue;
-        const auto waiting = static_cast<std::uint64_t>(partition.lag);
-        group->shared.push_back({known->name, partition.index, partition.start, waiting});
+        if (!add_shared(share, *group, *known, partition, reply)) group->committed = false;
       }
     }
   }
   return {};
 }
 
-/// What a share group is done with is as good as committed.
+/// Returns false if an error hides the group's progress. Omitting the partition would hide its backlog.
+bool KafkaGroups::add_shared(Share& share, Group& group, const KafkaTopic& topic,
+                             const kafka::DescribeShareGroupOffsetsReply::Partition& partition,
+                             const KafkaReply& reply) {
+  if (partition.error == kafka::ErrorCode::none && partition.start >= 0 && partition.lag >= 0) {
+    group.shared.push_back(
+        {topic.name, partition.index, partition.start, static_cast<std::uint64_t>(partition.lag)});
+    return true;
+  }
+  const auto* const log = cluster_.find(topic.name, partition.index);
+  if (log != nullptr && log->leader < 0) {
+    group.shared.push_back({topic.name, partition.index, -1, 0});
+    return true;
+  }
+  if (log == nullptr || partition.error == kafka::ErrorCode::none ||
+      partition.error == kafka::ErrorCode::topic_authorization_failed)
+    return true;
+  KafkaBrokers::refused(*share.broker, KafkaLane::share_groups, reply.asked,
+                        kafka::to_error(partition.error));
+  return false;
+}
+
+/// Reports the position of a share group as its committed offset.
 void KafkaGroups::place_shared(Group& group) {
   for (const auto& [topic, number, start, waiting] : group.shared) {
     const auto* const partition = cluster_.find(topic, number);
-    if (!partition || !partition->end) continue;
+    if (!partition) continue;
     const std::string key = fmt::format("{}/{}/{}", group.raw_name, topic, number);
-    const std::uint64_t committed =
-        places_.settle(key, {.start = start, .waiting = waiting, .end = *partition->end}, cluster_.round());
-    topic_of(group.fact, sanitize(topic, kMostNameBytes)).commits.push_back({number, committed});
+    const auto position =
+        start >= 0 && partition->end
+            ? places_.settle(key, {static_cast<std::uint64_t>(start), waiting, *partition->end},
+                             cluster_.round())
+            : places_.recall(key, cluster_.round());
+    if (position)
+      topic_of(group.fact, sanitize(topic, kMostNameBytes)).commits.push_back({number, *position});
   }
   for (auto& topic : group.fact.topics) {
     if (!group.shared.empty()) sort_commits(topic.commits);

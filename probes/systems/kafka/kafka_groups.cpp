@@ -61,7 +61,7 @@ Result<void> KafkaGroups::read_list(KafkaBroker& broker, const KafkaReply& reply
   const auto read = kafka::ListGroupsReply::read(reply.body, reply.version);
   if (!read) return std::unexpected(read.error());
   if (read->error != kafka::ErrorCode::none)
-    brokers_.refused(broker, "listing groups", reply.asked, kafka::to_error(read->error));
+    KafkaBrokers::refused(broker, KafkaLane::groups, reply.asked, kafka::to_error(read->error));
   // Some of them may be there while others are still being loaded.
   take_list(broker, *read);
   return {};
@@ -71,6 +71,17 @@ std::size_t KafkaGroups::size() const {
   std::size_t sum = 0;
   for (const auto& share : shares_) sum += share->groups.size();
   return sum;
+}
+
+KafkaGroups KafkaGroups::split_share_groups() {
+  KafkaGroups split(filter_, cluster_, brokers_, cooperative_, places_, rights_);
+  for (const auto& share : shares_) {
+    for (auto& group : share->groups) {
+      if (!group.commits()) split.share_of(*share->broker).groups.push_back(group);
+    }
+    std::erase_if(share->groups, [](const Group& group) { return !group.commits(); });
+  }
+  return split;
 }
 
 void KafkaGroups::index(Share& share) {
@@ -121,7 +132,7 @@ Task<std::unordered_map<std::string, std::int32_t>> KafkaGroups::find_coordinato
     KafkaBroker& adviser, std::vector<std::string_view> groups, SteadyTime deadline) {
   std::unordered_map<std::string, std::int32_t> found;
   const auto version = adviser.connection.version(kafka::Api::find_coordinator);
-  if (!version || !adviser.connection.is_open()) co_return found;
+  if (!version || !adviser.is_usable()) co_return found;
   const std::size_t at_once = *version >= kafka::FindCoordinatorRequest::kFirstBatched ? groups.size() : 1;
   std::vector<KafkaRequest> requests;
   for (std::size_t i = 0; i < groups.size(); i += at_once) {
@@ -161,7 +172,7 @@ Task<void> KafkaGroups::follow_moved(KafkaBroker* adviser, SteadyTime deadline) 
   for (auto& group : moved) {
     const auto found = coordinators.find(group.raw_name);
     auto* const broker = found == coordinators.end() ? nullptr : brokers_.find(found->second);
-    if (!broker || !broker->well || !broker->connection.is_open()) continue;
+    if (!broker || !broker->is_usable()) continue;
     auto share = std::ranges::find_if(second, [broker](const auto& one) { return one->broker == broker; });
     if (share == second.end()) share = second.insert(second.end(), std::make_unique<Share>(*broker));
     group.moved = false;
@@ -198,7 +209,7 @@ void KafkaGroups::add_descriptions(Share& share, std::vector<KafkaRequest>& requ
 /// States and members first, commits last: the younger the commits, the smaller the lag that they show.
 Task<bool> KafkaGroups::ask_share(Share& share, SteadyTime deadline) {
   auto& connection = share.broker->connection;
-  if (share.groups.empty() || !share.broker->well || !connection.is_open()) co_return false;
+  if (share.groups.empty() || !share.broker->is_usable()) co_return false;
   index(share);
   std::vector<KafkaRequest> requests;
   std::vector<Batch> batches;

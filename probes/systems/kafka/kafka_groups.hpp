@@ -12,6 +12,7 @@
 #include "probes/systems/kafka/kafka_share_places.hpp"
 #include "probes/systems/kafka/wire/kafka_groups.hpp"
 #include "probes/systems/kafka/wire/kafka_offsets.hpp"
+#include "probes/systems/kafka/wire/kafka_share_groups.hpp"
 
 namespace qw::probes {
 
@@ -30,7 +31,7 @@ class KafkaCooperative {
 };
 
 /// The consumer groups of one round: who coordinates them, their states, members and commits. What a
-/// coordinator did not tell is left out, and the coordinator has a trouble.
+/// coordinator did not tell is left out, and is reported as a gap.
 class KafkaGroups {
  public:
   KafkaGroups(const NameFilter& filter, KafkaCluster& cluster, KafkaBrokers& brokers,
@@ -48,6 +49,8 @@ class KafkaGroups {
   Result<void> read_list(KafkaBroker& broker, const KafkaReply& reply);
   /// The number of groups that the brokers have listed.
   std::size_t size() const;
+  /// Moves the share groups to an object of their own, so that waiting for them does not delay the others.
+  KafkaGroups split_share_groups();
   /// Asks every coordinator about its groups. `adviser` tells the coordinator of those that two brokers list.
   Task<bool> ask(KafkaBroker* adviser, SteadyTime deadline);
   /// The groups whose commits are known; after the ends of the logs, which share groups need.
@@ -68,7 +71,7 @@ class KafkaGroups {
   struct Shared {
     std::string topic;  ///< by name: it may be deleted before the round ends
     std::int32_t partition;
-    std::int64_t start;
+    std::int64_t start;  ///< -1: the partition has no leader that could report it
     std::uint64_t waiting;
   };
   struct Group {
@@ -108,6 +111,9 @@ class KafkaGroups {
   template <class Request>
   static void add_descriptions(Share& share, std::vector<KafkaRequest>& requests,
                                std::vector<Batch>& batches);
+  bool add_shared(Share& share, Group& group, const KafkaTopic& topic,
+                  const wire::kafka::DescribeShareGroupOffsetsReply::Partition& partition,
+                  const KafkaReply& reply);
   void place_shared(Group& group);
   void note_rights(const Group& group, wire::kafka::ErrorCode error);
   Result<void> take(Share& share, const Batch& batch, const KafkaReply& reply);

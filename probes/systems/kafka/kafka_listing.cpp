@@ -6,6 +6,12 @@
 #include "probes/systems/kafka/kafka_ends.hpp"
 
 namespace qw::probes {
+namespace {
+
+/// A coordinator waits 30 s for the leader of a share group's partition.
+constexpr Nanoseconds kShareGroupsTimeout = std::chrono::seconds(5);
+
+}  // namespace
 
 struct KafkaListing::State {
   State(async::WorkerPool* its_pool, const KafkaAccess& shared, NameFilter groups, NameFilter topics)
@@ -18,6 +24,7 @@ struct KafkaListing::State {
   SteadyTime step_deadline() const { return access.clock.steady() + BackgroundListing::kRequestTimeout; }
   Task<Result<void>> read_metadata(net::HostPort from);
   Task<bool> list_groups(KafkaBroker& broker, KafkaGroups& groups);
+  Task<bool> read_offsets(KafkaGroups& groups, KafkaEnds& ends);
   KafkaBroker* any_broker() {
     const auto healthy = brokers.well(cluster.round());
     return healthy.empty() ? nullptr : healthy.front();
@@ -73,6 +80,12 @@ Task<bool> KafkaListing::State::list_groups(KafkaBroker& broker, KafkaGroups& gr
   co_return listed;
 }
 
+Task<bool> KafkaListing::State::read_offsets(KafkaGroups& groups, KafkaEnds& ends) {
+  co_await groups.ask(any_broker(), step_deadline());
+  co_await ends.ask(any_broker(), step_deadline());
+  co_return true;
+}
+
 Task<void> KafkaListing::list(std::shared_ptr<State> state, std::vector<net::HostPort> brokers) {
   auto& self = *state;
   self.has_skipped_broker = false;
@@ -96,16 +109,22 @@ Task<void> KafkaListing::list(std::shared_ptr<State> state, std::vector<net::Hos
     if (!broker->well && broker->announced) self.has_skipped_broker = true;
   }
   co_await async::all(std::move(tasks));
-  co_await groups.ask(self.any_broker(), self.step_deadline());
+  auto share_groups = groups.split_share_groups();
   KafkaEnds ends(self.cluster, self.brokers, self.rights);
-  co_await ends.ask(self.any_broker(), self.step_deadline());
+  std::vector<Task<bool>> reads;
+  reads.push_back(share_groups.ask(nullptr, self.access.clock.steady() + kShareGroupsTimeout));
+  reads.push_back(self.read_offsets(groups, ends));
+  co_await async::all(std::move(reads));
+  co_await ends.ask_added(self.step_deadline());
 
   auto converting = async::run_borrowed(self.pool, [&] {
     groups.move_to(self.facts);
+    share_groups.move_to(self.facts);
     self.cluster.add_logs(self.facts);
   });
   co_await std::move(converting);
   self.brokers.add_warnings(self.facts);
+  self.brokers.add_missing_coordinators(self.cluster, self.facts);
   self.rights.add_warnings(self.facts);
   self.brokers.add_unanswered(self.facts);
 }
@@ -128,7 +147,9 @@ Task<void> KafkaListing::report(ListingPace& pace, Facts& into, SteadyTime deadl
     into.traits.listing_deferred = true;
     co_return;
   }
-  pace.note_listing(times->sent, times->received - times->sent, !listed.unanswered.empty());
+  const bool has_failed = !listed.unanswered.empty() ||
+                          std::ranges::count(listed.warnings, GapReason::timeout, &Warning::reason) > 0;
+  pace.note_listing(times->sent, times->received - times->sent, has_failed);
   for (auto& failure : listed.unanswered) {
     if (std::ranges::count(into.unanswered, failure.member, &Unanswered::member) == 0)
       into.unanswered.push_back(std::move(failure));

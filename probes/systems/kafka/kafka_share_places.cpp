@@ -10,20 +10,41 @@ constexpr std::uint64_t kForgetRounds = 1000;
 
 }  // namespace
 
-std::uint64_t KafkaSharePlaces::settle(std::string_view key, const Offsets& offsets, std::uint64_t round) {
-  auto& place = places_[std::string(key)];
-  const bool continues = place.round != 0 && offsets.start >= place.start;
-  const std::uint64_t now = offsets.end - std::min(offsets.waiting, offsets.end);
-  place.committed = std::min(continues ? std::max(now, place.committed) : now, offsets.end);
-  place.start = offsets.start;
-  place.round = round;
-  const std::uint64_t committed = place.committed;
-  if (round - swept_ >= kForgetRounds) {
-    swept_ = round;
-    std::erase_if(places_,
-                  [round](const auto& entry) { return round - entry.second.round >= kForgetRounds; });
+std::optional<std::uint64_t> KafkaSharePlaces::settle(const std::string& key, const Offsets& offsets,
+                                                      std::uint64_t round) {
+  forget_old(round);
+  const auto [found, is_new] = places_.try_emplace(key);
+  auto& [last, position, updated] = found->second;
+  const auto by_lag = std::max(offsets.start, offsets.end - std::min(offsets.waiting, offsets.end));
+  if (is_new || offsets.start < last.start) {
+    position = by_lag;
+  } else if (offsets.start > last.start || offsets.waiting < last.waiting) {
+    position = std::max(position, by_lag);
+  } else if (offsets.waiting == 0) {
+    // The current end may include a message that arrived after the lag was computed.
+    position = std::max(position, last.end);
+  } else if (position >= offsets.end && offsets.end == last.end) {
+    // Such a message was taken for consumed. Moving back would look like a reset of the offsets.
+    places_.erase(found);
+    return std::nullopt;
   }
-  return committed;
+  position = std::min(position, offsets.end);
+  last = offsets;
+  updated = round;
+  return position;
+}
+
+std::optional<std::uint64_t> KafkaSharePlaces::recall(const std::string& key, std::uint64_t round) {
+  const auto found = places_.find(key);
+  if (found == places_.end()) return std::nullopt;
+  found->second.round = round;
+  return found->second.position;
+}
+
+void KafkaSharePlaces::forget_old(std::uint64_t round) {
+  if (round - swept_ < kForgetRounds) return;
+  swept_ = round;
+  std::erase_if(places_, [round](const auto& entry) { return round - entry.second.round >= kForgetRounds; });
 }
 
 }  // namespace qw::probes

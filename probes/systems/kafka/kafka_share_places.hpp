@@ -1,30 +1,36 @@
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
-#include <string_view>
 #include <unordered_map>
 
 namespace qw::probes {
 
-/// Estimates the committed offsets of share groups. Kafka reports only their lag, which is subtracted from a
-/// log end offset that is fetched slightly later, so the estimate jitters while messages arrive. A group
-/// moves back only when it is reset, so the highest estimate is used.
+/// The positions of share groups. Kafka stores a group's start offset one batch late, so the start offset
+/// alone would show a backlog on every quiet topic. The reported lag is exact, but refers to an end offset
+/// that the coordinator reads itself. A position therefore moves only when the group's own numbers show
+/// progress, and then to where it gives the reported lag.
 class KafkaSharePlaces {
  public:
   struct Offsets {
-    std::int64_t start = -1;    ///< the share-partition start offset; it decreases after a reset
-    std::uint64_t waiting = 0;  ///< messages
-    std::uint64_t end = 0;      ///< of the log
+    std::uint64_t start = 0;    ///< the share-partition start offset; it decreases after a reset
+    std::uint64_t waiting = 0;  ///< the reported lag
+    std::uint64_t end = 0;      ///< of the log, from a separate request
   };
-  /// Returns the estimate. `key` identifies the group, topic and partition.
-  std::uint64_t settle(std::string_view key, const Offsets& offsets, std::uint64_t round);
+  /// Returns the position, or nothing if it is unknown in this round. `key` identifies the group, topic and
+  /// partition.
+  std::optional<std::uint64_t> settle(const std::string& key, const Offsets& offsets, std::uint64_t round);
+  /// The last position, for a partition whose leader is unavailable.
+  std::optional<std::uint64_t> recall(const std::string& key, std::uint64_t round);
 
  private:
   struct Place {
-    std::int64_t start = -1;
-    std::uint64_t committed = 0;
+    Offsets last;
+    std::uint64_t position = 0;
     std::uint64_t round = 0;
   };
+  void forget_old(std::uint64_t round);
+
   std::unordered_map<std::string, Place> places_;
   std::uint64_t swept_ = 0;
 };

@@ -12,6 +12,7 @@
 
 #include "config/config.hpp"
 #include "daemon/core/async/task.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/resolver.hpp"
 #include "probes/probe.hpp"
 #include "tests/unit/systems/kafka/scripted_kafka.hpp"
@@ -141,6 +142,15 @@ inline const ConsumerGroup* group_in(const Facts& facts, std::string_view name) 
 
 inline const Unanswered* silent_in(const Facts& facts, std::string_view member) {
   return find_in(facts.unanswered, &Unanswered::member, member);
+}
+
+/// One line "REASON: TEXT" for each gap in that part.
+inline std::string gaps_in(const Facts& facts, GapPart part) {
+  std::string out;
+  for (const auto& warning : facts.warnings) {
+    if (warning.part == name(part)) out.append(name(warning.reason)).append(": " + warning.text + "\n");
+  }
+  return out;
 }
 
 /// Null: nothing is told of it.

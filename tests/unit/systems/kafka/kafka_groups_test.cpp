@@ -170,7 +170,7 @@ TEST_F(KafkaGroupsTest, AnApplicationOfKafkaStreamsIsAGroupLikeOthers) {
   EXPECT_EQ(group_in(facts, "pricing")->state, ConsumerState::empty) << "the list tells it, too";
 }
 
-TEST_F(KafkaGroupsTest, AShareGroupsOffsetIsDerivedFromItsLag) {
+TEST_F(KafkaGroupsTest, AShareGroupMovesOnlyWithItsOwnOffsets) {
   auto& orders = topic("orders", {1, 1});
   auto& queue = group(broker(1), "queue", "orders", 30);  // its lag
   queue.commits["orders"][1] = -1;                        // not consumed yet
@@ -185,9 +185,15 @@ TEST_F(KafkaGroupsTest, AShareGroupsOffsetIsDerivedFromItsLag) {
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
 
   orders.partitions[0].end = 110;  // produced after the lag was fetched
-  EXPECT_EQ(committed_in(ask(), "queue"), 80U);
+  EXPECT_EQ(committed_in(ask(), "queue"), 70U) << "new messages are no progress";
   queue.commits["orders"][0] = 40;
-  EXPECT_EQ(committed_in(ask(), "queue"), 80U) << "it does not go back";
+  EXPECT_EQ(committed_in(ask(), "queue"), 70U);
+  queue.epoch = 60;  // the scripted start offset
+  queue.commits["orders"][0] = 25;
+  EXPECT_EQ(committed_in(ask(), "queue"), 85U) << "it has the lag that the broker reports";
+  orders.partitions[0].leader = -1;
+  EXPECT_EQ(committed_in(ask(), "queue"), 85U) << "a partition without a leader does not disappear";
+  orders.partitions[0].leader = 1;
   queue.commits["orders"][0] = 110;
   queue.epoch = 0;  // the scripted start offset, as after a reset
   EXPECT_EQ(committed_in(ask(), "queue"), 0U);

@@ -182,9 +182,7 @@ TEST_F(KafkaRound, ABrokerThatFallsSilentAmidTheRoundKeepsWhatItSaid) {
   EXPECT_EQ(committed_in(facts, "billing"), 60U);
   EXPECT_EQ(log_in(facts, "orders", 0)->end, 100U);
   EXPECT_FALSE(log_in(facts, "orders", 1)->end);
-  ASSERT_NE(silent_in(facts, broker(2).address()), nullptr);
-  EXPECT_THAT(silent_in(facts, broker(2).address())->error.message(),
-              HasSubstr("fetching log end offsets: "));
+  EXPECT_THAT(gaps_in(facts, GapPart::partitions), HasSubstr("log end offsets"));
 }
 
 TEST_F(KafkaRound, NeverTakesALateAnswerForTheNextRounds) {
@@ -202,7 +200,7 @@ TEST_F(KafkaRound, NeverTakesALateAnswerForTheNextRounds) {
   const Facts facts = ask();
   EXPECT_EQ(committed_in(facts, "shop"), 70U);
   EXPECT_EQ(log_in(facts, "orders", 0)->end, 200U);
-  EXPECT_EQ(broker(1).connections(), connections + 1);
+  EXPECT_EQ(broker(1).connections(), connections + 2) << "the groups get a connection of their own";
 }
 
 TEST_F(KafkaRound, ABrokerThatLetsUsWaitForAQuotaIsNotSilent) {
@@ -231,22 +229,21 @@ TEST_F(KafkaRound, RefusesRepliesThatAreHugeOrCutShort) {
   broker(2).huge = {Api::list_groups};
   Facts facts = ask();
   EXPECT_EQ(committed_in(facts, "shop"), 40U);
-  ASSERT_NE(silent_in(facts, broker(2).address()), nullptr);
-  EXPECT_EQ(silent_in(facts, broker(2).address())->error.kind(), ErrorKind::too_large);
+  EXPECT_EQ(group_in(facts, "billing"), nullptr);
+  EXPECT_THAT(gaps_in(facts, GapPart::consumer_groups), HasSubstr("unavailable: "));
   broker(2).huge.clear();
   ask();
   broker(2).halves = {Api::offset_fetch};
   facts = ask(300ms);
   EXPECT_EQ(group_in(facts, "billing"), nullptr);
-  ASSERT_NE(silent_in(facts, broker(2).address()), nullptr);
-  EXPECT_EQ(silent_in(facts, broker(2).address())->error.kind(), ErrorKind::timeout);
+  EXPECT_THAT(gaps_in(facts, GapPart::consumer_groups), HasSubstr("timeout: "));
   broker(2).halves.clear();
   ask();
   broker(2).drops = {Api::list_offsets};
   facts = ask();
   EXPECT_EQ(committed_in(facts, "billing"), 60U);
   EXPECT_FALSE(log_in(facts, "orders", 1)->end);
-  EXPECT_EQ(silent_in(facts, broker(2).address())->error.kind(), ErrorKind::refused);
+  EXPECT_THAT(gaps_in(facts, GapPart::partitions), HasSubstr("unavailable: "));
 }
 
 TEST_F(KafkaRound, ReplacesAConnectionThatWasClosedBetweenRounds) {
@@ -303,10 +300,8 @@ TEST_F(KafkaRound, AnErrorOfTheCoordinatorLeavesItsGroupsOutAndSaysSo) {
   watch();
   const Facts facts = ask();
   EXPECT_TRUE(facts.groups.empty());
-  ASSERT_NE(silent_in(facts, broker(1).address()), nullptr);
-  EXPECT_THAT(silent_in(facts, broker(1).address())->error.message(), HasSubstr("LOAD_IN_PROGRESS"));
-  EXPECT_EQ(silent_in(facts, broker(1).address())->error.step(), ErrorStep::request);
-  EXPECT_EQ(silent_in(facts, broker(1).address())->error.code(), "COORDINATOR_LOAD_IN_PROGRESS");
+  EXPECT_TRUE(facts.unanswered.empty());
+  EXPECT_THAT(gaps_in(facts, GapPart::consumer_groups), HasSubstr("COORDINATOR_LOAD_IN_PROGRESS"));
 }
 
 TEST_F(KafkaRound, SpeaksToBrokersOfVersion2) {
