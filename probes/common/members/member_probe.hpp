@@ -1,12 +1,14 @@
 #pragma once
 #include <algorithm>
 #include <deque>
+#include <iterator>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "probes/common/members/check_reserve.hpp"
+#include "probes/common/members/optional_requests.hpp"
 #include "probes/probe.hpp"
 
 namespace qw::probes {
@@ -20,7 +22,7 @@ struct Answer {
 };
 
 /// Queries all members concurrently, each with its own Client (text_client.hpp, http_member.hpp). A member
-/// that fails is listed in `unanswered`.
+/// is listed in `unanswered` only if query_member() fails. A failure in query_details() is a gap.
 template <class Client, class State>
 class MemberProbe : public Probe {
  public:
@@ -67,6 +69,7 @@ class MemberProbe : public Probe {
     }
     for (auto* const client : responding) facts.responded.push_back({client->name()});
     facts.unanswered = std::move(unanswered);
+    for (auto& attempt : tried) std::ranges::move(attempt.gaps, std::back_inserter(facts.warnings));
 
     if (more && !answers.empty()) co_await query_cluster(answers, facts, deadline);
     if (!is_confirmation) co_await check_service(answers, facts, deadline);
@@ -77,9 +80,17 @@ class MemberProbe : public Probe {
   }
 
  protected:
+  /// Decides whether the member is up, so send only cheap requests that it answers by itself.
   /// `is_confirmation`: only the member's leadership claim is needed.
   virtual Task<Result<Answer<State>>> query_member(Client& client, bool is_confirmation,
                                                    SteadyTime deadline) = 0;
+  /// Completes the answer of a member that is up, with the requests that can wait.
+  virtual Task<void> query_details(Client& /*client*/, Answer<State>& /*answer*/,
+                                   OptionalRequests& /*requests*/) {
+    co_return;
+  }
+  /// Fails if several servers respond at the member's address (balancers.hpp). It sends no request.
+  virtual Result<void> check_address(Client& /*client*/, const Answer<State>& /*answer*/) { return {}; }
   /// The facts of one poll, from the members that responded.
   virtual Facts read(std::span<const Answer<State>> answers) = 0;
   /// The pool on which read() runs if the answers are large. Null: on the event loop.
@@ -124,12 +135,23 @@ class MemberProbe : public Probe {
     Client* client;
     RequestTimes times;
     Result<Answer<State>> answer;
+    std::vector<Warning> gaps;
   };
   Task<Tried> try_member(Client& client, bool is_confirmation, SteadyTime deadline) {
     if constexpr (kTimes) client.forget_timing();
     const auto sent = clock_.steady();
     auto answer = co_await query_member(client, is_confirmation, deadline);
-    co_return Tried{&client, {.sent = sent, .received = clock_.steady()}, std::move(answer)};
+    const RequestTimes times{.sent = sent, .received = clock_.steady()};
+    std::vector<Warning> gaps;
+    if (answer) {
+      OptionalRequests requests(clock_, client.name(), deadline, gaps);
+      co_await query_details(client, *answer, requests);
+      if (auto single = check_address(client, *answer); !single) {
+        answer = std::unexpected(single.error());
+        gaps.clear();
+      }
+    }
+    co_return Tried{&client, times, std::move(answer), std::move(gaps)};
   }
 
   const Clock& clock_;

@@ -77,23 +77,28 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
     if (!local || !local->rows) co_return std::unexpected(local ? local->rows.error() : local.error());
     if (local->rows->empty()) co_return fail(ErrorKind::protocol, "system.local is empty");
     NodeAnswer answer{node.name(), local->times, {local->rows->front()}};
-    auto& state = answer.state;
-    if (state.local["release_version"].starts_with("3."))
+    if (answer.state.local["release_version"].starts_with("3."))
       co_return fail(ErrorKind::rejected,
                      "the node reports version 3: Cassandra 3 and managed services such as Amazon Keyspaces "
                      "are not supported because they do not expose each node's view of the cluster");
-
-    const auto time = co_await node.query(
-        "SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'", deadline);
-    if (!time) co_return std::unexpected(time.error());
-    if (time->rows && !time->rows->empty())
-      time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
-                       std::chrono::milliseconds(1), state.other_facts);
-    const auto view = co_await query_ring_view(node, state, deadline);
-    if (!view) co_return std::unexpected(view.error());
-    if (const auto single = balancers_.observe(node, std::string(state.local["host_id"])); !single)
-      co_return std::unexpected(single.error());
     co_return answer;
+  }
+
+  Task<void> query_details(CassandraConnection& node, NodeAnswer& answer,
+                           OptionalRequests& requests) override {
+    const auto time =
+        co_await node.query("SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'",
+                            requests.next_deadline());
+    if (!time) requests.failed(GapPart::clocks, "its time", time.error());
+    if (time && time->rows && !time->rows->empty())
+      time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
+                       std::chrono::milliseconds(1), answer.state.other_facts);
+    const auto view = co_await query_ring_view(node, answer.state, requests.next_deadline());
+    if (!view) requests.failed(GapPart::membership, "its peers", view.error());
+  }
+
+  Result<void> check_address(CassandraConnection& node, const NodeAnswer& answer) override {
+    return balancers_.observe(node, std::string(answer.state.local["host_id"]));
   }
 
   Facts read(std::span<const NodeAnswer> answers) override {

@@ -93,11 +93,12 @@ struct MysqlOptions {
 class MysqlPoll {
  public:
   /// `followed_by_position`: some member follows its source by file and position.
-  MysqlPoll(MysqlConnection& server, bool followed_by_position, SteadyTime deadline)
+  MysqlPoll(const Clock& clock, MysqlConnection& server, bool followed_by_position, SteadyTime deadline)
       : server_(server),
         followed_by_position_(followed_by_position),
         deadline_(deadline),
-        answer_{server.name(), {}, {}} {}
+        answer_{server.name(), {}, {}},
+        optional_(clock, server.name(), deadline, answer_.state.other_facts.warnings) {}
 
   Task<Result<MysqlAnswer>> run(bool with_requirements) {
     co_await query_values(kMysqlVariables);
@@ -108,13 +109,15 @@ class MysqlPoll {
                                       : last_.rows.error()));
 
     // In MariaDB, the status waits for the same lock as SHOW REPLICA STATUS. Only Galera depends on it.
-    if (state().is_galera() || !skips(kMysqlStatus, GapPart::replication))
+    if (state().is_galera()) co_await query_values(kMysqlStatus);
+    is_up_ = true;
+    if (!state().is_galera() && !skips(kMysqlStatus, GapPart::replication))
       co_await query_values(kMysqlStatus);
     if (with_requirements && state().is_galera()) co_await query_values(kGaleraOptions);
     co_await query_channels();
     if (state().is_grouped() && !skips(kMysqlGroupMembers, GapPart::membership)) {
       state().group = co_await rows(kMysqlGroupMembers);
-      if (!state().group)
+      if (!state().group && !has_timed_out_)
         warn(GapPart::membership, GapReason::permission,
              "cannot read the group members: GRANT SELECT ON performance_schema.replication_group_members");
     }
@@ -155,10 +158,13 @@ class MysqlPoll {
   }
 
   Task<std::optional<wire::SqlRows>> rows(std::string_view statement) {
-    if (broken_) co_return std::nullopt;
-    auto response = co_await server_.query(std::string(statement), deadline_);
+    if (broken_ || has_timed_out_) co_return std::nullopt;
+    auto response =
+        co_await server_.query(std::string(statement), is_up_ ? optional_.next_deadline() : deadline_);
     if (!response) {
-      broken_ = response.error();
+      has_timed_out_ = is_up_ && response.error().kind() == ErrorKind::timeout;
+      if (has_timed_out_) optional_.failed(GapPart::replication, "its replication state", response.error());
+      if (!has_timed_out_) broken_ = response.error();
       co_return std::nullopt;
     }
     last_ = std::move(*response);
@@ -251,6 +257,9 @@ class MysqlPoll {
   bool followed_by_position_;
   SteadyTime deadline_;
   MysqlAnswer answer_;
+  OptionalRequests optional_;
+  bool is_up_ = false;          ///< the remaining statements are optional
+  bool has_timed_out_ = false;  ///< one of them, which ends the poll
   SqlAnswer last_;
   std::optional<Error> broken_;
 };
@@ -273,7 +282,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   Task<Result<MysqlAnswer>> query_member(MysqlConnection& member, bool /*is_confirmation*/,
                                          SteadyTime deadline) override {
     member.allow_renewal(connection_check_.has_connected(member.name()));
-    MysqlPoll poll(member, !by_position_.empty(), deadline);
+    MysqlPoll poll(clock(), member, !by_position_.empty(), deadline);
     auto answer = co_await poll.run(question().risks);
     if (!answer) co_return answer;
     by_position_.erase(member.name());

@@ -169,17 +169,17 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
       if (question().risks) answer.state.find_requirements(/*with_streams=*/true);
       answer.state.narrow(options_.filter);
     });
-    if (!answer.state.jetstream.meta) co_return answer;
-    auto done = co_await fetch_terms(member, answer, deadline);
-    if (done) done = balancers_.observe(member, server->name);
-    if (!done) co_return std::unexpected(done.error());
-    if (!is_confirmation)
-      co_await round_trips_.fetch(&member, options_.path, clock().steady(), half_way(deadline));
     co_return answer;
   }
 
-  /// Without `acc`, /raftz reports the system account, whatever its name is.
-  Task<Result<void>> fetch_terms(HttpMember& member, ServerAnswer& answer, SteadyTime deadline) const {
+  Result<void> check_address(HttpMember& member, const ServerAnswer& answer) override {
+    return answer.state.jetstream.meta ? balancers_.observe(member, answer.state.name) : Result<void>();
+  }
+
+  /// Reads the terms, which waits for the lock of each Raft group. Without `acc`, /raftz reports the system
+  /// account, whatever its name is.
+  Task<void> query_details(HttpMember& member, ServerAnswer& answer, OptionalRequests& requests) override {
+    if (!answer.state.jetstream.meta) co_return;
     std::set<std::string> queries{""};
     // The page of an account has the groups of all its consumers too.
     const bool by_stream = answer.state.jetstream.consumers > kMaxRaftsListed;
@@ -193,16 +193,20 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
       }
     }
     for (const auto& query : queries) {
-      auto response =
-          co_await member.get(options_.path + "/raftz" + query, &wire::parse_nats_raftz, deadline);
+      auto response = co_await member.get(options_.path + "/raftz" + query, &wire::parse_nats_raftz,
+                                          requests.next_deadline());
       if (!response && response.error().kind() == ErrorKind::protocol)
         break;  // the server is too old for /raftz
       if (!response && response.error().kind() == ErrorKind::too_large) continue;
-      if (!response) co_return std::unexpected(response.error());
+      if (!response) {
+        requests.failed(GapPart::leadership, "the Raft terms", response.error());
+        break;
+      }
       answer.state.rafts.merge(response->value);
       answer.times.received = response->times.received;
     }
-    co_return Result<void>();
+    if (round_ != nullptr)
+      co_await round_trips_.fetch(&member, options_.path, clock().steady(), requests.next_deadline());
   }
 
   async::WorkerPool* worker_for(std::span<const ServerAnswer> answers) const override {

@@ -356,11 +356,18 @@ Task<Result<PostgresExchange>> PostgresConnection::talk(std::vector<std::string>
     return PQsendQueryParams(conn, statement.c_str(), 0, nullptr, nullptr, nullptr, nullptr, 0) == 1;
   };
   const std::string limits = postgres_limits(deadline - exchange.sent);
+  // Only the role and the log position decide whether the server is up. A later statement stops waiting for
+  // a lock early enough to leave time for the others.
+  constexpr std::size_t kEssentialStatements = 2;
+  const auto lock_wait = std::chrono::ceil<std::chrono::milliseconds>((deadline - exchange.sent) / 8);
+  const std::string optional_limits = fmt::format("{}, pg_catalog.set_config('lock_timeout', '{}', true)",
+                                                  limits, std::max<std::int64_t>(lock_wait.count(), 1));
   {
     // libpq writes at each sync. The first, by which the round trip is timed, has left alone.
     const Cork cork(PQsocket(conn));
-    for (const std::string& statement : statements) {
-      queued = queued && send(limits) && send(statement) && PQpipelineSync(conn) == 1;
+    for (std::size_t i = 0; i < statements.size(); ++i) {
+      queued = queued && send(i < kEssentialStatements ? limits : optional_limits) && send(statements[i]) &&
+               PQpipelineSync(conn) == 1;
     }
   }
   if (!queued) co_return std::unexpected(failure(PQerrorMessage(conn), "could not send the query"));

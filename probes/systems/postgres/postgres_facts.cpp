@@ -17,6 +17,7 @@ using namespace postgres;
 
 // Names come from others; labels and memory are bounded.
 constexpr std::size_t kLongestName = 64;
+constexpr std::string_view kLockNotAvailable = "55P03";
 constexpr std::string_view kCancelled = "57014";  // it took too long, and says nothing about the server
 
 /// One row, by column. A column that is not there is null.
@@ -235,7 +236,9 @@ constexpr PartReader kReaders[]{{identity, "identity", &read_identity},
 }  // namespace
 
 bool PostgresSaid::hides(std::string_view part) const {
-  return std::ranges::count(hidden, part) + std::ranges::count(unsupported, part) > 0;
+  return std::ranges::count(hidden, part) + std::ranges::count(unsupported, part) +
+             std::ranges::count(locked, part) >
+         0;
 }
 
 Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange) {
@@ -267,7 +270,9 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
   for (const auto& [part, name, reader] : kReaders) {
     if (part >= answers.size()) break;
     const auto& table = answers[part].table;
-    if (!table) {
+    if (!table && table.error().code() == kLockNotAvailable) {
+      said.locked.push_back(name);
+    } else if (!table) {
       (is_unsupported_by_postgres(table.error()) ? said.unsupported : said.hidden).push_back(name);
     } else if (table->size() > kMaxRows) {
       said.cut.push_back(name);
@@ -281,6 +286,7 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
     read_activity(*table, said);
   } else {
     said.activity.error = table.error().message();
+    if (table.error().code() == kLockNotAvailable) said.locked.emplace_back("activity");
   }
   if (const auto& table = answers[postgres::flush].table) read_flush(*table, said);
   return said;

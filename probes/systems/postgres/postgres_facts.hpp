@@ -127,6 +127,7 @@ struct PostgresSaid {
   std::vector<std::string_view> cut;               ///< "senders", "slots": there are more
   std::vector<std::string_view> hidden;            ///< "identity", "receiver", "senders", "slots"
   std::vector<std::string_view> unsupported;       ///< like `hidden`, but no grant would reveal them
+  std::vector<std::string_view> locked;            ///< like `hidden`, but their query waited for a lock
   bool told_all = false;                           ///< senders, slots and commits were asked too
 
   bool hides(std::string_view part) const;

@@ -34,6 +34,11 @@ void add_warnings(const PostgresSaid& server, Facts& into) {
              fmt::format("the {} query failed: see the server log for the privilege to grant to {}", part,
                          server.user));
   }
+  for (const auto part : server.locked) {
+    hidden(
+        GapPart::replication, GapReason::timeout,
+        fmt::format("the {} query waits for a lock on a system catalog: find its holder in pg_locks", part));
+  }
   for (const auto part : server.unsupported)
     warn(fmt::format("the server does not support the {} query, so that part is not monitored", part));
   if (!server.activity.error.empty())

@@ -17,6 +17,19 @@ class Limits(watching.Watching):
         sql(self.server, "revoke execute on function pg_last_wal_receive_lsn from public")
         self.watch(self.target).expect_values("count(q_headroom_ratio)", 3)
 
+    def test_a_locked_catalog_is_a_gap(self):
+        daemon = self.watch(self.target)
+        daemon.expect_values("count(q_headroom_ratio)", 3)
+        client = [PSQL, "-Xq", "-h", self.server, "-U", "postgres"]
+        for catalog in ("pg_subscription", "pg_database"):
+            with subprocess.Popen(client, stdin=subprocess.PIPE, text=True) as holder:
+                print(f"begin; lock {catalog};", file=holder.stdin, flush=True)
+                daemon.expect_values('q_target_incomplete{part="replication",reason="timeout"}', 1)
+                daemon.expect_text("activity query waits for a lock")
+                daemon.expect_values("q_member_up", 1)
+                daemon.expect_values('q_target_incomplete{reason="permission"}')
+            daemon.expect_values("q_target_incomplete")
+
     def test_database_connection_limit(self):
         sql(self.server, 'create database "my shop" connection limit 2', "create database closed connection limit 0")
         daemon = self.watch(self.target)

@@ -34,6 +34,7 @@ class CassandraServer : public ReplyFixture {
   std::string start_node() {
     return start_server([this](std::string_view request) {
       if (request.contains("CQL_VERSION")) return frame(Opcode::ready);
+      if (!held_.empty() && request.contains(held_)) return std::string();
       if (request.contains("INSERT")) ++writes_;
       if (!request.contains("SELECT host_id")) return frame(Opcode::result, int32(1));
       const auto varchar = int32(13).substr(2);
@@ -43,6 +44,7 @@ class CassandraServer : public ReplyFixture {
   }
 
   int writes_ = 0;
+  std::string held_;  ///< statements that contain it get no reply
 };
 
 TEST_F(CassandraServer, AClosedPortFailsToConnect) {
@@ -82,6 +84,15 @@ TEST_F(CassandraServer, TheStalenessCheckContinuesAfterAChangeOfMembers) {
   probe = create(kCassandra, {{"members", {node}}, {"staleness.table", {"k.t"}}});
   ask(*probe);
   EXPECT_EQ(writes_, 1);
+}
+
+TEST_F(CassandraServer, ANodeIsUpWhileAnOptionalStatementHangs) {
+  for (const auto* statement : {"currentTimestamp", "system.peers_v2", "gossip_info"}) {
+    held_ = statement;
+    const auto facts = ask(*create(kCassandra, {{"members", {start_node()}}}), std::chrono::seconds(1));
+    EXPECT_EQ(facts.responded.size(), 1U) << statement;
+    EXPECT_EQ(std::ranges::count(facts.warnings, GapReason::timeout, &Warning::reason), 1) << statement;
+  }
 }
 
 }  // namespace

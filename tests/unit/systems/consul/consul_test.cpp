@@ -6,6 +6,7 @@
 #include "probes/systems/consul/consul_gossip.hpp"
 #include "tests/support/cpp/signal_rounds.hpp"
 #include "tests/unit/systems/after_stop.hpp"
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -434,6 +435,13 @@ TEST(Consul, EstimatesRoundTripsFromTheCoordinatesOfOneDatacenter) {
   EXPECT_EQ(servers.round().facts->member_round_trips.size(), 2U);
   EXPECT_EQ(servers.value("quorumwatch_member_rtt_seconds", "peer", servers.name(0)), 0.052);
   EXPECT_EQ(servers.value("quorumwatch_member_rtt_seconds", "peer", servers.name(1)), 0.052);
+}
+
+TEST(Consul, AServerIsUpWhileAnOptionalRequestHangs) {
+  auto server = replies(http(self({.state = "Leader"})), http(servers(1)));
+  server["GET /v1/agent/members HTTP/1.1"] = http("[]");
+  server["GET /v1/kv/jobs"] = http("", "404 Not Found");
+  expect_up_while_each_request_hangs(kConsul, server, {"GET /v1/agent/self"}, "locks: [jobs]");
 }
 
 }  // namespace

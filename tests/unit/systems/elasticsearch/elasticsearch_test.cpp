@@ -7,6 +7,7 @@
 
 #include "probes/systems/elasticsearch/wire/elasticsearch_reply.hpp"
 #include "tests/support/cpp/source_dir.hpp"
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -504,6 +505,11 @@ TEST(Elasticsearch, TheCacheOfAFrozenNodeIsNotAFullDisk) {
   };
   EXPECT_EQ(disk_size(R"("data_frozen")"), 0U);
   EXPECT_EQ(disk_size(R"("data_frozen","data_hot")"), 100U);
+}
+
+TEST(Elasticsearch, ANodeIsUpWhileAnOptionalRequestHangs) {
+  const auto replies = node({.nodes = "a", .voters = "a", .data_nodes = 1});
+  expect_up_while_each_request_hangs(kElasticsearch, replies, {get(es::kStatePath), get(es::kNodePath)});
 }
 
 }  // namespace

@@ -1112,5 +1112,23 @@ TEST_F(EtcdProbe, ReportsEachNewSlowSyncOnce) {
   EXPECT_FALSE(slow_sync_with(7));
 }
 
+TEST_F(EtcdProbe, AMemberIsUpWhileAnOptionalRequestHangs) {
+  std::string_view held;
+  const auto& server = serve([&held](const ScriptedRequest& request) {
+    auto reply = always(member("leader"))(request);
+    reply.hangs = request.line == held;
+    return reply;
+  });
+  for (const auto line : {kStatus, kMembers, std::string_view("GET /metrics")}) {
+    held = line;
+    const auto before = server.count(line);
+    make();
+    const Facts facts = ask({}, 400ms);
+    EXPECT_GT(server.count(line), before) << line;
+    EXPECT_THAT(facts.unanswered, IsEmpty()) << line;
+    EXPECT_THAT(facts.responded, SizeIs(1)) << line;
+  }
+}
+
 }  // namespace
 }  // namespace qw::probes

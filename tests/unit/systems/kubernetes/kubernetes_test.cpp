@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -87,6 +88,11 @@ TEST(Kubernetes, ARejectedTokenKeepsItsStatusCode) {
   const auto& error = api.round().facts->unanswered.at(0).error;
   EXPECT_EQ(error.step(), ErrorStep::login);
   EXPECT_EQ(error.code(), "HTTP_401");
+}
+
+TEST(Kubernetes, AnApiServerIsUpWhileALeaseWaitsForEtcd) {
+  expect_up_while_each_request_hangs(kKubernetes, with_lease(R"("holderIdentity":"a")"), {"GET /version"},
+                                     "leases: jobs/one");
 }
 
 }  // namespace

@@ -30,6 +30,7 @@ class MongodbServer : public ReplyFixture {
   }
 
   bool lists_shards_ = true;
+  int held_requests_ = 0;
 };
 
 TEST_F(MongodbServer, AClosedPortFailsToConnect) {
@@ -97,6 +98,28 @@ TEST_F(MongodbServer, RoutersAndStandaloneServersReportTheirConnections) {
     });
     const auto probe = create(kMongodb, {{"members", {server}}});
     EXPECT_EQ(ask(*probe).headroom.at(0).limit, 10) << kind;
+  }
+}
+
+TEST_F(MongodbServer, AServerIsUpWhileAnOptionalCommandHangs) {
+  const auto member = hello().text("setName", "rs0").text("me", "a").text("primary", "a");
+  const std::pair<const char*, Builder> cases[]{{"saslStart", member},
+                                                {"replSetGetStatus", member},
+                                                {"getShardMap", hello().text("msg", "isdbgrid")},
+                                                {"serverStatus", hello()}};
+  for (const auto& one : cases) {
+    const auto server = start_server([this, one](std::string_view request) {
+      if (request.contains("hello")) return reply_to(request, one.second);
+      if (!request.contains(one.first)) return reply_to(request, refusal(13, "Unauthorized"));
+      ++held_requests_;
+      return std::string();
+    });
+    GivenFields::Values keys{{"members", {server}}};
+    if (one.first == std::string_view("saslStart"))
+      keys.insert({{"username", {"u"}}, {"password_file", {"p"}}});
+    held_requests_ = 0;
+    EXPECT_EQ(ask(*create(kMongodb, keys), std::chrono::seconds(1)).responded.size(), 1U) << one.first;
+    EXPECT_GT(held_requests_, 0) << one.first;
   }
 }
 

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 #include "tests/unit/systems/after_stop.hpp"
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -287,6 +288,22 @@ TEST(Nats, ReportsTheFastestRouteToEachMemberOnce) {
   EXPECT_TRUE(three.round().facts->member_round_trips.empty());
   EXPECT_EQ(three.value("quorumwatch_member_rtt_seconds", "peer", three.name(1)), 0.0205);
   EXPECT_EQ(three.value("quorumwatch_member_rtt_seconds", "peer", three.name(2)), 0.00025);
+}
+
+TEST(Nats, AServerIsUpWhileItsRaftTermsHang) {
+  auto server = nats_server("a", kLedByA);
+  const auto terms = http(R"({"SYS":{"_meta_":{"state":"LEADER","term":7}}})");
+  server["GET /raftz HTTP/1.1"] = terms;
+  expect_up_while_each_request_hangs(kNats, server, {"GET /jsz", "GET /varz"});
+
+  TextCluster single(kNats, {server});
+  single.member(0)["GET /raftz HTTP/1.1"] = kNoReply;
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "leadership"), 1);
+  single.member(0)["GET /raftz HTTP/1.1"] = terms;
+  single.run_round();
+  EXPECT_FALSE(single.value("quorumwatch_target_incomplete"));
+  EXPECT_EQ(single.value("quorumwatch_leader_elections_total"), 0);
 }
 
 }  // namespace

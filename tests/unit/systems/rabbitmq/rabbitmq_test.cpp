@@ -5,6 +5,7 @@
 #include "probes/systems/rabbitmq/rabbitmq_requirements.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_uses.hpp"
 #include "tests/unit/systems/after_stop.hpp"
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -511,6 +512,24 @@ TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitRefusesClients) {
   single.run_round();
   EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0.75);
   EXPECT_EQ(refusals(), 0);
+}
+
+TEST(Rabbitmq, ANodeIsUpWhileAnOptionalRequestHangs) {
+  auto replies = broker("");
+  replies["GET /api/whoami HTTP/1.1"] = http("{}");
+  expect_up_while_each_request_hangs(kRabbitmq, replies, {"GET /api/whoami"}, kUser);
+}
+
+TEST(Rabbitmq, ReportsThePublishersTimestampOfTheFirstMessage) {
+  const auto timestamp_with = [](const std::string& value) {
+    const auto queue = quorum_queue(
+        R"("messages":3,"messages_ready":3,"messages_unacknowledged":0,"head_message_timestamp":)" + value);
+    return TextCluster(kRabbitmq, {broker(queue)}, kUser)
+        .value("quorumwatch_consumer_oldest_message_timestamp_seconds", "topic", "shop/jobs");
+  };
+  EXPECT_EQ(timestamp_with("1700000000"), 1'700'000'000);
+  EXPECT_FALSE(timestamp_with("null"));
+  EXPECT_FALSE(timestamp_with(R"("")"));
 }
 
 }  // namespace

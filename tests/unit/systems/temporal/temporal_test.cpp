@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 #include "probes/systems/temporal/temporal_queue.hpp"
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -141,6 +142,11 @@ TEST(Temporal, ACachedAgeKeepsGrowing) {
   EXPECT_EQ(true_task_age(18s, 15s, 3s), 18s);
   EXPECT_EQ(true_task_age(12s, 15s, 3s), 12s);
   EXPECT_EQ(true_task_age(100ms, 100ms, 3s), 100ms);
+}
+
+TEST(Temporal, AFrontendIsUpWhileAnOptionalRequestHangs) {
+  expect_up_while_each_request_hangs(kTemporal, front_end(R"("stats":{})", 1), {"GET /api/v1/system-info"},
+                                     kJobs);
 }
 
 }  // namespace

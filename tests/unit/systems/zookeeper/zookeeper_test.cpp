@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "tests/unit/systems/after_stop.hpp"
+#include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
 
 namespace qw::probes {
@@ -269,6 +270,10 @@ TEST(Zookeeper, ARemovedServerDoesNotCountAsAnUnlistedVoter) {
   three.member(0) = configured("server.3=c:2888:3888:participant").front();
   three.run_round();
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 1);
+}
+
+TEST(Zookeeper, AServerIsUpWhileAnOptionalCommandHangs) {
+  expect_up_while_each_request_hangs(kZookeeper, srvr("leader"), {"srvr"});
 }
 
 }  // namespace
