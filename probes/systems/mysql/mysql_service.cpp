@@ -50,7 +50,8 @@ MysqlService::MysqlService(const std::vector<std::string>& members, std::vector<
                            bool read_check, const ProbeMemory& memory)
     : never_primary_(std::move(never_primary)),
       read_check_(read_check),
-      servers_(memory.keep_each<Server>(members)) {}
+      servers_(memory.keep_each<Server>(members)),
+      read_only_(memory.keep<MysqlReadOnly>()) {}
 
 std::optional<std::string> MysqlService::find_primary(std::span<const MysqlAnswer> answers,
                                                       const Facts& facts) {
@@ -146,6 +147,7 @@ void MysqlService::add_facts(std::span<const MysqlAnswer> answers, Facts& into) 
           {.member = answer.member, .position = count_transactions(*state.gtids), .resettable = true});
     }
   }
+  read_only_->add_facts(answers, into);
 }
 
 std::optional<Nanoseconds> mysql_failover_time(std::span<const MysqlAnswer> answers) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "probes/probe_memory.hpp"
+#include "probes/systems/mysql/mysql_read_only.hpp"
 #include "probes/systems/mysql/mysql_state.hpp"
 
 namespace qw::probes {
@@ -32,6 +33,7 @@ class MysqlService {
   std::vector<std::string> never_primary_;
   bool read_check_;
   ProbeMemory::ByMember<Server> servers_;
+  std::shared_ptr<MysqlReadOnly> read_only_;
 };
 
 /// How long writes may stall before the servers themselves resume them. Nothing if that is unknown.

@@ -130,5 +130,103 @@ TEST(MysqlWriteFailure, OnlyTheServersStateCountsAgainstIt) {
   EXPECT_EQ(result("1205").outcome, ServiceOutcome::unavailable);
 }
 
+class MysqlReadOnlyGroups : public MysqlServers {
+ protected:
+  /// A single-primary group, in which a is the primary.
+  void add_group(bool is_writable) {
+    for (const std::string name : {"a", "b", "c"}) {
+      auto& server = add(name, is_writable && name == "a");
+      server.values.values.insert(
+          {{"group_replication_group_name", "g"}, {"group_replication_single_primary_mode", "ON"}});
+      auto& rows = server.group.emplace();
+      for (const std::string id : {"a", "b", "c"})
+        rows.push_back({{{"member_id", id},
+                         {"member_state", "ONLINE"},
+                         {"member_role", id == "a" ? "PRIMARY" : "SECONDARY"}}});
+    }
+  }
+  void add_channel(bool is_started) {
+    servers_["a"].channels = {{"elsewhere:3306", "x", is_started, is_started}};
+  }
+  /// Whether the last of these probe rounds shows an outage of writes.
+  bool writes_fail_after(int rounds) {
+    for (int i = 0; i < rounds; ++i) {
+      std::vector<MysqlAnswer> answers;
+      Facts facts;
+      for (const auto& [name, server] : servers_) {
+        answers.push_back({name, seen_.asked(), server});
+        facts.responded.push_back({name});
+      }
+      for (const auto& name : timed_out_)
+        facts.unanswered.push_back({name, seen_.asked(), Error(ErrorKind::timeout, "timed out")});
+      groups_.add(answers, facts);
+      add_mysql_groups(answers, 3, facts);
+      service_.add_facts(answers, facts);
+      seen_.round(facts);
+    }
+    return seen_("service_outage_seconds", "operation", "write").has_value();
+  }
+
+  MysqlReplication groups_{{"a", "b", "c"}, {}};
+  MysqlService service_{{"a", "b", "c"}, {}, true, {}};
+};
+
+TEST_F(MysqlReadOnlyGroups, APrimaryThatStaysReadOnlyBeyondASwitchoverFailsWrites) {
+  add_group(true);
+  EXPECT_FALSE(writes_fail_after(2));
+  EXPECT_EQ(seen_("service_up", "member", "a"), 1);
+  add_group(false);
+  EXPECT_FALSE(writes_fail_after(5));
+  EXPECT_FALSE(seen_("service_up", "member", "a")) << "the primary may hold reads";
+  EXPECT_TRUE(writes_fail_after(1));
+  EXPECT_EQ(seen_("service_outage_seconds"), 25);
+  add_group(true);
+  EXPECT_FALSE(writes_fail_after(1));
+}
+
+TEST_F(MysqlReadOnlyGroups, APrimaryThatIsReadOnlyAtTheFirstProbeFailsWrites) {
+  add_group(false);
+  EXPECT_TRUE(writes_fail_after(1));
+}
+
+TEST_F(MysqlReadOnlyGroups, AStandbySiteIsReadOnlyOnPurpose) {
+  add_group(true);
+  EXPECT_FALSE(writes_fail_after(2));
+  add_group(false);
+  for (const bool is_started : {true, false}) {
+    add_channel(is_started);
+    EXPECT_FALSE(writes_fail_after(20));
+  }
+  servers_["a"].channels.reset();
+  EXPECT_FALSE(writes_fail_after(20));
+}
+
+TEST_F(MysqlReadOnlyGroups, AChannelThatWasLeftBehindDoesNotMakeAStandbySite) {
+  for (const bool is_writable : {true, false}) {
+    add_group(is_writable);
+    add_channel(false);
+    EXPECT_EQ(writes_fail_after(6), !is_writable);
+  }
+}
+
+TEST_F(MysqlReadOnlyGroups, GaleraFailsWritesOnlyIfEveryNodeIsKnownToBeReadOnly) {
+  const auto add_node = [this](const std::string& name, bool is_writable) {
+    add(name, is_writable)
+        .values.values.insert({{"wsrep_on", "ON"},
+                               {"wsrep_ready", "ON"},
+                               {"wsrep_cluster_status", "Primary"},
+                               {"wsrep_cluster_size", "3"}});
+  };
+  for (const std::string name : {"a", "b"}) add_node(name, false);
+  EXPECT_FALSE(writes_fail_after(10)) << "the third node is not listed";
+  timed_out_ = {"c"};
+  EXPECT_FALSE(writes_fail_after(10));
+  timed_out_.clear();
+  add_node("c", true);
+  EXPECT_FALSE(writes_fail_after(10));
+  add_node("c", false);
+  EXPECT_TRUE(writes_fail_after(10));
+}
+
 }  // namespace
 }  // namespace qw::probes
