@@ -103,10 +103,12 @@ groups:
         annotations:
           summary: Dead-lettered messages cannot be delivered.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no
-            queue accepts them.
+            {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}workers of group {{ $labels.consumer_group }} have rejected
+            at least {{ $value }} message(s) of {{ $labels.topic }} with XNACK FATAL, and these are still pending.
+            {{- else }}{{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no queue accepts them.{{ end }}
           first_step: >-
-            Check that the dead-letter exchange exists, and that a queue with free space is bound to it.
+            {{ if eq $labels.system "redis" }}List the rejected messages with XPENDING, and read the workers' logs for the reason.
+            {{- else }}Check that the dead-letter exchange exists, and that a queue with free space is bound to it.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
 
       # Duplicates raise no alert, because at-least-once delivery produces them by design.

@@ -82,6 +82,7 @@ tests:
     input_series:
       - {series: 'quorumwatch_consumer_dead_letters{system="rabbitmq",topic="jobs",state="undeliverable",target="broken"}', values: "900x20"}
       - {series: 'quorumwatch_consumer_dead_letters{system="rabbitmq",topic="jobs",state="undeliverable",target="fine"}', values: "0x20"}
+      - {series: 'quorumwatch_consumer_dead_letters{system="redis",consumer_group="workers",topic="jobs",state="undeliverable",target="broken"}', values: "2x20"}
     alert_rule_test:
       - alertname: QuorumwatchDeadLettersStuck
         eval_time: 20m
@@ -91,6 +92,12 @@ tests:
               description: "rabbitmq broken: 900 dead-lettered message(s) are stuck in jobs because no queue accepts them."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
               first_step: "Check that the dead-letter exchange exists, and that a queue with free space is bound to it."
+              summary: "Dead-lettered messages cannot be delivered."
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", consumer_group: "workers", topic: "jobs"}
+            exp_annotations:
+              description: "redis broken: workers of group workers have rejected at least 2 message(s) of jobs with XNACK FATAL, and these are still pending."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
+              first_step: "List the rejected messages with XPENDING, and read the workers' logs for the reason."
               summary: "Dead-lettered messages cannot be delivered."
   - name: QuorumwatchEventsMissing
     interval: 1m

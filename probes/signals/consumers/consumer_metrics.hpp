@@ -105,8 +105,8 @@ inline constexpr MetricFamily kRedelivered{"quorumwatch_consumer_redelivered_tot
 inline constexpr MetricFamily kDeadLetters{
     "quorumwatch_consumer_dead_letters", gauge,
     "Failed messages that are in a dead-letter queue (parked), or that remain in their own queue because no "
-    "other queue accepts them (undeliverable).",
-    "topic state"};
+    "other queue accepts them or a Redis worker has rejected them (undeliverable).",
+    "consumer_group topic state"};
 inline constexpr MetricFamily kDropped{
     metric::kConsumerDroppedMessagesTotal, counter,
     "Lower bound on the messages that consumers rejected and the queue deleted. Absent if there were none.",

@@ -139,6 +139,14 @@ Task<void> RedisService::add_facts(std::span<const RedisResponse> responses, Con
     if (!node->disk_error.empty())
       into.service.push_back(
           reported_refusal(node->member, node->informed, Operation::write, is_master, node->disk_error));
+    // Without a TIMEOUT, FAILOVER pauses writes for as long as no replica catches up.
+    if (node->leads() && node->info.failing_over) {
+      into.pending_work.push_back({.member = node->member,
+                                   .asked = node->informed,
+                                   .essential = true,
+                                   .what = "writes are paused by an unfinished FAILOVER command",
+                                   .waiting = 1});
+    }
     if (is_split && node->leads() && !node->info_refused) co_await count_clients(&poll, node, deadline);
     if (!is_master) continue;
     add_redis_refusals(*node, into);

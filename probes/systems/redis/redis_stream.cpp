@@ -166,14 +166,28 @@ Task<Result<void>> RedisStream::query_pending(Seen& now, RedisDatabase master, S
   }
   // Before Redis 7.2 a read that finds nothing leaves no trace.
   if (backlog.consumers == 0U && backlog.waiting + now.group.pending == 0) backlog.consumers.reset();
-  const auto pending = wire::read_pending_entries(replies->value(1));
+  auto pending = wire::read_pending_entries(replies->value(1));
   if (!pending) {
     backlog.oldest_exact = backlog.oldest_exact && now.group.pending == 0;
     co_return std::unexpected(pending.error());
   }
+  const auto listed = pending->size();
+  const auto rejected = std::erase_if(*pending, [](const auto& entry) { return entry.is_rejected; });
+  // Rejected entries wait for a person, so they are dead letters and not lag.
+  if (rejected > 0) backlog.undeliverable = rejected;
+  backlog.unacknowledged = now.group.pending - std::min(now.group.pending, rejected);
   const auto kept = wire::read_pending_entries(replies->value(2));
-  if (now.stream.first && kept && !kept->empty()) now.oldest = kept->front().id;
-  if (backlog.waiting + now.group.pending > 0)
+  if (now.stream.first && kept && !kept->empty()) {
+    const auto oldest = std::ranges::lower_bound(*pending, kept->front().id, {}, &wire::PendingEntry::id);
+    if (!kept->front().is_rejected) {
+      now.oldest = kept->front().id;
+    } else if (oldest != pending->end()) {
+      now.oldest = oldest->id;
+    } else if (listed < now.group.pending) {
+      backlog.oldest_exact = false;
+    }
+  }
+  if (backlog.waiting > 0 || backlog.unacknowledged > 0U)
     backlog.floor =
         stable_hash(wire::print_entry_id(pending->empty() ? now.group.delivered : pending->front().id));
   if (pending->empty()) co_return Result<void>();

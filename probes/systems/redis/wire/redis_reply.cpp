@@ -181,7 +181,7 @@ void take_flags(std::string_view flags, SentinelMaster& master) {
       master.disconnected = true;
     else if (flag == "failover_in_progress")
       master.failing_over = true;
-    else if (flag == "force_failover")
+    else if (flag == "force_failover" || flag == "coordinated_failover")
       master.forced = true;
   }
 }

@@ -107,9 +107,12 @@ Result<std::vector<PendingEntry>> read_pending_entries(const RespValue& reply) {
   for (const auto& entry : reply.items) {
     const auto id = leading_id(entry);
     if (!id || entry.items.size() < 4) return no_reply_to("XPENDING", reply);
+    // XNACK leaves an entry without a holder, and with the idle time -1.
+    const auto deliveries = as_count(entry.items[3]).value_or(0);
+    const bool is_rejected = deliveries == static_cast<std::uint64_t>(INT64_MAX);
     out.push_back({*id, shown_name(entry.items[1].text, 200),
                    bounded_time<std::chrono::milliseconds>(as_count(entry.items[2]).value_or(0)),
-                   as_count(entry.items[3]).value_or(0)});
+                   is_rejected ? 0 : deliveries, is_rejected});
   }
   return out;
 }

@@ -49,7 +49,8 @@ struct PendingEntry {
   EntryId id;
   std::string holder;
   Nanoseconds held{};
-  std::uint64_t deliveries = 0;
+  std::uint64_t deliveries = 0;  ///< 0 if `is_rejected`, which overwrites the count
+  bool is_rejected = false;      ///< a worker has given it up for good, with XNACK FATAL
 };
 Result<std::vector<PendingEntry>> read_pending_entries(const RespValue& reply);
 

@@ -40,6 +40,13 @@ class GivenFields final : public config::Fields {
     return !inner.empty();
   }
   void list(std::string_view, std::string_view, const std::function<void(config::Fields&)>&) override {}
+  void short_list(std::string_view key, std::string_view short_key, std::string_view /*doc*/,
+                  const std::function<void(config::Fields&)>& fields) override {
+    for (const auto& text : values_[std::string(key)]) {
+      GivenFields item(Values{{std::string(short_key), {text}}});
+      fields(item);
+    }
+  }
   void check(std::string_view key, bool holds, std::string_view message) override {
     if (!holds) problems.push_back(std::string(key) + ": " + std::string(message));
   }

@@ -393,6 +393,42 @@ TEST_F(RedisProbe, SaysThatAMasterHandsOver) {
   EXPECT_TRUE(ask(*make({{"members", {server.address()}}})).claims.at(0).handing_over);
 }
 
+TEST_F(RedisProbe, WritesWaitDuringAnUnfinishedFailover) {
+  std::string info = master_info();
+  EXPECT_TRUE(ask(*make({{"members", {serve(node(info)).address()}}})).pending_work.empty());
+  info = master_info("master_failover_state:waiting-for-sync\r\n");
+  EXPECT_TRUE(ask(*make({{"members", {serve(node(info)).address()}}})).pending_work.at(0).essential);
+}
+
+TEST_F(RedisProbe, ACoordinatedFailoverIsAHandover) {
+  auto& server = serve(node(master_info()));
+  auto& watcher = serve(sentinel(server.address(), "master,failover_in_progress,coordinated_failover"));
+  const auto facts = ask(*make({{"members", {server.address()}}, {"sentinels", {watcher.address()}}}));
+  EXPECT_TRUE(facts.claims.at(1).handing_over);
+  EXPECT_FALSE(facts.claims.at(1).campaigning);
+}
+
+TEST_F(RedisProbe, EntriesThatAWorkerHasRejectedAreNeitherRedeliveredNorLag) {
+  const auto rejected = "*4\r\n" + bulk("1600000000000-0") + bulk("") + ":-1\r\n:9223372036854775807\r\n";
+  const auto held = "*4\r\n" + bulk("1700000000000-0") + bulk("one") + ":900\r\n:1\r\n";
+  auto script = node(master_info());
+  script.replies["TIME"] = "*2\r\n" + bulk("1700000001") + bulk("0");
+  script.replies["XINFO STREAM jobs"] =
+      "*6\r\n+length\r\n:2\r\n+last-generated-id\r\n+1700000000000-0\r\n+first-entry\r\n*1\r\n+1600000000000-"
+      "0\r\n";
+  script.replies["XINFO GROUPS jobs"] =
+      "*1\r\n*8\r\n+name\r\n+workers\r\n+consumers\r\n:1\r\n+pending\r\n:2\r\n+last-delivered-id\r\n+"
+      "1700000000000-0\r\n";
+  script.replies["XPENDING jobs workers - + 100"] = "*2\r\n" + rejected + held;
+  script.replies["XPENDING jobs workers 1600000000000-0 + 1"] = "*1\r\n" + rejected;
+  const auto backlog =
+      ask(*make({{"members", {serve(script).address()}}, {"streams", {"jobs"}}})).backlogs.at(0);
+  EXPECT_EQ(backlog.undeliverable, 1U);
+  EXPECT_EQ(backlog.unacknowledged, 1U);
+  EXPECT_EQ(backlog.deliveries, 1U);
+  EXPECT_EQ(backlog.oldest, std::chrono::seconds(1));
+}
+
 TEST_F(RedisProbe, GivesTheWordsOfARefusal) {
   const struct {
     std::string reply;
