@@ -31,14 +31,14 @@ void add_mongo_service_facts(std::span<const MongoReport> reports, Facts& into) 
     if (report.config && !report.config->id.empty())
       into.histories.push_back(
           {.member = report.member, .scope = report.scope, .identity = report.config->id});
-    // A new primary first catches up, which is no stall while it applies entries.
-    if (report.hello.is_primary() && !report.hello.writable && report.hello.applied) {
+    // A new primary first catches up. No write completes meanwhile, even while it applies entries.
+    if (report.hello.is_primary() && !report.hello.writable) {
       into.pending_work.push_back({.member = report.member,
                                    .asked = report.hello_times,
                                    .essential = true,
                                    .what = "writes wait for the elected primary to become writable",
                                    .waiting = 1,
-                                   .progress = std::to_string(report.hello.applied->timestamp)});
+                                   .progress = std::to_string(report.hello.elected_in.value_or(0))});
     }
   }
 }

@@ -158,7 +158,18 @@ void add_fencing(const wire::PacemakerStatus& status, const Readings& out) {
   out.add(kPacemakerFencing, flaw.empty(), flaw);
 }
 
-void add_resource_claims(const Answer<wire::PacemakerStatus>& answer, Facts& into) {
+/// A resource that has failed does no work. It may not have stopped, so it still counts in a split brain.
+bool has_failed_alone(const std::string& name, const wire::PacemakerResource& resource,
+                      std::span<const Answer<wire::PacemakerStatus>> answers) {
+  if (!resource.failed || !resource.should_run || resource.nodes.size() != 1) return false;
+  return std::ranges::none_of(answers, [&](const auto& other) {
+    const auto seen = other.state.resources.find(name);
+    return seen != other.state.resources.end() && !std::ranges::includes(resource.nodes, seen->second.nodes);
+  });
+}
+
+void add_resource_claims(const Answer<wire::PacemakerStatus>& answer,
+                         std::span<const Answer<wire::PacemakerStatus>> answers, Facts& into) {
   const auto& status = answer.state;
   for (const auto& [name, resource] : status.resources) {
     // Each side of a partition shows one promoted instance. A node shows two only if the cluster allows it.
@@ -172,7 +183,9 @@ void add_resource_claims(const Answer<wire::PacemakerStatus>& answer, Facts& int
                           .names_leader = true,
                           .votes = false,
                           .scope = name};
-    if (resource.nodes.contains(status.self)) {
+    if (status.quorate && has_failed_alone(name, resource, answers)) {
+      claim.claim = Claim::not_leader;
+    } else if (resource.nodes.contains(status.self)) {
       if (!resource.moving) claim.claim = Claim::leader;
     } else if (status.quorate) {
       claim.claim = Claim::not_leader;
@@ -215,7 +228,7 @@ Facts pacemaker_facts(std::span<const Answer<wire::PacemakerStatus>> answers) {
   facts.traits = {.settling = kNeverSettling, .shows_causes = false};
   for (const auto& answer : answers) {
     facts.traits.failover_time = answer.state.fencing_timeout + std::chrono::minutes(1);
-    add_resource_claims(answer, facts);
+    add_resource_claims(answer, answers, facts);
     facts.views.push_back(view_of_corosync(answer));
     add_nodes(answer.state, Readings(facts).of("member", answer.member));
     add_fencing(answer.state, Readings(facts).of("member", answer.member));

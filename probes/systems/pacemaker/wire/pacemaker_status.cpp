@@ -112,13 +112,15 @@ class StatusReader : public XmlReader {
 
     auto& resource = out_.resources[name];
     resource.promotable = clone_.promotable;
-    resource.should_run = has.is("managed") && enabled && target != "unpromoted" && target != "slave";
+    const bool is_managed = has.is("managed") || (has.is("blocked") && has.is("failed"));
+    resource.should_run = is_managed && enabled && target != "unpromoted" && target != "slave";
     // A machine that migrates runs on two nodes between the steps, too.
     const bool migrates =
         has["nodes_running_on"] == "2" && (agent.ends_with(":VirtualDomain") || agent.ends_with(":Xen"));
     resource.moving |=
         migrates || role.ends_with("ing") || (!has["pending"].empty() && has["pending"] != "Monitoring");
     if (!clone_.promotable || role == "Promoted" || role == "Master") running_ = &resource;
+    if (running_ != nullptr) resource.failed = has.is("failed") && !has.is("failure_ignored");
   }
 
   /// A member of a group needs the member before it. A group or clone is started only with all its members.

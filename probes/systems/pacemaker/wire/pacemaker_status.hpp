@@ -20,6 +20,7 @@ struct PacemakerResource {
   bool should_run = true;  ///< false: it is disabled, removed or not managed, or needs a resource that is
   bool moving = false;     ///< it starts, stops or migrates
   bool promotable = false;
+  bool failed = false;  ///< it is still assigned to `nodes`, where it has failed and was not recovered
 };
 
 /// A primitive in a clone that is not promotable.

@@ -398,5 +398,18 @@ TEST_F(MongodbStop, AShardedClusterNeedsARouterAndItsMap) {
   EXPECT_THAT(stop({"R"}, true), is_answer("no", "mongos"));
 }
 
+TEST_F(MongodbSet, ApplyingEntriesIsNoProgressForTheWritesThatWaitForANewPrimary) {
+  const auto waiting_writes = [this](std::uint64_t applied_second) {
+    reports_[0].hello.applied = optime(applied_second, 1);
+    round();
+    add_mongo_service_facts(reports_, facts_);
+    return facts_.pending_work;
+  };
+  reports_[0].hello.writable = false;
+  EXPECT_EQ(waiting_writes(2000).at(0).progress, waiting_writes(2001).at(0).progress);
+  reports_[0].hello.writable = true;
+  EXPECT_TRUE(waiting_writes(2002).empty());
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -88,6 +88,22 @@ TEST_F(PacemakerNodes, OfAClonesInstancesOnlyThePromotedOneLeads) {
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 
+TEST_F(PacemakerNodes, AFailedResourceDoesNotLeadButStillCountsInASplitBrain) {
+  const std::string blocked =
+      R"(<resource id="vip" role="Started" active="true" blocked="true" managed="false" failed="true"><node name="a"/></resource>)";
+  for (const auto* self : {"a", "b"}) reports(self, vip_on("a", R"(failed="true" failure_ignored="true")"));
+  probe_twice();
+  EXPECT_EQ(seen_("leaders"), 1);
+  for (const auto* self : {"a", "b"}) reports(self, blocked);
+  probe_twice();
+  EXPECT_EQ(seen_("leaders"), 0);
+  EXPECT_GT(seen_("leader_absent_seconds"), 0);
+  reports("a", blocked);
+  reports("b", vip_on("b"));
+  probe_twice();
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
 TEST_F(PacemakerNodes, ADeviceThatIsStoppedCannotFence) {
   reports("a", R"(<resource id="ipmi" resource_agent="stonith:fence_ipmilan" active="false"/>)");
   probe_twice();
