@@ -137,7 +137,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="slot_lost"}) == 2
         labels: {severity: critical}
         annotations:
-          summary: WAL required by a PostgreSQL replication slot has been removed.
+          summary: PostgreSQL has invalidated a replication slot.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
@@ -165,7 +165,7 @@ groups:
             On the primary, grant pg_monitor to the monitoring role.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
       # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
-      # warns if it stops advancing, and is inactive or retains 1 GiB.
+      # warns if it stops advancing, and is inactive or retains 1 GiB. A failover slot that waits for a standby always warns.
       - alert: QuorumwatchSlotHoldsLog
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
         labels: {severity: warning}

@@ -12,6 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto timeline = qw::wire::timeline_of_segment(text); timeline == 0u) std::abort();
   const auto database = qw::wire::parse_database_connections(text);
   if (database && !text.ends_with(database->name)) std::abort();
+  if (qw::wire::parse_subscription_errors(text).size() > 64) std::abort();
   const auto history = qw::wire::parse_timeline_history(text);
   if (!history) return 0;
   std::uint32_t last = 0;

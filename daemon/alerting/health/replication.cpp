@@ -116,16 +116,27 @@ std::string name_slot(const Survey& survey, const Sample* sample) {
   return fmt::format("slot {} on {}", label(sample, "slot"), survey.with_host(label(sample, "member")));
 }
 
+/// Like Survey::detail(), which cannot distinguish the slots of a metric that declares no fault.
+std::string slot_detail(const Survey& survey, const Sample* sample) {
+  const auto subject = fmt::format("{} {}", label(sample, "member"), label(sample, "slot"));
+  for (const auto& reading : survey.round().facts->readings) {
+    if (reading.family == sample->series->family && !reading.detail.empty() &&
+        journal_subject(reading) == subject)
+      return ": " + reading.detail;
+  }
+  return "";
+}
+
 void find_lost_slots(Survey& survey) {
   for (const auto* sample : survey.select(metric::kPostgresSlotLost, is_positive)) {
     auto& problem = survey.add(
         ProblemCode::slot_lost, sample,
-        name_slot(survey, sample) +
-            " has lost WAL that it requires. The standby or subscriber that uses the slot must be rebuilt.");
+        fmt::format("{} has been invalidated{}. No standby or subscriber can use the slot any more.",
+                    name_slot(survey, sample), survey.detail(*sample)));
     problem.entry.statement = sample->series->family->fault.text;
     problem.first_step = fmt::format(
-        "Find the standby or subscriber that uses slot {}. Rebuild it, unless it can fetch the missing WAL "
-        "from an archive.",
+        "Find the standby or subscriber that uses slot {}. A standby can continue with a new slot if the "
+        "server or an archive still has the WAL that it needs. Any other consumer must be rebuilt.",
         label(sample, "slot"));
   }
 }
@@ -146,22 +157,30 @@ void find_slots_holding_log(Survey& survey, Memory& memory) {
     const bool is_large =
         active->value == 0 && sample->value > threshold_of(tuning.get(), Threshold::slot_retained_bytes);
     const auto* const stalled = survey.find(metric::kPostgresSlotStalledSeconds, slot);
+    const bool stands_still = stalled != nullptr && stalled->value > kStalledSlot;
+    // The probe gives a reason only if the server itself withholds the changes, which matters at any size.
+    const auto withheld = stands_still ? slot_detail(survey, stalled) : "";
     const bool is_stalled =
-        !is_configured && stalled != nullptr && stalled->value > kStalledSlot &&
+        !is_configured && stands_still &&
         (sample->value >= kRetainedWhileActive || memory.inactive_slots.contains(journal_subject(slot)));
-    if (!is_large && !is_stalled) continue;
+    if (!is_large && !is_stalled && withheld.empty()) continue;
 
-    auto& problem =
-        survey.add(ProblemCode::slot_holds_log, sample, name_slot(survey, sample) + " is not advancing.");
+    auto& problem = survey.add(ProblemCode::slot_holds_log, sample,
+                               fmt::format("{} is not advancing{}.", name_slot(survey, sample), withheld));
     problem.value = problem.entry.size = sample->value;
     problem.entry.kind = journal::Kind::replication;
     problem.entry.statement =
         fmt::format("the slot is not advancing, and retains {}", print_bytes(sample->value));
-    // A slot retains WAL until the disk is full, so no cause excuses its size.
-    if (!is_large) problem.symptom = name(causes::Symptom::redundancy);
-    problem.first_step =
-        "Check the server's free disk space, and start or repair the slot's consumer. A consumer whose slot "
-        "is dropped must be rebuilt.";
+    // A slot retains WAL until the disk is full, so no cause excuses its size. The alert about a lost standby
+    // does not imply that logical replication has stopped.
+    if (!is_large && withheld.empty()) problem.symptom = name(causes::Symptom::redundancy);
+    problem.first_step = !withheld.empty()
+                             ? "Start or repair the standby that the slot waits for. If that standby is gone "
+                               "for good, remove its slot from "
+                               "synchronized_standby_slots on the primary. Do not drop the waiting slot."
+                             : "Check the server's free disk space, and start or repair the slot's consumer. "
+                               "A consumer whose slot "
+                               "is dropped must be rebuilt.";
   }
 }
 

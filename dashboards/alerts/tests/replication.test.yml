@@ -67,7 +67,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'quorumwatch_problem{code="slot_lost",system="postgres",target="broken",member="db1:5432",slot="s",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="slot_lost",system="postgres",target="broken",member="db1:5432",slot="s",team="a",instance="a:10979",node="n",pod="p",text="slot s on db1:5432 has lost WAL that it requires.",first_step="Find the standby or subscriber that uses slot s."}', values: "30x1 stale"}
+      - {series: 'quorumwatch_problem_info{code="slot_lost",system="postgres",target="broken",member="db1:5432",slot="s",team="a",instance="a:10979",node="n",pod="p",text="slot s on db1:5432 has been invalidated.",first_step="Find the standby or subscriber that uses slot s."}', values: "30x1 stale"}
       - {series: 'quorumwatch_problem{code="slot_lost",system="postgres",target="broken",member="db1:5432",slot="t",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
       - {series: 'quorumwatch_problem_info{code="slot_lost",system="postgres",target="broken",member="db1:5432",slot="t",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "60x2"}
       - {series: 'quorumwatch_member_up{system="postgres",target="broken",member="db1:5432",host="node-7"}', values: "1x2"}
@@ -78,11 +78,11 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "critical", slot: "s", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: slot s on db1:5432 has lost WAL that it requires."
+              description: "postgres broken: slot s on db1:5432 has been invalidated."
               first_step: "Find the standby or subscriber that uses slot s."
               host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
-              summary: "WAL required by a PostgreSQL replication slot has been removed."
+              summary: "PostgreSQL has invalidated a replication slot."
       - {alertname: QuorumwatchSlotLost, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchSlotHoldsLog
     interval: 1m

@@ -175,7 +175,7 @@ tests:
               first_step: "Step for slot_lost."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
-              summary: "WAL required by a PostgreSQL replication slot has been removed."
+              summary: "PostgreSQL has invalidated a replication slot."
       - alertname: QuorumwatchHeavyPacketLoss
         eval_time: 9m30s
         exp_alerts:

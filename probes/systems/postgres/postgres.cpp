@@ -180,6 +180,7 @@ class PostgresProbe final : public Probe {
       add_postgres_requirements(*primary->said, cluster_.streams_of(primary->member), outcomes, manager,
                                 into);
     }
+    add_failover_slot_requirements(*primary->said, cluster_.streams_of(primary->member), manager, into);
   }
 
   /// Any server will do, because a manager configures the standbys like the primary.

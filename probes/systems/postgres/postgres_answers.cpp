@@ -65,6 +65,12 @@ Error postgres_error(std::string_view said, const Secret& secret) {
             "certificate verify failed: ca_file must contain the root CA of the server's certificate (an "
             "intermediate CA is not enough for PostgreSQL)"};
   }
+  // libpq before 18 does not know the method, and later versions lack the settings for it.
+  if (has("SASL authentication mechanisms are supported") || has("OAuth")) {
+    return {ErrorKind::rejected,
+            "the server requires an unsupported authentication method, such as oauth: add a scram-sha-256 "
+            "line for this role to pg_hba.conf, above the line that matches now"};
+  }
   const bool refuses = has("SSL") || has("certificate") || has("password") || has("authentication method");
   const Error error(refuses ? ErrorKind::rejected : ErrorKind::protocol, mask_secrets(words, secret));
   // With TLS 1.3, the alert about a client certificate arrives after the handshake.

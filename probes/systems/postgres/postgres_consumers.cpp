@@ -1,5 +1,7 @@
 #include "probes/systems/postgres/postgres_consumers.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -14,74 +16,84 @@ const MetricFamily kPostgresSlotStalled{
     "between the batches of a consumer with a regular rhythm. Absent for an inactive physical slot while a "
     "member is unreachable or disconnected.",
     "member slot"};
-const MetricFamily kPostgresSubscriptionStopped{
-    metric::kPostgresSubscriptionStopped,
-    MetricType::gauge,
-    "1 if an enabled subscription has no worker, or has received nothing for wal_receiver_timeout. Absent "
-    "until that first happens.",
-    "member",
-    {.when = journal::FaultWhen::not_zero,
-     .kind = journal::Kind::replication,
-     .severity = journal::Severity::warning,
-     .what = "subscription_stopped",
-     .text = "a subscription is not applying changes",
-     .flickers = true}};
 
 namespace {
+
+/// A new subscription's slot for a table stands still while the table is copied. The slot is inactive during
+/// the copy, whose connection appears as a WAL sender that is starting.
+bool is_copying_table(const PostgresSlot& slot, const PostgresSaid& server) {
+  if (!slot.name.starts_with("pg_") || !slot.name.contains("_sync_")) return false;
+  return server.hides("senders") || std::ranges::count(server.cut, "senders") > 0 ||
+         std::ranges::count(server.senders, "startup", &PostgresSender::state) > 0;
+}
 
 std::uint64_t backlog_of_slot(const PostgresSlot& slot, const PostgresSaid& server) {
   const auto end = (server.in_recovery ? server.replayed : server.written).value_or(0);
   const auto backlog = end - std::min(end, slot.confirmed.value_or(end));
   // pg_receivewal and pg_basebackup confirm only whole segments.
   const bool fills_segment = !slot.logical && slot.active == true && backlog <= server.segment_size;
-  // A new subscription's slot for a table stands still while the table is copied.
-  const bool copies_table = slot.name.starts_with("pg_") && slot.name.contains("_sync_");
-  return fills_segment || copies_table ? 0 : backlog;
+  return fills_segment || is_copying_table(slot, server) ? 0 : backlog;
 }
 
 }  // namespace
 
+std::string PostgresConsumers::find_awaited_standby(const PostgresSlot& slot, const PostgresSaid& server,
+                                                    const Slots& before) {
+  for (const auto& name : slot.standby_slots) {
+    const auto standby = std::ranges::find(server.slots, name, &PostgresSlot::name);
+    const auto known = before.find(name);
+    std::string_view state;
+    if (standby == server.slots.end()) {
+      if (std::ranges::count(server.cut, "slots") == 0) state = "does not exist";
+    } else if (standby->logical) {
+      state = "is not a physical slot";
+    } else if (standby->lost == true) {
+      state = "is invalidated";
+    } else if (standby->active == false) {
+      state = "is inactive";
+    } else if (known != before.end() && known->second.confirmed == standby->confirmed &&
+               standby->confirmed < server.written) {
+      state = "is not advancing";
+    }
+    if (!state.empty())
+      return fmt::format("its sender waits for slot {}, which is in synchronized_standby_slots and {}", name,
+                         state);
+  }
+  return "";
+}
+
 void PostgresConsumers::add_readings(const PostgresSaid& server, bool member_is_missing, Facts& into) {
   if (!server.told_all) return;
-  add_subscriptions(server, into);
+  subscriptions_.add_readings(server, into);
   if (server.hides("slots")) return;
 
   const auto now = server.asked.received;
-  auto before = std::exchange(slots_, {});
+  const auto before = std::exchange(slots_, {});
   for (const auto& slot : server.slots) {
     if (!slot.confirmed || !slot.active || slot.lost == true) continue;
     if (member_is_missing && !slot.logical && !*slot.active) continue;
-    auto& known = slots_[slot.name] = before[slot.name];
+    auto& known = slots_[slot.name] = before.contains(slot.name) ? before.at(slot.name) : Slot();
     const auto backlog = backlog_of_slot(slot, server);
     if (known.backlog == 0 || backlog == 0 || known.confirmed != slot.confirmed) {
       if (known.confirmed != slot.confirmed)
         known.rhythm.add(known.backlog > 0 ? now - known.waiting_since : Nanoseconds{}, known.backlog,
                          backlog);
       known.waiting_since = now;
+      known.waits_for_standby = false;
     }
     known.confirmed = *slot.confirmed;
     known.backlog = backlog;
     const Nanoseconds stalled = now - known.waiting_since;
+    // The consumer may time out and reconnect, so its sender is not waiting in every poll.
+    auto awaited =
+        known.waits_for_standby || slot.waits_for_standby ? find_awaited_standby(slot, server, before) : "";
+    known.waits_for_standby = !awaited.empty();
+    const bool is_pause = !known.waits_for_standby && stalled <= known.rhythm.allowed_pause({});
     Readings(into)
         .of("member", server.member)
         .of("slot", slot.name)
-        .add(kPostgresSlotStalled, stalled > known.rhythm.allowed_pause({}) ? seconds(stalled) : 0);
+        .add(kPostgresSlotStalled, is_pause ? 0 : seconds(stalled), std::move(awaited));
   }
-}
-
-void PostgresConsumers::add_subscriptions(const PostgresSaid& server, Facts& into) {
-  // A standby has its primary's subscriptions, and runs none.
-  auto stopped = server.in_recovery ? "" : server.activity.stopped_subscriptions;
-  // A failing worker restarts every few seconds, so one poll does not prove its recovery.
-  if (auto before = std::exchange(stopped_before_, stopped); stopped.empty()) stopped = std::move(before);
-  if (stopped.empty() && link_ == Link::unknown) return;
-  link_ = stopped.empty() ? Link::up : Link::down;
-  Readings(into)
-      .of("member", server.member)
-      .add(kPostgresSubscriptionStopped, !stopped.empty(),
-           stopped.empty()
-               ? ""
-               : "the worker of subscription " + stopped + " is failing or blocked; see the server log");
 }
 
 }  // namespace qw::probes

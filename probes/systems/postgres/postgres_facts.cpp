@@ -163,9 +163,17 @@ void read_slots(const PostgresTable& table, PostgresSaid& into) {
     if (row.number(Column::active)) slot.active = row.flag(Column::active);
     if (row.number(Column::lost)) slot.lost = row.flag(Column::lost);
     // A standby that has replayed less than the slot needs retains nothing for it.
-    if (bytes) slot.retained = static_cast<std::uint64_t>(std::max<std::int64_t>(*bytes, 0));
+    // An invalidated slot keeps its last position, but retains nothing.
+    if (bytes && slot.lost != true)
+      slot.retained = static_cast<std::uint64_t>(std::max<std::int64_t>(*bytes, 0));
     slot.confirmed = row.lsn(Column::confirmed);
     slot.logical = row.flag(Column::logical);
+    if (slot.lost == true) slot.invalidation_reason = row.name(Column::reason);
+    for (const auto name : split(row.text(Column::standby_slots).value_or(""), ',')) {
+      if (!name.empty() && slot.standby_slots.size() < kMaxRows)
+        slot.standby_slots.push_back(sanitize(name, kLongestName));
+    }
+    slot.waits_for_standby = row.flag(Column::waits_for_standby);
     into.slots.push_back(std::move(slot));
   }
 }
@@ -212,7 +220,9 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .connection_limit = row.number(Column::connection_limit),
                    .databases = row.number(Column::databases).value_or(0),
                    .autovacuum = row.number(Column::autovacuum),
-                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or(""))};
+                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or("")),
+                   .subscription_errors =
+                       wire::parse_subscription_errors(row.text(Column::subscription_errors).value_or(""))};
 }
 
 void read_flush(const PostgresTable& table, PostgresSaid& into) {

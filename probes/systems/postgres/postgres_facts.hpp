@@ -8,6 +8,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "probes/common/service/connection_limit.hpp"
 #include "probes/systems/postgres/postgres_connection.hpp"
+#include "probes/systems/postgres/wire/postgres_text.hpp"
 
 /// From rows to what a server said, without I/O: which statements are asked, and what their answers mean.
 namespace qw::probes {
@@ -42,10 +43,14 @@ struct PostgresSender {
 struct PostgresSlot {
   std::string name;
   std::optional<bool> active;  ///< nothing: another server has the say (a failover slot on a standby)
-  std::optional<bool> lost;    ///< what it should have retained is gone; 12 does not tell
+  std::optional<bool> lost;    ///< the server has invalidated it; unknown on version 12
   std::optional<std::uint64_t> retained;
   std::optional<std::uint64_t> confirmed = std::nullopt;  ///< by its consumer
   bool logical = false;
+  std::string invalidation_reason = {};  ///< empty unless it is lost
+  /// Of a failover slot on the primary: the physical slots in synchronized_standby_slots.
+  std::vector<std::string> standby_slots = {};
+  bool waits_for_standby = false;  ///< its sender is waiting for one of `standby_slots`
 };
 
 /// A commit that waits for synchronous standbys. No other has the same process and time.
@@ -79,6 +84,7 @@ struct PostgresActivity {
   std::uint64_t databases = 0;
   std::optional<std::uint64_t> autovacuum = {};  ///< changes when a worker begins or finishes a table
   ConnectionLimit fullest_database = {};
+  std::vector<wire::SubscriptionErrors> subscription_errors = {};  ///< omits those without errors
   std::string error = {};  ///< set if the server refused the statement
 };
 

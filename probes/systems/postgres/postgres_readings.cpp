@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 
 namespace qw::probes {
@@ -39,13 +40,14 @@ const MetricFamily kPostgresSlotActive{
     metric::kPostgresSlotActive, MetricType::gauge,
     "1 if the replication slot is in use. Absent for a standby's synchronized copy of a slot on the primary.",
     "member slot"};
-const MetricFamily kPostgresSlotRetained{metric::kPostgresSlotRetainedBytes, MetricType::gauge,
-                                         "WAL that the server retains for the replication slot.",
-                                         "member slot"};
+const MetricFamily kPostgresSlotRetained{
+    metric::kPostgresSlotRetainedBytes, MetricType::gauge,
+    "WAL that the server retains for the replication slot. Absent for an invalidated slot.", "member slot"};
 const MetricFamily kPostgresSlotLost{
     metric::kPostgresSlotLost,
     MetricType::gauge,
-    "1 if WAL required by the replication slot has been removed (max_slot_wal_keep_size).",
+    "1 if the server has invalidated the replication slot, for example because WAL that it requires was "
+    "removed. Absent for a standby's synchronized copy of a slot on the primary.",
     "member slot",
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::replication,
@@ -53,7 +55,7 @@ const MetricFamily kPostgresSlotLost{
      .alert = "QuorumwatchSlotLost",
      .what = "slot_lost",
      .label = "slot",
-     .text = "WAL required by the replication slot has been removed"}};
+     .text = "the server has invalidated the replication slot"}};
 const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::gauge,
                                    "1 for each part that the role lacks permission to read: identity, "
                                    "receiver, senders, slots, commits or history (timeline history).",
@@ -63,6 +65,19 @@ namespace {
 
 bool is_cut(const PostgresSaid& server, std::string_view part) {
   return std::ranges::find(server.cut, part) != server.cut.end();
+}
+
+std::string describe_invalidation(const std::string& reason) {
+  constexpr std::pair<std::string_view, std::string_view> kReasons[] = {
+      {"wal_removed", "WAL that it requires was removed"},
+      {"idle_timeout", "it was inactive for longer than idle_replication_slot_timeout"},
+      {"rows_removed", "catalog rows that it requires were removed on the primary"},
+      {"wal_level_insufficient", "the primary's wal_level is too low for logical decoding"},
+      {"conflicting", "it conflicted with recovery"}};
+  for (const auto& [known, meaning] : kReasons) {
+    if (reason == known) return std::string(meaning) + " (" + reason + ")";
+  }
+  return reason;
 }
 
 double count_synchronous(const PostgresSaid& server) {
@@ -99,7 +114,14 @@ void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
   for (const auto& slot : server.slots) {
     const auto of_slot = out.of("slot", slot.name);
     of_slot.add(kPostgresSlotActive, slot.active);
-    of_slot.add(kPostgresSlotLost, slot.lost);
+    // No consumer uses a synchronized copy, and the standby replaces an invalidated one by itself.
+    const bool is_copy = !slot.active.has_value();
+    if (!is_copy) of_slot.add(kPostgresSlotLost, slot.lost, describe_invalidation(slot.invalidation_reason));
+    if (is_copy && slot.lost == true)
+      into.warnings.push_back(hint("the standby's copy of slot " + slot.name +
+                                       " is invalid, and cannot be used after a failover until the standby "
+                                       "has recreated it: check sync_replication_slots",
+                                   server.member));
     of_slot.add(kPostgresSlotRetained, slot.retained);
   }
   for (const auto part : server.hidden) out.of("part", part).add(kPostgresHidden, 1);

@@ -1,8 +1,11 @@
 #include "probes/systems/postgres/postgres_requirements.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/name_some.hpp"
 #include "probes/common/members/failover_requirements.hpp"
 
 namespace qw::probes {
@@ -100,6 +103,39 @@ void add_postgres_requirements(const PostgresSaid& primary, std::span<const Post
   }
   for (const auto& [row, member] : streams) {
     if (member && row.preferred) out.push_back(describe_sender_timeout(*member, primary.sender_timeout));
+  }
+}
+
+void add_failover_slot_requirements(const PostgresSaid& primary, std::span<const PostgresStream> streams,
+                                    PostgresManager manager, Facts& into) {
+  std::vector<std::string> consumers;
+  std::span<const std::string> standby_slots;
+  for (const auto& slot : primary.slots) {
+    if (slot.standby_slots.empty() || slot.lost == true) continue;
+    consumers.push_back(slot.name);
+    standby_slots = slot.standby_slots;
+  }
+
+  for (const auto& name : standby_slots) {
+    // The scope keeps a waiver of this risk from covering the synchronous standbys. The setting has no
+    // spares by design, so it is no single point of failure.
+    Requirement standby{.risk = risk::kReplicas, .scope = "synchronized_standby_slots", .redundant = false};
+    const auto stream = std::ranges::find(streams, name, [](const auto& one) { return one.row.slot; });
+    if (stream == streams.end() || !stream->member) {
+      standby.if_unmet = IfUnmet::notice;
+      standby.consequence =
+          fmt::format("logical replication needs slot {}, which no connected member uses", name);
+    } else {
+      standby.trigger = stream->member.value_or("");
+      standby.consequence = fmt::format(
+          "logical replication from slot {} would stop until the standby returns", name_some(consumers));
+      standby.remedy = fmt::format("remove {} from the setting for the duration of the stop", name);
+      if (manager != PostgresManager::none) {
+        standby.if_unmet = IfUnmet::unknown;
+        standby.consequence += ", unless a failover manager changes the setting";
+      }
+    }
+    into.requirements.push_back(std::move(standby));
   }
 }
 

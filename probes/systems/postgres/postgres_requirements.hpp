@@ -10,4 +10,8 @@ void add_postgres_requirements(const PostgresSaid& primary, std::span<const Post
                                std::span<const PostgresOutcome> outcomes, PostgresManager manager,
                                Facts& into);
 
+/// Logical replication from a failover slot stops without any standby in synchronized_standby_slots.
+void add_failover_slot_requirements(const PostgresSaid& primary, std::span<const PostgresStream> streams,
+                                    PostgresManager manager, Facts& into);
+
 }  // namespace qw::probes

@@ -10,6 +10,7 @@ namespace {
 constexpr int kVersion13 = 130000;
 constexpr int kVersion14 = 140000;
 constexpr int kVersion15 = 150000;
+constexpr int kVersion16 = 160000;
 constexpr int kVersion17 = 170000;
 
 // Every compatible server accepts this statement. The subquery reads the clock before the other columns are
@@ -69,9 +70,16 @@ constexpr std::string_view kSlots =
     "SELECT slot_name, CASE WHEN NOT (pg_is_in_recovery() AND {synced}) THEN active::int END, {lost}::int,"
     " pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() "
     "END,"
-    "  restart_lsn), coalesce(confirmed_flush_lsn, restart_lsn), (slot_type = 'logical')::int"
-    " FROM pg_replication_slots ORDER BY coalesce({lost}, false) DESC, restart_lsn NULLS LAST, slot_name"
+    "  restart_lsn), coalesce(confirmed_flush_lsn, restart_lsn), (slot_type = 'logical')::int, {reason},"
+    " {failover} FROM pg_replication_slots ORDER BY coalesce({lost}, false) DESC, restart_lsn NULLS LAST, "
+    "slot_name"
     " LIMIT {most}";
+// The setting is a list of identifiers, and a slot name has only lower-case letters, digits and underscores.
+constexpr std::string_view kFailoverSlot =
+    "CASE WHEN failover AND NOT pg_is_in_recovery() THEN"
+    "  lower(translate(current_setting('synchronized_standby_slots', true), '\" ', '')) END,"
+    " CASE WHEN failover AND active_pid IS NOT NULL THEN (SELECT"
+    "  (wait_event = 'WaitForStandbyConfirmation')::int FROM pg_stat_get_activity(active_pid)) END";
 
 // A procedure commits many times in one statement, and a transaction may be much older than its commit.
 constexpr std::string_view kCommits =
@@ -106,7 +114,7 @@ constexpr std::string_view kActivity =
     " EXISTS (SELECT FROM pg_subscription)::int, max(xid_age), max(multixact_age),"
     " count(*) FILTER (WHERE backend_type = 'client backend'), max(connection_limit),"
     " max(databases), sum((extract(epoch FROM query_start) * 1000)::bigint)"
-    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}"
+    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}, {subscription_errors}"
     " FROM pg_stat_get_activity(NULL),"
     " (SELECT max(age(datfrozenxid)) AS xid_age, max(mxid_age(datminmxid)) AS multixact_age,"
     "  count(*) FILTER (WHERE NOT datistemplate) AS databases,"
@@ -130,6 +138,16 @@ constexpr std::string_view kStoppedSubscriptions =
     "(SELECT string_agg(subname, ', ') FROM pg_subscription WHERE subenabled AND subname NOT IN"
     " (SELECT subname FROM pg_stat_subscription WHERE now() - last_msg_receipt_time <"
     "  coalesce(nullif(current_setting('wal_receiver_timeout'), '0'), '100 years')::interval))";
+// One line for each subscription, as wire::parse_subscription_errors() reads it. Only a worker that copies a
+// table has a relid.
+constexpr std::string_view kSubscriptionErrors =
+    "(SELECT string_agg(line, chr(10)) FROM (SELECT concat_ws(' ', s.oid, subenabled::int,"
+    "  subdisableonerr::int, (s.oid IN (SELECT subid FROM pg_stat_subscription WHERE relid IS NOT "
+    "NULL))::int,"
+    "  apply_error_count, sync_error_count, translate(s.subname, chr(10), ' ')) AS line"
+    " FROM pg_subscription AS s JOIN pg_stat_subscription_stats ON subid = s.oid"
+    " WHERE apply_error_count + sync_error_count > 0 AND (subenabled OR subdisableonerr)"
+    " ORDER BY apply_error_count + sync_error_count DESC LIMIT 64) AS lines)";
 constexpr std::string_view kClientSession =
     "datid IS NOT NULL AND coalesce(backend_type, '') NOT IN ('autovacuum worker', 'walsender') AND"
     " application_name NOT LIKE 'quorumwatch%' AND application_name NOT LIKE 'Patroni%'";
@@ -137,6 +155,13 @@ constexpr std::string_view kClientSession =
 constexpr std::string_view kDataWait =
     "backend_type = 'client backend' AND wait_event IN ('DataFileWrite', 'DataFileExtend', 'extend')"
     " AND query !~* '^[[:space:]]*(copy|create|alter|vacuum|cluster|reindex|insert.*select.*from)'";
+
+std::string_view invalidation_reason(int server_version) {
+  if (server_version >= kVersion17) return "invalidation_reason";
+  // Version 16 does not distinguish the causes of a conflict with recovery.
+  if (server_version >= kVersion16) return "CASE WHEN conflicting THEN 'conflicting' ELSE 'wal_removed' END";
+  return "'wal_removed'";
+}
 
 }  // namespace
 
@@ -148,13 +173,17 @@ std::vector<std::string> statements(int server_version, bool is_confirmation, bo
   out.push_back(
       fmt::format(kSlots, fmt::arg("synced", server_version < kVersion17 ? "false" : "synced"),
                   fmt::arg("lost", server_version < kVersion13 ? "NULL::boolean" : "(wal_status = 'lost')"),
+                  fmt::arg("reason", invalidation_reason(server_version)),
+                  fmt::arg("failover", server_version < kVersion17 ? "NULL, NULL" : kFailoverSlot),
                   fmt::arg("most", kMaxRows + 1)));
   out.push_back(fmt::format(kCommits, kMaxRows));
   out.emplace_back(kFlush);
   const bool is_old = server_version < kVersion14;
+  const bool counts_errors = has_subscriptions && server_version >= kVersion15;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
                             fmt::arg("fullest_database", kFullestDatabase),
                             fmt::arg("subscriptions", has_subscriptions ? kStoppedSubscriptions : "NULL"),
+                            fmt::arg("subscription_errors", counts_errors ? kSubscriptionErrors : "NULL"),
                             fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),

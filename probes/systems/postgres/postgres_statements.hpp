@@ -64,7 +64,17 @@ struct SenderColumn {
   };
 };
 struct SlotColumn {
-  enum : std::size_t { name, active, lost, retained, confirmed, logical };
+  enum : std::size_t {
+    name,
+    active,
+    lost,
+    retained,
+    confirmed,
+    logical,
+    reason,
+    standby_slots,
+    waits_for_standby
+  };
 };
 struct CommitColumn {
   enum : std::size_t { process, began };
@@ -95,7 +105,8 @@ struct ActivityColumn {
     connection_limit,
     databases,
     autovacuum,
-    fullest_database
+    fullest_database,
+    subscription_errors
   };
 };
 

@@ -41,6 +41,10 @@ Trace read(const std::string& name, FindFamily find_family) {
     if (!line.starts_with("# expect ")) continue;
     trace.quiet = trace.quiet || line == "# expect quiet";
     if (line == "# expect quiet") continue;
+    if (constexpr std::string_view kAlert = "# expect alert "; line.starts_with(kAlert)) {
+      trace.alerts.push_back(line.substr(kAlert.size()));
+      continue;
+    }
     std::istringstream words(line.substr(9));
     Expectation one;
     if (!(words >> one.when >> one.series >> one.value)) throw std::runtime_error(name + ": " + line);

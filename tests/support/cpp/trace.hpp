@@ -17,7 +17,8 @@ struct Expectation {
 };
 
 struct Trace {
-  bool quiet = false;  ///< `# expect quiet`: no shipped alert fires
+  bool quiet = false;               ///< `# expect quiet`: no shipped alert fires
+  std::vector<std::string> alerts;  ///< `# expect alert NAME`: these alerts fire, and no others
   std::vector<Expectation> expectations;
   std::vector<recording::Recorded> rounds;
 };

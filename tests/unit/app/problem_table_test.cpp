@@ -123,9 +123,14 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                 Round& round) {
   std::vector<Samples::Label> own;
   for (const auto& [label, text] : labels) {
-    if (label != "error" && label != "votes") own.push_back({.name = label, .value = text});
+    if (label != "error" && label != "votes" && label != "detail") own.push_back({.name = label, .value = text});
   }
   samples.add(family, value, own);
+  if (const auto detail = labels.get("detail"); !detail.empty()) {
+    Reading reading{.family = &family, .labels = {}, .value = value, .detail = std::string(detail)};
+    for (const auto& [label, text] : own) reading.labels.emplace_back(label, text);
+    round.facts->readings.push_back(std::move(reading));
+  }
   if (family.name == metric::kProbeSuccess) round.success = value == 1;
   if (family.name == metric::kTargetIncomplete && value > 0) {
     const auto reason = std::ranges::find(kGapReasonNames, labels.get("reason")) - kGapReasonNames.begin();

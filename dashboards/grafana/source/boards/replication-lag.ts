@@ -102,7 +102,7 @@ export const replicationLag = (rule: Find): Board => ({
         states(
           {
             title: "Replication slots",
-            is: "active: a consumer is using the slot. inactive: the slot has no consumer, and its retained WAL grows. LOST: required WAL has been removed, and the consumer must be rebuilt.",
+            is: "active: a consumer is using the slot. inactive: the slot has no consumer, and its retained WAL grows. LOST: the server has invalidated the slot, and no consumer can use it.",
             absent: "there are no slots, or the monitoring role cannot see them.",
             runbooks: [rule("SlotLost"), rule("SlotHoldsLog")],
           },

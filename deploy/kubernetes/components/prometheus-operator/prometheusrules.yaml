@@ -2230,10 +2230,12 @@ spec:
           annotations:
             summary: Dead-lettered messages cannot be delivered.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no
-              queue accepts them.
+              {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}workers of group {{ $labels.consumer_group }} have rejected
+              at least {{ $value }} message(s) of {{ $labels.topic }} with XNACK FATAL, and these are still pending.
+              {{- else }}{{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no queue accepts them.{{ end }}
             first_step: >-
-              Check that the dead-letter exchange exists, and that a queue with free space is bound to it.
+              {{ if eq $labels.system "redis" }}List the rejected messages with XPENDING, and read the workers' logs for the reason.
+              {{- else }}Check that the dead-letter exchange exists, and that a queue with free space is bound to it.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck
 
         # Duplicates raise no alert, because at-least-once delivery produces them by design.
@@ -2421,7 +2423,7 @@ spec:
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="slot_lost"}) == 2
           labels: {severity: critical}
           annotations:
-            summary: WAL required by a PostgreSQL replication slot has been removed.
+            summary: PostgreSQL has invalidated a replication slot.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
@@ -2449,7 +2451,7 @@ spec:
               On the primary, grant pg_monitor to the monitoring role.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
         # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
-        # warns if it stops advancing, and is inactive or retains 1 GiB.
+        # warns if it stops advancing, and is inactive or retains 1 GiB. A failover slot that waits for a standby always warns.
         - alert: QuorumwatchSlotHoldsLog
           expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
           labels: {severity: warning}

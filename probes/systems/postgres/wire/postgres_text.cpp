@@ -67,4 +67,30 @@ std::optional<DatabaseConnections> parse_database_connections(std::string_view t
   return DatabaseConnections{*used, *limit, text.substr(words[0].size() + words[1].size() + 2)};
 }
 
+std::vector<SubscriptionErrors> parse_subscription_errors(std::string_view text) {
+  constexpr std::size_t kMaxSubscriptions = 64, kMaxNameLength = 64;
+  std::vector<SubscriptionErrors> out;
+  for (auto line : split(text, '\n')) {
+    bool is_valid = true;
+    const auto take_number = [&line, &is_valid] {
+      const auto end = line.find(' ');
+      const auto number = parse_uint64(line.substr(0, end));
+      is_valid = is_valid && number && end != std::string_view::npos;
+      if (is_valid) line.remove_prefix(end + 1);
+      return number.value_or(0);
+    };
+    SubscriptionErrors row;
+    row.id = take_number();
+    row.enabled = take_number() == 1;
+    row.disables_on_error = take_number() == 1;
+    row.is_copying = take_number() == 1;
+    row.apply_errors = take_number();
+    row.copy_errors = take_number();
+    row.name = sanitize(line, kMaxNameLength);
+    if (is_valid) out.push_back(std::move(row));
+    if (out.size() == kMaxSubscriptions) break;
+  }
+  return out;
+}
+
 }  // namespace qw::wire

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -35,5 +36,19 @@ struct DatabaseConnections {
 
 /// A database's connections, their limit and its name, which can contain spaces: "18 20 shop".
 std::optional<DatabaseConnections> parse_database_connections(std::string_view text);
+
+/// A subscription's counters in pg_stat_subscription_stats.
+struct SubscriptionErrors {
+  std::uint64_t id = 0;
+  bool enabled = false;
+  bool disables_on_error = false;
+  bool is_copying = false;  ///< a worker is copying one of its tables
+  std::uint64_t apply_errors = 0;
+  std::uint64_t copy_errors = 0;
+  std::string name;
+};
+
+/// Reads up to 64 lines with those fields in order, such as "16390 1 0 1 0 25 orders". Skips invalid lines.
+std::vector<SubscriptionErrors> parse_subscription_errors(std::string_view text);
 
 }  // namespace qw::wire

@@ -70,6 +70,7 @@ TEST_P(RecordedTrace, ComesOutAsItHappened) {
     }
   }
   if (trace.quiet) EXPECT_THAT(on_call.fired(), testing::IsEmpty());
+  if (!trace.alerts.empty()) EXPECT_THAT(on_call.fired(), testing::UnorderedElementsAreArray(trace.alerts));
   for (const auto& [when, series, expected] : trace.expectations) {
     SCOPED_TRACE(when + " " + series);
     ASSERT_TRUE(highest.contains(series)) << "no round had this series";

@@ -556,6 +556,8 @@ TEST_F(PostgresClusterTest, ASlotStallsOnlyWithABacklogThatNothingExplains) {
                    {"idle", "0", "0", "128", "0/3000100", "1"},
                    {"archiver", "1", "0", "256", "0/3000000", "0"},
                    {"pg_1_sync_2_3", "0", "0", "128", "0/3000080", "1"}};
+  primary.senders = {sender("pg_1_sync_2_3", "10.0.0.9", "startup", "")};
+  primary.senders[0][postgres::SenderColumn::replayed].reset();
   Facts facts;
   const auto stalled = [&facts](const char* slot) {
     return reading_of(facts, "quorumwatch_postgres_slot_stalled_seconds", kFirst, slot);
@@ -568,6 +570,10 @@ TEST_F(PostgresClusterTest, ASlotStallsOnlyWithABacklogThatNothingExplains) {
   facts = poll({responding(0, primary), unreachable(1)});
   EXPECT_EQ(stalled("stuck"), 0);
   EXPECT_FALSE(stalled("unused")) << "it may belong to the unreachable member";
+
+  primary.senders.clear();
+  for (int i = 0; i <= 90; ++i) facts = poll({responding(0, primary)});
+  EXPECT_EQ(stalled("pg_1_sync_2_3"), 90) << "no table is being copied";
 }
 
 TEST_F(PostgresClusterTest, AFailingSubscriptionIsALinkThatStaysDownWhileItsWorkerRestarts) {
@@ -607,6 +613,118 @@ TEST_F(PostgresClusterTest, ASynchronousStandbyMayStopOnlyIfANamedSpareHasCaught
   EXPECT_THAT(stop(kSecond, "potential", "0/3000000"), testing::StartsWith("no"));
   EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::patroni), testing::StartsWith("unknown"));
   EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::spilo), testing::StartsWith("yes"));
+}
+
+std::string detail_in(const Facts& facts, const MetricFamily& family) {
+  const auto found = std::ranges::find(facts.readings, &family, &Reading::family);
+  return found == facts.readings.end() ? "absent" : found->detail;
+}
+
+TEST_F(PostgresClusterTest, AnInvalidatedSlotHasTheServersReasonAndNoSize) {
+  auto primary = primary_rows();
+  primary.slots = {{"spare", "0", "1", "663748608", "0/1000000", "0", "idle_timeout"}};
+  auto facts = poll({responding(0, primary)});
+  EXPECT_EQ(detail_in(facts, kPostgresSlotLost),
+            "it was inactive for longer than idle_replication_slot_timeout (idle_timeout)");
+  EXPECT_EQ(detail_in(facts, kPostgresSlotRetained), "absent");
+  primary.slots[0][postgres::SlotColumn::reason] = "a_future_reason";
+  EXPECT_EQ(detail_in(poll({responding(0, primary)}), kPostgresSlotLost), "a_future_reason");
+}
+
+TEST_F(PostgresClusterTest, AStandbysInvalidCopyOfASlotIsOnlyAHint) {
+  auto standby = standby_rows();
+  standby.slots = {{"cdc", std::nullopt, "1", std::nullopt, "0/1000000", "1", "wal_removed"}};
+  const auto facts = poll({responding(1, standby)});
+  EXPECT_EQ(detail_in(facts, kPostgresSlotLost), "absent");
+  EXPECT_THAT(warnings_of(facts, kSecond),
+              testing::Contains(testing::HasSubstr("copy of slot cdc is invalid")));
+}
+
+TEST_F(PostgresClusterTest, AFailoverSlotNamesTheStandbyThatItWaitsFor) {
+  const auto reason = [this](const char* waits, const PostgresTable& standby_slots) {
+    auto primary = primary_rows();
+    primary.slots = {{"reports", "1", "0", "128", "0/3000080", "1", std::nullopt, "m3", waits}};
+    primary.slots.insert(primary.slots.end(), standby_slots.begin(), standby_slots.end());
+    return detail_in(poll({responding(0, primary)}), kPostgresSlotStalled);
+  };
+  const auto m3 = [](const char* active, const char* position) {
+    return PostgresTable{{"m3", active, "0", "0", position, "0"}};
+  };
+  EXPECT_EQ(reason("0", {}), "") << "the sender was not seen waiting";
+  EXPECT_EQ(reason("1", m3("1", "0/3000080")), "") << "every change waits for a moment";
+  EXPECT_EQ(reason("1", m3("1", "0/3000090")), "");
+  EXPECT_THAT(reason("1", m3("1", "0/3000090")), testing::EndsWith("and is not advancing"));
+  EXPECT_THAT(reason("0", m3("0", "0/3000090")), testing::EndsWith("and is inactive"));
+  EXPECT_EQ(reason("1", {}),
+            "its sender waits for slot m3, which is in synchronized_standby_slots and does not exist");
+  EXPECT_EQ(reason("0", m3("1", "0/3000100")), "");
+}
+
+TEST_F(PostgresClusterTest, AStandbyThatAFailoverSlotNeedsMayNotStop) {
+  const auto stop = [this](const std::string& member, const char* setting,
+                           PostgresManager manager = PostgresManager::none) {
+    auto primary = primary_rows();
+    primary.slots = {{"reports", "1", "0", "0", "0/3000100", "1", std::nullopt, setting}};
+    primary.senders = {sender("b", "10.0.0.2", "streaming", "1"), sender("c", "10.0.0.3", "streaming", "1")};
+    primary.senders[0][postgres::SenderColumn::slot] = "m2";
+    primary.senders[1][postgres::SenderColumn::slot] = "m3";
+    const std::vector outcomes{responding(0, primary), responding(1, standby_rows()),
+                               responding(2, standby_rows())};
+    auto facts = poll(outcomes);
+    add_postgres_requirements(*outcomes[0].said, cluster_.streams_of(kFirst), outcomes, manager, facts);
+    add_failover_slot_requirements(*outcomes[0].said, cluster_.streams_of(kFirst), manager, facts);
+    return answer_for_stop(facts, {member});
+  };
+  EXPECT_THAT(stop(kThird, "m2,m3"),
+              testing::MatchesRegex("no: .*from slot reports would stop.*remove m3 .*"));
+  EXPECT_THAT(stop(kThird, "m3", PostgresManager::other), testing::StartsWith("unknown"));
+  EXPECT_EQ(stop(kThird, "m2"), "yes: no known obstacle");
+  EXPECT_EQ(stop(kThird, ""), "yes: no known obstacle");
+  EXPECT_THAT(stop(kThird, "elsewhere"), testing::MatchesRegex("yes: .*needs slot elsewhere.*"));
+}
+
+class PostgresSubscriptionTest : public PostgresClusterTest {
+ protected:
+  /// Polls `seconds` times. `state`: whether the subscription is enabled, has disable_on_error, and is
+  /// copying.
+  std::string after(int seconds, std::string_view state, int apply_errors, int copy_errors) {
+    auto primary = primary_rows();
+    primary.activity.resize(postgres::ActivityColumn::subscription_errors);
+    primary.activity.emplace_back(fmt::format("16393 {} {} {} new orders", state, apply_errors, copy_errors));
+    Facts facts;
+    for (int i = 0; i < seconds; ++i) facts = poll({responding(0, primary)});
+    const bool is_down = facts.positions.at(0).link == Link::down;
+    return is_down ? detail_in(facts, kPostgresSubscriptionStopped) : "works";
+  }
+};
+
+TEST_F(PostgresSubscriptionTest, ACopyThatKeepsFailingIsReportedUntilItsErrorsEnd) {
+  EXPECT_EQ(after(5, "1 0 0", 0, 20), "works");
+  EXPECT_EQ(after(5, "1 0 0", 0, 21), "works");
+  EXPECT_EQ(after(20, "1 0 0", 0, 22),
+            "subscription new orders keeps failing to copy a table; see the server log");
+  EXPECT_EQ(after(2, "1 0 1", 0, 22), "works");
+}
+
+TEST_F(PostgresSubscriptionTest, ALongCopyThatFailsAtItsEndIsReportedBetweenItsErrors) {
+  for (const int errors : {1, 2}) EXPECT_EQ(after(600, "1 0 1", 0, errors), "works");
+  EXPECT_THAT(after(600, "1 0 1", 0, 3), testing::HasSubstr("keeps failing to copy"));
+  EXPECT_EQ(after(185, "1 0 0", 0, 3), "works");
+}
+
+TEST_F(PostgresSubscriptionTest, OnlyRepeatedErrorsOfARunningWorkerAreAFailure) {
+  for (const int errors : {1, 2, 3, 4}) EXPECT_EQ(after(200, "1 0 0", errors, 0), "works");
+  for (const int errors : {5, 6}) EXPECT_EQ(after(60, "1 0 0", errors, 0), "works");
+  EXPECT_THAT(after(60, "1 0 0", 7, 0), testing::HasSubstr("keeps failing to apply changes"));
+}
+
+TEST_F(PostgresSubscriptionTest, OnlyASubscriptionThatAnErrorHasDisabledIsReported) {
+  EXPECT_THAT(after(1, "0 1 0", 1, 0), testing::HasSubstr("is disabled after an error"));
+  EXPECT_EQ(after(5, "1 1 0", 1, 0), "works");
+  EXPECT_EQ(after(5, "0 1 0", 1, 0), "works") << "it was disabled on purpose";
+  EXPECT_EQ(after(1, "1 1 0", 2, 0), "works");
+  EXPECT_THAT(after(900, "0 1 0", 2, 0), testing::HasSubstr("is disabled after an error"));
+  EXPECT_EQ(after(1, "0 0 0", 2, 0), "works");
 }
 
 }  // namespace

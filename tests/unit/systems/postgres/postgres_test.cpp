@@ -28,6 +28,10 @@ TEST(PostgresStatements, AskEachVersionOnlyForWhatItHas) {
     };
     EXPECT_EQ(names("wal_status"), version >= 130000) << "pg_replication_slots has it since 13";
     EXPECT_EQ(names("synced"), version >= 170000) << "and this since 17";
+    EXPECT_EQ(names("invalidation_reason"), version >= 170000);
+    EXPECT_EQ(names("failover"), version >= 170000);
+    EXPECT_EQ(names("conflicting"), version / 10000 == 16);
+    EXPECT_EQ(names("pg_stat_subscription_stats"), version >= 150000);
     // Of pg_stat_wal_receiver: 12 has received_lsn, 13 and later have written_lsn and flushed_lsn.
     EXPECT_FALSE(names("received_lsn") || names("written_lsn") || names("flushed_lsn"));
     EXPECT_FALSE(names("set_config")) << "what is set for a statement is set with it";
@@ -83,21 +87,25 @@ TEST(PostgresError, IsOneLineInOurWordsWithoutTheSecret) {
     std::string said;
     ErrorKind kind;
     std::string message;
-  } cases[]{{where + "Connection refused\n\tIs the server running on that host?\n", ErrorKind::refused,
-             "connection refused"},
-            {where + "server closed the connection unexpectedly\n\tThis probably means\n", ErrorKind::refused,
-             "closed by peer"},
-            {where + "SSL SYSCALL error: EOF detected\n", ErrorKind::refused, "closed by peer"},
-            {where + "No route to host\n", ErrorKind::unreachable, "No route to host"},
-            {where + "FATAL:  28P01: password authentication failed for user \"m\"\nLOCATION:  auth_failed, "
-                     "auth.c:326\n",
-             ErrorKind::rejected, "password authentication failed for user \"m\" (SQLSTATE 28P01)"},
-            {where + "FATAL:  3D000: database \"Geheim/4711\" does not exist\n", ErrorKind::rejected,
-             "database \"***\" does not exist (SQLSTATE 3D000)"},
-            {where + "server does not support SSL, but SSL was required\n", ErrorKind::rejected,
-             "server does not support SSL, but SSL was required"},
-            {where + "expected authentication request from server, but received H\n", ErrorKind::protocol,
-             "expected authentication request from server, but received H"}};
+  } cases[]{
+      {where + "Connection refused\n\tIs the server running on that host?\n", ErrorKind::refused,
+       "connection refused"},
+      {where + "server closed the connection unexpectedly\n\tThis probably means\n", ErrorKind::refused,
+       "closed by peer"},
+      {where + "SSL SYSCALL error: EOF detected\n", ErrorKind::refused, "closed by peer"},
+      {where + "No route to host\n", ErrorKind::unreachable, "No route to host"},
+      {where + "FATAL:  28P01: password authentication failed for user \"m\"\nLOCATION:  auth_failed, "
+               "auth.c:326\n",
+       ErrorKind::rejected, "password authentication failed for user \"m\" (SQLSTATE 28P01)"},
+      {where + "FATAL:  3D000: database \"Geheim/4711\" does not exist\n", ErrorKind::rejected,
+       "database \"***\" does not exist (SQLSTATE 3D000)"},
+      {where + "server does not support SSL, but SSL was required\n", ErrorKind::rejected,
+       "server does not support SSL, but SSL was required"},
+      {where + "none of the server's SASL authentication mechanisms are supported\n", ErrorKind::rejected,
+       "the server requires an unsupported authentication method, such as oauth: add a scram-sha-256 line "
+       "for this role to pg_hba.conf, above the line that matches now"},
+      {where + "expected authentication request from server, but received H\n", ErrorKind::protocol,
+       "expected authentication request from server, but received H"}};
   for (const auto& one : cases) {
     const Error error = postgres_error(one.said, secret);
     EXPECT_EQ(error.message(), one.message);

@@ -47,5 +47,15 @@ TEST(PostgresText, ParsesTheConnectionsOfADatabase) {
   }
 }
 
+TEST(PostgresText, ReadsTheErrorsOfSubscriptionsAndSkipsInvalidLines) {
+  const auto rows = parse_subscription_errors("1 1 0 x 0 0 a\n16393 1 0 1 2 25 new orders\n7 1 0 1 0 25\n");
+  ASSERT_EQ(rows.size(), 1U);
+  EXPECT_EQ(rows[0].id, 16393U);
+  EXPECT_TRUE(rows[0].enabled && !rows[0].disables_on_error && rows[0].is_copying);
+  EXPECT_EQ(rows[0].apply_errors, 2U);
+  EXPECT_EQ(rows[0].copy_errors, 25U);
+  EXPECT_EQ(rows[0].name, "new orders");
+}
+
 }  // namespace
 }  // namespace qw::wire
