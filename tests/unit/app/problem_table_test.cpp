@@ -123,7 +123,8 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                 Round& round) {
   std::vector<Samples::Label> own;
   for (const auto& [label, text] : labels) {
-    if (label != "error" && label != "votes" && label != "detail") own.push_back({.name = label, .value = text});
+    if (label != "error" && label != "votes" && label != "detail")
+      own.push_back({.name = label, .value = text});
   }
   samples.add(family, value, own);
   if (const auto detail = labels.get("detail"); !detail.empty()) {

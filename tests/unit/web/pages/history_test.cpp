@@ -72,8 +72,8 @@ TEST_F(StatusHistory, HealthyHostsShareOnePlotOfEachKind) {
   EXPECT_THAT(
       text(),
       AllOf(HasSubstr("12:0512:1012:1512:2012:25now"), HasSubstr("Reachabilityall 3 hostsno probe failed"),
-            HasSubstr("Leaderredis sessionsno change seena:1"),
-            HasSubstr("Response timeall 3 hostspeak 2ms"), HasSubstr("Packet lossall 3 hostsnone")));
+            HasSubstr("Leaderredis sessionsno change seena:1"), HasSubstr("Response timeall 3 hostspeak 2ms"),
+            HasSubstr("Packet lossall 3 hostsnone")));
 }
 
 TEST_F(StatusHistory, AnOutageIsPlottedWhereItHappenedAndIsNotPacketLoss) {
