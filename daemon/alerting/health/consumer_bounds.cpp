@@ -8,7 +8,6 @@
 
 #include "daemon/alerting/health/survey.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/core/model/consumer_metric_names.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {

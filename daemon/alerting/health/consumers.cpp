@@ -9,7 +9,6 @@
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/model/consumer_metric_names.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/tuning.hpp"

@@ -49,6 +49,11 @@ inline constexpr std::string_view kConsumerLagMessages = "quorumwatch_consumer_l
 inline constexpr std::string_view kConsumerLagSeconds = "quorumwatch_consumer_lag_seconds";
 inline constexpr std::string_view kConsumerLostMessagesTotal = "quorumwatch_consumer_lost_messages_total";
 inline constexpr std::string_view kConsumerMembers = "quorumwatch_consumer_members";
+inline constexpr std::string_view kConsumerOldestMessageTimestampSeconds =
+    "quorumwatch_consumer_oldest_message_timestamp_seconds";
+inline constexpr std::string_view kConsumerPartitionLagMessages =
+    "quorumwatch_consumer_partition_lag_messages";
+inline constexpr std::string_view kConsumerPartitionLagSeconds = "quorumwatch_consumer_partition_lag_seconds";
 inline constexpr std::string_view kConsumerPartitionStatus = "quorumwatch_consumer_partition_status";
 inline constexpr std::string_view kConsumerPartitions = "quorumwatch_consumer_partitions";
 inline constexpr std::string_view kConsumerPartitionsUnknown = "quorumwatch_consumer_partitions_unknown";
@@ -169,6 +174,7 @@ inline constexpr std::string_view kRttLossDirectionRatio = "quorumwatch_rtt_loss
 inline constexpr std::string_view kRttLossRatio = "quorumwatch_rtt_loss_ratio";
 inline constexpr std::string_view kRttLossSamples = "quorumwatch_rtt_loss_samples";
 inline constexpr std::string_view kRttMethodDegraded = "quorumwatch_rtt_method_degraded";
+inline constexpr std::string_view kRttNewFlowsFailing = "quorumwatch_rtt_new_flows_failing";
 inline constexpr std::string_view kRttPaths = "quorumwatch_rtt_paths";
 inline constexpr std::string_view kRttPeerHeldSeconds = "quorumwatch_rtt_peer_held_seconds";
 inline constexpr std::string_view kRttSeconds = "quorumwatch_rtt_seconds";

@@ -20,8 +20,4 @@ inline bool is_new_flow(const PacketTrain& train) {
   return train.path.ends_with(kNewFlowSuffix);
 }
 
-namespace metric {
-inline constexpr std::string_view kRttNewFlowsFailing = "quorumwatch_rtt_new_flows_failing";
-}  // namespace metric
-
 }  // namespace qw

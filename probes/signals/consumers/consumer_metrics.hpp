@@ -1,5 +1,4 @@
 #pragma once
-#include "daemon/core/model/consumer_metric_names.hpp"
 #include "daemon/core/model/metric.hpp"
 #include "daemon/core/model/metric_names.hpp"
 

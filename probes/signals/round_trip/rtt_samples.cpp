@@ -4,7 +4,6 @@
 #include <initializer_list>
 
 #include "daemon/core/model/metric_names.hpp"
-#include "daemon/core/model/packet_paths.hpp"
 
 namespace qw::signals {
 namespace {
