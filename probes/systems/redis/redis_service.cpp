@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/signals/service/agreed_leader.hpp"
 
@@ -32,7 +33,31 @@ void add_redis_refusals(const RedisNodeState& master, Facts& into) {
   result.outcome = ServiceOutcome::unavailable;
 }
 
+std::vector<std::string> unlinked_replicas_of(const std::string& master, const Facts& facts) {
+  std::vector<std::string> out;
+  for (const auto& replica : facts.positions) {
+    if (replica.link == Link::down && replica.source == master) out.push_back(replica.member);
+  }
+  return out;
+}
+
 }  // namespace
+
+/// A replica needs one full synchronization. The master's counter does not say which replica began another.
+void RedisService::add_resync_hints(const std::string& member, Master& master, Facts& into) {
+  constexpr std::uint64_t kAttemptsOfLoop = 3;
+  const auto replicas = unlinked_replicas_of(member, into);
+  if (replicas.empty()) master.first_full_syncs = master.last_full_syncs = std::nullopt;
+  if (!master.first_full_syncs ||
+      master.last_full_syncs < *master.first_full_syncs + (kAttemptsOfLoop * replicas.size()))
+    return;
+  for (const auto& replica : replicas) {
+    into.warnings.push_back(
+        hint("its primary has begun a full synchronization again and again while the link was down: check "
+             "the primary's log, client-output-buffer-limit and repl-timeout",
+             replica));
+  }
+}
 
 /// The replication ID and offset also start again when the data survives a restart. So the position is the
 /// number of keys up to a cap, and it falls only when a master that is meant to keep data has started empty.
@@ -63,6 +88,7 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
   // Before Redis 7, INFO takes one section.
   for (const std::string_view section : {"clients", "memory", "persistence", "errorstats", "keyspace"})
     pipeline.add({"INFO", section});
+  if (!unlinked_replicas_of(member, *poll->facts).empty()) pipeline.add({"INFO", "stats"});
   const auto exchange = co_await poll->connection_of(member).exchange(pipeline, deadline);
   if (!exchange) co_return CheckResult::skipped(exchange.error().message());
   std::string info;
@@ -76,6 +102,8 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
   const bool has_restarted = !master.run_id.empty() && master.run_id != node.info.run_id;
   if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id};
   add_history(node, storage, has_restarted, master, *poll->facts);
+  master.last_full_syncs = storage.full_syncs;
+  if (!master.first_full_syncs) master.first_full_syncs = storage.full_syncs;
 
   const auto clients = storage.clients + node.info.replicas.size();
   add_headroom(*poll->facts, member, "connections", clients, storage.max_clients);
@@ -158,6 +186,10 @@ Task<void> RedisService::add_facts(std::span<const RedisResponse> responses, Con
   if (masters_.size() > kMaxMasters) masters_.clear();
   co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
                         into, deadline);
+  for (const auto& [member, node] : poll.masters) {
+    if (const auto known = masters_.find(member); known != masters_.end())
+      add_resync_hints(member, known->second, into);
+  }
   co_await refused_writes_.add_facts(responses, &poll.connection_of, into, deadline);
 }
 

@@ -28,6 +28,8 @@ class RedisService {
     std::string run_id;
     std::optional<std::uint64_t> memory_errors = {}, replica_errors = {};
     bool has_held_data = false;  ///< during this run
+    /// The full synchronizations when a replica was first seen without its link, and at the last reading.
+    std::optional<std::uint64_t> first_full_syncs = {}, last_full_syncs = {};
   };
   struct Poll {
     std::map<std::string, const RedisNodeState*> masters;
@@ -36,6 +38,7 @@ class RedisService {
   };
   Task<CheckResult> query_storage(const Poll* poll, std::string member, SteadyTime deadline);
   Task<void> count_clients(const Poll* poll, const RedisNodeState* node, SteadyTime deadline);
+  static void add_resync_hints(const std::string& member, Master& master, Facts& into);
   static void add_history(const RedisNodeState& node, const wire::RedisStorage& storage, bool has_restarted,
                           Master& master, Facts& into);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
@@ -28,6 +29,29 @@ std::string describe_missing_master(const wire::SentinelMaster* by_others) {
          sanitize(arguments);
 }
 
+/// Why no Sentinel would promote the replica in place of the failed master. Empty if one of them may, or if
+/// none considers the master down.
+std::string_view find_promotion_obstacle(const RedisNodeState& replica,
+                                         std::span<const RedisResponse> responses) {
+  // From sentinelSelectSlave() in sentinel.c.
+  constexpr int kLongestDisconnection = 10;
+  bool is_master_down = false, is_stale = true;
+  for (const RedisResponse& response : responses) {
+    const auto* sentinel = std::get_if<RedisSentinelState>(&response);
+    if (sentinel == nullptr || !sentinel->master) continue;
+    const auto& master = *sentinel->master;
+    is_master_down = is_master_down || master.subjectively_down;
+    is_stale = is_stale && master.silent && master.down_after &&
+               static_cast<double>(replica.info.link_down_seconds.value_or(0)) >
+                   seconds(*master.silent) + (kLongestDisconnection * seconds(*master.down_after));
+  }
+  if (!is_master_down) return {};
+  if (replica.info.priority == 0U) return "its replica-priority is 0";
+  return is_stale ? "it had been disconnected for over 10 times down-after-milliseconds when Sentinel "
+                    "noticed the failure"
+                  : "";
+}
+
 }  // namespace
 
 void add_warnings(std::span<const RedisResponse> responses, const RedisNames& names,
@@ -45,6 +69,10 @@ void add_warnings(std::span<const RedisResponse> responses, const RedisNames& na
   }
   const auto* master = find_master(responses);
   for (const RedisResponse& response : responses) {
+    if (const auto* node = std::get_if<RedisNodeState>(&response); node != nullptr && node->follows()) {
+      if (const auto obstacle = find_promotion_obstacle(*node, responses); !obstacle.empty())
+        add(node->member, fmt::format("Sentinel will not promote this replica, because {}", obstacle));
+    }
     const auto* sentinel = std::get_if<RedisSentinelState>(&response);
     if (!sentinel) continue;
     if (!sentinel->master) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
-"""Where the lag of a Redis replica is, and what `status` shows after a failover."""
+"""What the alerts and `status` say about a Redis replica that lags, cannot synchronize or is not promoted."""
 
 import contextlib
 import subprocess
@@ -33,6 +33,31 @@ class RedisLag(sides.Sides):
 
         until(lambda: f"refuses their writes: {old}:6379." in status(), 2 * PATIENCE, status, pause=1)
         self.assertRegex(status(), rf"(?s)^Health: healthy.*Last 15 minutes:.*shop: {new}:6379: became leader")
+
+    def test_missing_primary_says_why_no_replica_is_promoted(self):
+        options = ("--sentinels", "1", "--sentinels-apart", "--fast", "--set", "replica-priority=0")
+        primary, replica, sentinel = self.up("redis", "--replicas", "1", *options)
+        self.watch_pair(primary, replica, sentinels=[sentinel])
+        self.lab("kill", "redis-1")
+        self.daemon.expect_alert("NoLeader", "will not promote this replica, because its replica-priority is 0")
+
+    def test_broken_link_says_that_the_synchronization_keeps_restarting(self):
+        primary, replica = self.up("redis", "--replicas", "1", "--sentinels", "0")
+        self.watch_pair(primary, replica)
+        redis(primary, "MSET", *(word for key in range(100) for word in (key, 1)))
+        for setting, value in (
+            ("rdb-key-save-delay", 50_000),
+            ("repl-diskless-sync-delay", 0),
+            ("repl-backlog-size", "16kb"),
+            ("client-output-buffer-limit", "replica 64kb 0 0"),
+        ):
+            redis(primary, "CONFIG", "SET", setting, value)
+
+        def is_explained():
+            redis(primary, "SET", "blob", "x" * 200_000)
+            return "full synchronization again and again" in str(self.daemon.alerts("ReplicationLinkDown"))
+
+        until(is_explained, 2 * PATIENCE, self.daemon.alerts, pause=0.2)
 
 
 if __name__ == "__main__":

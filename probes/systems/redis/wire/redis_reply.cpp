@@ -148,6 +148,8 @@ void take_line(const Line& line, RedisInfo& info) {
     info.link_up = info.link_up.value_or(true) && value == "up";
   else if (key == "master_last_io_seconds_ago")
     info.link_silent_seconds = parse_uint64(value);
+  else if (key == "master_link_down_since_seconds")
+    info.link_down_seconds = parse_uint64(value);
   else if (key == "min_slaves_good_slaves")
     info.good_replicas = parse_uint64(value);
   else if (key == "slave_priority")

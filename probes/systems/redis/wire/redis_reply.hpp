@@ -56,6 +56,7 @@ struct RedisInfo {
   std::uint16_t master_port = 0;
   std::optional<bool> link_up;                       ///< of all its masters, where it has several (KeyDB)
   std::optional<std::uint64_t> link_silent_seconds;  ///< since it last heard from its master
+  std::optional<std::uint64_t> link_down_seconds;    ///< unset if the link is up, or has never been up
   bool failing_over = false;                         ///< FAILOVER is under way on this master
   std::vector<RedisReplica> replicas;
   std::optional<WallTime> server_time;  ///< server_time_usec, since 6.2

@@ -33,6 +33,7 @@ RedisStorage read_redis_storage(std::string_view info) {
     if (name == "errorstat_NOREPLICAS") out.replica_errors = first_redis_count(value);
     if (name == "errorstat_READONLY") out.read_only_errors = first_redis_count(value);
     if (name == "aof_last_write_status") out.aof_fails = value == "err";
+    if (name == "sync_full") out.full_syncs = parse_uint64(value);
     if (name == "aof_enabled") out.has_aof = value == "1";
     if (name == "rdb_saves") out.has_saved = value != "0";
     if (name == "rdb_last_load_keys_loaded") out.loaded_keys = parse_uint64(value);

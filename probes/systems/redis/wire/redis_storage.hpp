@@ -5,7 +5,7 @@
 
 namespace qw::wire {
 
-/// From the INFO sections clients, memory, persistence, errorstats and keyspace.
+/// From the INFO sections clients, memory, persistence, errorstats, stats and keyspace.
 struct RedisStorage {
   bool evicts = false;
   bool exceeds_maxmemory = false;
@@ -16,6 +16,7 @@ struct RedisStorage {
   bool has_aof = false;
   bool has_saved = false;                    ///< an RDB file since the start; not reported before 7
   std::optional<std::uint64_t> loaded_keys;  ///< from an RDB file or a master; since 7
+  std::optional<std::uint64_t> full_syncs;   ///< that replicas have begun since the start
   std::uint64_t keys = 0;
   std::uint64_t clients = 0;      ///< without replicas
   std::uint64_t max_clients = 0;  ///< 0 before 6.2

@@ -614,6 +614,30 @@ TEST_F(RedisProbe, ReadsWhatASentinelSees) {
   EXPECT_EQ(facts.clocks.size(), 2u);
 }
 
+TEST_F(RedisProbe, SaysWhenSentinelsReturnedTooLateToPromoteAReplica) {
+  constexpr std::string_view kMaster = "127.0.0.1:1";
+  auto script = sentinel(kMaster);
+  script.replies["SENTINEL MASTER main"] = flat_map({{"name", "main"},
+                                                     {"ip", "127.0.0.1"},
+                                                     {"port", "1"},
+                                                     {"flags", "s_down,master"},
+                                                     {"down-after-milliseconds", "1000"},
+                                                     {"last-ok-ping-reply", "20000"}});
+  auto& watcher = serve(script);
+  auto& replica = serve(node("", kReplicaRole));
+  const auto probe = make(
+      {{"members", {replica.address()}}, {"sentinels", {watcher.address()}}, {"sentinel_master", {"main"}}});
+  for (const auto& [down_seconds, hints] : {std::pair(29, 0), std::pair(31, 1)}) {
+    replica.script.replies["INFO replication"] = replica_info(
+        kMaster,
+        fmt::format("master_link_status:down\r\nmaster_link_down_since_seconds:{}\r\n", down_seconds));
+    const auto is_about_promotion = [](const Warning& warning) {
+      return warning.text.contains("not promote");
+    };
+    EXPECT_EQ(std::ranges::count_if(ask(*probe).warnings, is_about_promotion), hints) << down_seconds;
+  }
+}
+
 TEST_F(RedisProbe, FindsTheOnlyMasterOfASentinelByItself) {
   auto& master = serve(node(master_info()));
   auto& watcher = serve(sentinel(master.address()));
