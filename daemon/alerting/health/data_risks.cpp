@@ -1,9 +1,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/split_advice.hpp"
 
@@ -114,15 +117,34 @@ void add_split_brain(Survey& survey, const Sample* sample) {
                    .size = row.overlap_lower_seconds};
 }
 
+/// " Members by cluster: (a, c), (b)." Empty unless the members' own claims show the difference.
+std::string describe_clusters(const Survey& survey, std::string_view scope) {
+  constexpr std::size_t kMaxNames = 3;
+  // Thousands of scopes can be split, so only the cluster itself searches the facts.
+  if (!scope.empty()) return "";
+  std::map<std::string_view, std::set<std::string>> members_by_lineage;
+  for (const auto& claim : survey.round().facts->claims) {
+    if (claim.scope.empty() && !claim.tenure.lineage.empty())
+      members_by_lineage[claim.tenure.lineage].insert(survey.with_host(claim.member));
+  }
+  if (members_by_lineage.size() < 2) return "";
+  std::vector<std::string> clusters;
+  clusters.reserve(members_by_lineage.size());
+  for (const auto& [lineage, members] : members_by_lineage)
+    clusters.push_back("(" + name_some(std::vector(members.begin(), members.end()), kMaxNames) + ")");
+  std::ranges::sort(clusters);
+  return fmt::format(" Members by cluster: {}.", name_some(clusters, kMaxNames));
+}
+
 void find_splits(Survey& survey) {
   for (const auto* sample : survey.select(metric::kSplitBrain, is_positive)) {
     if (label(sample, "kind") == "unfenced") add_split_brain(survey, sample);
     if (label(sample, "kind") != "identity") continue;
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", label(sample, "scope"), is_positive);
-    auto& problem =
-        survey.add(ProblemCode::identity_split, sample,
-                   "members belong to different clusters, each of which may elect its own leader." +
-                       survey.members("Current leaders:", leaders));
+    auto& problem = survey.add(
+        ProblemCode::identity_split, sample,
+        "members belong to different clusters, each of which may elect its own leader." +
+            describe_clusters(survey, label(sample, "scope")) + survey.members("Current leaders:", leaders));
     problem.entry.kind = journal::Kind::split_brain;
     problem.entry.evidence = journal::evidence_of_split(survey.leadership(label(sample, "scope")));
     problem.first_step =

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <ranges>
 
 #include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -179,6 +182,20 @@ FormerLeader describe_former_leader(Survey& survey, const std::string& member, c
   return out;
 }
 
+/// The hints about members, which may explain why none of them takes over.
+std::string describe_candidates(const Survey& survey) {
+  constexpr std::size_t kMaxHints = 2;
+  std::map<std::string_view, std::vector<std::string>> members_by_hint;
+  for (const auto& warning : survey.round().facts->warnings) {
+    if (warning.reason == GapReason::none && warning.part.empty() && !warning.member.empty())
+      members_by_hint[warning.text].push_back(survey.with_host(warning.member));
+  }
+  std::string out;
+  for (const auto& [text, members] : members_by_hint | std::views::take(kMaxHints))
+    out += fmt::format(" Note on {}: {}.", name_some(members), text);
+  return out;
+}
+
 void find_missing_leaders(Survey& survey, Memory& memory) {
   if (memory.last_leaders.size() > kMaxLeadersKept) memory.last_leaders.clear();
   for (const auto* claim : survey.select(metric::kLeaderClaim, is_positive))
@@ -197,6 +214,7 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
     }
     if (!row.unchecked.empty() && row.leaders != 0.0)
       context += "; a member that does not respond may still be the leader";
+    if (scope.empty()) reason += describe_candidates(survey);
     const std::string clause = "no known leader";
     auto& problem = survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample,
                                fmt::format("{}{}.{}", clause, context, reason));

@@ -123,7 +123,7 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                 Round& round) {
   std::vector<Samples::Label> own;
   for (const auto& [label, text] : labels) {
-    if (label != "error" && label != "votes" && label != "detail")
+    if (label != "error" && label != "votes" && label != "lineage" && label != "detail")
       own.push_back({.name = label, .value = text});
   }
   samples.add(family, value, own);
@@ -143,6 +143,7 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
   if (family.name == metric::kLeaderClaim && labels.get("votes") == "yes") {
     auto& claim = round.facts->claims.emplace_back();
     claim.member = labels.get("member");
+    claim.tenure.lineage = labels.get("lineage");
     claim.claim = value == 1 ? Claim::leader : Claim::not_leader;
   }
   if (family.name == metric::kMemberUp && value == 0)
@@ -190,6 +191,7 @@ void check_problems(const Row& check, int second, const health::Verdict& verdict
   std::ranges::sort(expected);
   SCOPED_TRACE(check.place + " at " + std::to_string(second) + " s");
   EXPECT_EQ(codes, expected);
+  std::ranges::replace(texts, '|', '/');
   for (const auto& part : std::span(check.cells).subspan(2)) EXPECT_THAT(texts, testing::HasSubstr(part));
 }
 

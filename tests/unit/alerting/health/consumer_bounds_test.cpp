@@ -4,7 +4,6 @@
 
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/rules/rule_engine.hpp"
-#include "daemon/core/model/consumer_metric_names.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
