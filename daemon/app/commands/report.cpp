@@ -19,6 +19,9 @@
 namespace qw {
 namespace {
 
+/// The events of this time before a report complete the incidents that were open at its start.
+constexpr Nanoseconds kLeadOfReport = std::chrono::hours(1);
+
 /// That the journal has no events for a target may mean that all was well, or that it is another one.
 void say_what_is_meant(const std::string& wanted, const std::set<TargetId>& known, std::ostream& err) {
   std::vector<std::string_view> names;
@@ -27,7 +30,7 @@ void say_what_is_meant(const std::string& wanted, const std::set<TargetId>& know
     names.push_back(target.name);
   }
   const auto near = nearest(wanted, names);
-  err << fmt::format("quorumwatch: the journal has no events for '{}'{}\n", sanitize(wanted),
+  err << fmt::format("quorumwatch: the journal has no events for '{}' at that time{}\n", sanitize(wanted),
                      near ? fmt::format("; did you mean '{}'?", *near) : "");
 }
 
@@ -49,11 +52,13 @@ int report_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   journal::Excerpt excerpt(options.from - journal::kBefore);
   std::set<TargetId> known;
   journal::IncidentIndex incidents;
-  const auto read = journal::read_journal(journal, [&](journal::Event event) {
-    if (!event.target.name.empty()) known.insert(event.target);
-    incidents.take(event);
-    excerpt.add(std::move(event));
-  });
+  const auto read = journal::read_journal(journal,
+                                          [&](journal::Event event) {
+                                            if (!event.target.name.empty()) known.insert(event.target);
+                                            incidents.take(event);
+                                            excerpt.add(std::move(event));
+                                          },
+                                          {.since = options.from - kLeadOfReport});
   if (!read) {
     err << fmt::format("quorumwatch: {}\n", read.error().message());
     return 1;

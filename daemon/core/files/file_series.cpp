@@ -21,6 +21,9 @@ namespace {
 constexpr std::size_t kDigits = 8;
 /// Each file takes a sixteenth of the limit, so that deleting the oldest one loses little.
 constexpr std::size_t kFiles = 16;
+/// A reader of lines starts at the beginning of a file, so these files are smaller.
+constexpr std::size_t kFilesOfLines = 64;
+constexpr std::size_t kHeadersInLimit = 8;
 constexpr std::size_t kLeastFile = 64U << 10U;
 /// At most one expired file is deleted in this time, so that a temporarily wrong clock cannot empty the
 /// directory.
@@ -127,7 +130,7 @@ Result<void> FileSeries::open_next() {
   const int file = ::open(path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (file < 0) return io_error("open", path, errno);
   descriptor_ = file;
-  sizes_[number_] = 0;
+  sizes_[number_] = header_size_ = 0;
   torn_ = false;
   return sync_directory(directory_);
 }
@@ -160,13 +163,16 @@ void FileSeries::drop_old(const Limits& limits) {
   if ((doubted_ ? clock.steady() - *doubted_ : age) > limits.max_age) remove_oldest();
 }
 
-Result<void> FileSeries::append(std::string_view added, const Limits& limits) {
+Result<void> FileSeries::append(std::string_view added, const Limits& limits, const Header& header) {
   if (added.empty()) return {};
   if (descriptor_ >= 0 && (is_gone() || (torn_ && content_ == Content::blocks))) close();
   if (descriptor_ < 0) {
     if (auto opened = open_newest(); !opened) return opened;
   }
-  const auto most = std::max(limits.max_bytes / kFiles, kLeastFile);
+  // A large header takes at most half of its file.
+  const auto most = std::max({limits.max_bytes / (content_ == Content::lines ? kFilesOfLines : kFiles),
+                              kLeastFile, header_size_}) +
+                    header_size_;
   if (sizes_[number_] > 0 && sizes_[number_] + added.size() > most) {
     if (auto opened = open_next(); !opened) {
       // The next call tries again, from what is there.
@@ -174,10 +180,15 @@ Result<void> FileSeries::append(std::string_view added, const Limits& limits) {
       return opened;
     }
   }
-  make_room(added.size() + 1, limits);
+  std::string whole = torn_ ? "\n" : "";
+  if (header && sizes_[number_] == 0) {
+    whole = header(limits.max_bytes / kHeadersInLimit, number_ == 1);
+    header_size_ = whole.size();
+  }
+  whole += added;
+  make_room(whole.size(), limits);
   drop_old(limits);
   const auto before = sizes_[number_];
-  const std::string whole = (torn_ ? "\n" : "") + std::string(added);
   const auto [written, error] = write_all(descriptor_, whole);
   if (error != 0) {
     // A partial line could not be read.

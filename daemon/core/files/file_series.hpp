@@ -46,9 +46,12 @@ class FileSeries {
   FileSeries(const FileSeries&) = delete;
   FileSeries& operator=(const FileSeries&) = delete;
 
+  /// Returns what a new file begins with, in at most `max_bytes`.
+  using Header = std::function<std::string(std::size_t max_bytes, bool is_first_file)>;
+
   /// Appends all of the data or none. Lines are synced to disk; blocks are frequent, so they are left to the
   /// kernel. Creates the directory if it is missing.
-  Result<void> append(std::string_view added, const Limits& limits);
+  Result<void> append(std::string_view added, const Limits& limits, const Header& header = {});
   /// Updates the file's modification time to show that the daemon is running, and deletes expired files.
   void touch(const Limits& limits);
   /// Of all files, after the last append() or touch().
@@ -70,6 +73,7 @@ class FileSeries {
   int descriptor_ = -1;
   std::uint64_t number_ = 0;                    ///< of the file that is open
   std::map<std::uint64_t, std::size_t> sizes_;  ///< of all files, the open one among them
+  std::size_t header_size_ = 0;                 ///< of the open file, if this run wrote it
   bool torn_ = false;                           ///< the last line has no end
   std::optional<SteadyTime> dropped_;
   std::optional<SteadyTime> doubted_;  ///< since when the age of the oldest file is implausible

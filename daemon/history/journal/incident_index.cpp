@@ -84,13 +84,6 @@ std::string link_of(const Event& alert) {
                                   label_of_alert(alert, "host"), alert.at);
 }
 
-std::optional<WallTime> time_in(std::string_view id) {
-  constexpr std::uint64_t kLatestSecond = 7'000'000'000;
-  const auto second = parse_uint64(id.substr(0, id.find('-')));
-  if (!second || *second > kLatestSecond) return std::nullopt;
-  return WallTime(std::chrono::seconds(static_cast<std::int64_t>(*second)));
-}
-
 /// Whether `alert`, which has no target, reports this cause.
 bool reports_cause(const Event& alert, const Event& cause) {
   const auto kind = label_of_alert(alert, "cause");
@@ -114,6 +107,13 @@ bool accounts_for(const AttachedCause& cause, const Event& problem) {
 }
 
 }  // namespace
+
+std::optional<WallTime> time_of_incident(std::string_view id) {
+  constexpr std::uint64_t kLatestSecond = 7'000'000'000;
+  const auto second = parse_uint64(id.substr(0, id.find('-')));
+  if (!second || *second > kLatestSecond) return std::nullopt;
+  return WallTime(std::chrono::seconds(static_cast<std::int64_t>(*second)));
+}
 
 struct IncidentIndex::Entry {
   IncidentRecord record;
@@ -248,6 +248,7 @@ IncidentIndex::EntryPtr IncidentIndex::current(EntryPtr entry) {
 
 const IncidentRecord* IncidentIndex::take(const Event& event) {
   first_event_ = std::min(first_event_, event.at);
+  if (targets_.size() >= next_sweep_) forget_idle_targets();
   const bool is_alert = event.kind == Kind::alert;
   // The daemon's own CPU load is no fault of the target.
   if (event.kind == Kind::daemon || event.kind == Kind::delivery || event.what == "slow_self" ||
@@ -402,6 +403,15 @@ IncidentIndex::EntryPtr IncidentIndex::choose_for_cause(const Event& cause, Entr
   return known;
 }
 
+void IncidentIndex::forget_idle_targets() {
+  std::erase_if(targets_, [](const auto& entry) {
+    const auto& [problems, alerts, latest] = entry.second;
+    return problems.empty() && alerts.empty() &&
+           std::ranges::none_of(latest, [](const auto& topic) { return topic.second.incident != nullptr; });
+  });
+  next_sweep_ = std::max(next_sweep_, 2 * targets_.size());
+}
+
 void IncidentIndex::forget_oldest() {
   const auto oldest = std::ranges::find(entries_, false, &Entry::is_open);
   if (oldest == entries_.end()) return;
@@ -477,7 +487,7 @@ const IncidentRecord* IncidentIndex::find(std::string_view id) const {
     if (entry->record.id == id || entry->record.merged_ids.contains(id)) return &entry->record;
     if (entry->links.contains(id)) found = &entry->record;
   }
-  const auto time = time_in(id);
+  const auto time = time_of_incident(id);
   if (found != nullptr || !time) return found;
 
   // The link is from another daemon or from 0.3.0, so its time differs a little from that in the journal. An
@@ -487,7 +497,7 @@ const IncidentRecord* IncidentIndex::find(std::string_view id) const {
   for (const auto& entry : entries_) {
     for (const auto& link : entry->links) {
       if (causes::subject_of_incident(link) != causes::subject_of_incident(id)) continue;
-      const auto distance = std::chrono::abs(time_in(link).value_or(WallTime()) - fired);
+      const auto distance = std::chrono::abs(time_of_incident(link).value_or(WallTime()) - fired);
       if (distance > nearest) continue;
       nearest = distance;
       found = &entry->record;

@@ -12,6 +12,9 @@
 
 namespace qw::journal {
 
+/// The time in an ID or a link. Nothing if the text is no ID.
+std::optional<WallTime> time_of_incident(std::string_view id);
+
 /// Groups a stream of events into incidents. README.md has the rules. Pointers to records are valid until the
 /// next call of take().
 class IncidentIndex {
@@ -53,6 +56,7 @@ class IncidentIndex {
   EntryPtr choose_without_target(const Event& alert) const;
   EntryPtr choose_for_cause(const Event& cause, EntryPtr known);
   EntryPtr of_unreachable_member(const Event& cause);
+  void forget_idle_targets();
   void forget_oldest();
   EntryPtr create(const Event& event);
   EntryPtr merge(EntryPtr first, EntryPtr second);
@@ -61,6 +65,7 @@ class IncidentIndex {
   std::vector<EntryPtr> entries_;  ///< in order of creation
   std::map<TargetId, TargetState> targets_;
   std::size_t open_ = 0, created_ = 0;
+  std::size_t next_sweep_ = 1024;  ///< the size of `targets_` at which idle ones are removed
   WallTime first_event_ = WallTime::max();
 };
 

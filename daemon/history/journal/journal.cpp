@@ -11,6 +11,7 @@
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/file_header.hpp"
 #include "daemon/history/journal/open_events.hpp"
 
 namespace qw::journal {
@@ -47,12 +48,18 @@ struct Disk {
 
   const std::string folder;
   JournalFiles files;
+  OpenEvents open;        ///< at the end of the files
+  bool has_past = false;  ///< `open` includes the events of earlier runs
 
   std::size_t write(Batch& batch, const JournalFiles::Limits& limits) {
     if (!std::exchange(batch.done, true)) {
       std::string lines;
       for (const auto& event : batch.events) lines += encode_event(event) + '\n';
-      batch.result = files.append(lines, limits);
+      batch.result = files.append(lines, limits, [&](std::size_t max_bytes, bool is_first_file) {
+        if (is_first_file && open.entries().empty()) return std::string();
+        return encode_header(open, has_past, batch.events.front().at, max_bytes);
+      });
+      if (batch.result) std::ranges::for_each(batch.events, [this](const Event& event) { open.take(event); });
     }
     return files.bytes();
   }
@@ -70,7 +77,7 @@ bool is_only_for_files(const Event& event) {
 /// What a worker read of the past.
 struct Loaded {
   std::deque<Event> recent;
-  std::vector<Event> open;
+  OpenEvents open;
   Result<ReadOutcome> outcome;
   IncidentIndex incidents{kIncidentsInMemory};
 };
@@ -192,22 +199,28 @@ Task<FoundIncidents> Journal::incidents(std::string id) const {
   if (!id.empty() || !self.has_past) found = co_await stored_incidents(id);
   if (!self.has_past) co_return found;
   // The first events of a long incident may have expired, but the index in memory has seen them.
-  if (const auto* record = self.incidents.find(found.wanted ? found.wanted->record.id : id)) {
+  const auto* record = self.incidents.find(id);
+  if (record == nullptr && found.wanted) record = self.incidents.find(found.wanted->record.id);
+  if (record != nullptr) {
     if (!found.wanted) found.wanted = IncidentDetails();
     found.wanted->record = *record;
   }
   if (found.wanted) co_return found;
   found.latest.clear();
   const auto all = self.incidents.list();
-  for (const auto* record : all | std::views::take(kIncidentsInMemory)) found.latest.push_back(*record);
+  for (const auto* listed : all | std::views::take(kIncidentsInMemory)) found.latest.push_back(*listed);
   co_return found;
 }
 
 Task<FoundIncidents> Journal::stored_incidents(std::string id) const {
   auto& self = *impl_;
   const auto in_memory = std::make_shared<const std::vector<Event>>(self.newest.begin(), self.newest.end());
+  std::optional<IncidentRecord> known;
+  if (const auto* const record = id.empty() ? nullptr : self.incidents.find(id)) known = *record;
   const auto find_in = [&](std::string folder) {
-    return [folder = std::move(folder), in_memory, id] { return read_incidents(folder, *in_memory, id); };
+    return [folder = std::move(folder), in_memory, id, known] {
+      return read_incidents(folder, *in_memory, id, known);
+    };
   };
   auto reading = async::run(&self.pool, find_in(self.options.folder),
                             {.lane = "read " + self.options.folder, .timeout = kIncidentsTimeout});
@@ -217,7 +230,10 @@ Task<FoundIncidents> Journal::stored_incidents(std::string id) const {
   auto from_memory = async::run(&self.pool, find_in(""), {.lane = "incidents", .timeout = kIncidentsTimeout});
   auto rest = co_await std::move(from_memory);
   auto out = rest ? std::move(*rest) : FoundIncidents();
-  out.warning = "The journal's files cannot be read, so events may be missing: " + found.error().message();
+  out.warning =
+      found.error().kind() == ErrorKind::timeout
+          ? "Reading the journal's files took too long, so events may be missing. Try again later."
+          : "The journal's files cannot be read, so events may be missing: " + found.error().message();
   co_return out;
 }
 
@@ -233,15 +249,13 @@ Journal::Stats Journal::stats() const {
 Task<void> Journal::Impl::load() {
   auto job = [folder = options.folder, most = options.recent] {
     Loaded out;
-    OpenEvents open;
     out.outcome = read_journal(folder, [&](Event event) {
-      open.take(event);
+      out.open.take(event);
       out.incidents.take(event);
       if (is_only_for_files(event)) return;
       out.recent.push_back(std::move(event));
       if (out.recent.size() > most) out.recent.pop_front();
     });
-    out.open = open.list();
     return out;
   };
   auto finished = co_await async::run(&pool, std::move(job), reading());
@@ -252,7 +266,10 @@ Task<void> Journal::Impl::load() {
   open_incidents = nullptr;
   has_past = loaded.outcome.has_value();
   Past past;
-  past.open = std::move(loaded.open);
+  past.open = loaded.open.list();
+  // No job uses the files before this.
+  disk->open = std::move(loaded.open);
+  disk->has_past = has_past;
   remember(std::move(loaded.recent), true);
   if (loaded.outcome) {
     past.last_alive = loaded.outcome->last_alive;

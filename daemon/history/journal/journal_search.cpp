@@ -11,6 +11,7 @@
 
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/file_header.hpp"
 #include "daemon/history/journal/journal_files.hpp"
 #include "daemon/history/journal/report.hpp"
 
@@ -103,8 +104,9 @@ class Backwards {
     while (begins < block.size() && (begins > 0 || from == 0)) {
       const auto ends = block.find('\n', begins);
       if (ends == std::string::npos) break;
-      const auto event = decode_event(std::string_view(block).substr(begins, ends - begins));
-      if (event) return {event->at, from + begins};
+      const auto line = std::string_view(block).substr(begins, ends - begins);
+      const auto event = decode_event(line);
+      if (event && (!is_header_line(line) || is_file_start(*event))) return {event->at, from + begins};
       begins = ends + 1;
     }
     return {};
@@ -122,6 +124,7 @@ class Collector {
   }
 
   bool take(std::string_view line) {
+    if (is_header_line(line)) return true;
     auto event = decode_event(line);
     // Events from a time when the clock was years behind must not end the search.
     if (!event || event->at < std::max(earliest(), WallTime()) - storage::kImplausibleAge) return true;

@@ -12,22 +12,30 @@ void OpenEvents::take(const Event& event) {
   Key key{event.target, event.kind, event.what, event.subject};
   if (event.change == Change::happened) {
     const auto found = open_.find(key);
-    if (found == open_.end() || !replaces(event, found->second)) return;
-    auto& began = found->second;
-    began.severity = event.severity;
-    began.text = event.text;
-    began.evidence = event.evidence;
+    if (found != open_.end() && replaces(event, found->second.worst())) found->second.update = event;
   } else if (event.change == Change::ended) {
     open_.erase(key);
   } else if (open_.size() < kMost) {
-    open_.try_emplace(std::move(key), event);
+    open_.try_emplace(std::move(key), Entry{.began = event});
   }
+}
+
+std::vector<const OpenEvents::Entry*> OpenEvents::entries() const {
+  std::vector<const Entry*> out;
+  out.reserve(open_.size());
+  for (const auto& [key, entry] : open_) out.push_back(&entry);
+  return out;
 }
 
 std::vector<Event> OpenEvents::list() const {
   std::vector<Event> out;
   out.reserve(open_.size());
-  for (const auto& [key, event] : open_) out.push_back(event);
+  for (const auto& [key, entry] : open_) {
+    auto& event = out.emplace_back(entry.began);
+    event.severity = entry.worst().severity;
+    event.text = entry.worst().text;
+    event.evidence = entry.worst().evidence;
+  }
   sort_stably(out, &Event::at);
   return out;
 }

@@ -463,6 +463,7 @@ class Report {
 
   /// When an Alertmanager took what had changed at `at`; the first to do so.
   std::string acknowledged(WallTime at) const {
+    if (at < options_.from - kBefore) return "not known for an alert from before this report";
     const auto first =
         std::ranges::lower_bound(acknowledged_, at, {}, [](const Event* event) { return event->at; });
     if (first == acknowledged_.end()) return "no";

@@ -136,10 +136,13 @@ Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view al
 Result<std::vector<Fired>> raised_then(const std::string& journal_directory, const Span& span,
                                        std::string_view alert) {
   FiredBook book;
-  const auto read = journal::read_journal(journal_directory, [&](const journal::Event& event) {
-    if (alert.empty() || std::string_view(event.subject).substr(0, event.subject.find(' ')) == alert)
-      book.observe(event);
-  });
+  const auto read = journal::read_journal(
+      journal_directory,
+      [&](const journal::Event& event) {
+        if (alert.empty() || std::string_view(event.subject).substr(0, event.subject.find(' ')) == alert)
+          book.observe(event);
+      },
+      {.since = span.from.value_or(WallTime::min())});
   if (!read) return std::unexpected(read.error());
   auto out = book.all();
   std::erase_if(out, [&](const Fired& fired) {

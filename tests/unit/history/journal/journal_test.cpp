@@ -5,9 +5,12 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <filesystem>
 #include <fstream>
 
+#include "daemon/alerting/causes/incidents.hpp"
 #include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/open_events.hpp"
 #include "tests/unit/history/journal/blocked_lane.hpp"
 #include "tests/unit/history/journal/scratch.hpp"
 
@@ -216,6 +219,91 @@ TEST_F(JournalTest, WhatIsAddedIsMadeSafe) {
   running->journal.add({hostile});
   EXPECT_LE(running->journal.recent()->front().text.size(), kMaxText);
   stop(*running);
+}
+
+/// A split brain begins, and a day of other targets' problems follows it.
+class JournalWithOldProblem : public JournalTest {
+ protected:
+  static constexpr int kMinutes = 24 * 60;
+
+  static Event problem(const std::string& target, int minute, Severity severity = Severity::warning) {
+    auto out = event("unfenced", Change::began);
+    out.at += std::chrono::minutes(minute);
+    out.kind = Kind::split_brain;
+    out.severity = severity;
+    out.target = {.system = "redis", .name = target};
+    out.text = std::string(800, 'x');
+    return out;
+  }
+  void fill(std::size_t max_bytes) {
+    JournalFiles::Limits limits;
+    limits.max_bytes = max_bytes;
+    // The second run knows the open problem only from the files.
+    for (const int first : {0, kMinutes / 2}) {
+      const auto running = start(folder);
+      running->journal.set_limits(limits);
+      until([&] { return running->past.has_value(); });
+      if (first == 0) running->journal.add({split});
+      for (int minute = first + 1; minute <= first + (kMinutes / 2); ++minute) {
+        const auto other = problem("other-" + std::to_string(minute), minute);
+        running->journal.add({other, end_of(other, other.at + seconds(5), "")});
+      }
+      stop(*running);
+    }
+  }
+  std::vector<Event> read(const ReadRange& range) const {
+    std::vector<Event> out;
+    EXPECT_TRUE(read_journal(folder, [&out](Event one) { out.push_back(std::move(one)); }, range));
+    return out;
+  }
+
+  Scratch scratch;
+  std::string folder = scratch.path("journal");
+  Event split = problem("sessions", 0, Severity::critical);
+};
+
+TEST_F(JournalWithOldProblem, ItOutlivesItsFileAndIsReadOnce) {
+  fill(1U << 20U);
+  ASSERT_FALSE(std::filesystem::exists(folder + "/00000001.jsonl"));
+  EXPECT_EQ(std::ranges::count(read({}), split), 1);
+
+  const auto running = start(folder);
+  until([&] { return running->past.has_value(); });
+  EXPECT_EQ(running->past->open, std::vector{split});
+  const auto id = running->journal.open_incidents()->at(0).id;
+  EXPECT_EQ(read_incidents(folder, {}, id).value().wanted.value_or(IncidentDetails()).events,
+            std::vector{split});
+  stop(*running);
+}
+
+TEST_F(JournalWithOldProblem, ARecentRangeReadsOneFileAndHasIt) {
+  fill(4U << 20U);
+  const auto events = read({.since = split.at + std::chrono::minutes(kMinutes - 10)});
+  EXPECT_EQ(events.at(0), split);
+  EXPECT_LT(events.size(), kMinutes / 4);
+}
+
+TEST_F(JournalWithOldProblem, ASearchDoesNotRepeatIt) {
+  fill(4U << 20U);
+  Search search;
+  search.limit = 10'000;
+  const auto events = search_journal(folder, search, {}, SIZE_MAX).value().events;
+  EXPECT_EQ(events.size(), 1U + (2 * kMinutes));
+}
+
+TEST_F(JournalWithOldProblem, AnEndedIncidentIsReadFromTheFilesOfItsTime) {
+  fill(4U << 20U);
+  const auto wanted = problem("other-700", 700);
+  const auto id = causes::make_incident_id(wanted.at, "target redis other-700");
+  // A reader of the first or the last file would add this event to the incident.
+  auto misplaced = wanted;
+  misplaced.text = "misplaced";
+  const auto files = list_journal(folder).value();
+  for (const auto& file : {files.front(), files.back()})
+    std::ofstream(file.path, std::ios::app) << encode_event(misplaced) << '\n';
+
+  const auto found = read_incidents(folder, {}, id).value().wanted.value_or(IncidentDetails());
+  EXPECT_EQ(found.events, (std::vector{wanted, end_of(wanted, wanted.at + seconds(5), "")}));
 }
 
 }  // namespace
