@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "daemon/alerting/causes/symptoms.hpp"
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/clock_agreement.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/metric_names.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/model/metric_names.hpp"

@@ -5,7 +5,7 @@
 #include <map>
 #include <ranges>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/duration.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "daemon/alerting/causes/symptoms.hpp"
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/packet_paths.hpp"

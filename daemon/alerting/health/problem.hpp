@@ -108,8 +108,8 @@ inline std::string_view name(HiddenBy reason) {
 /// How the journal, the pages and the command line show an observed problem.
 struct JournalEntry {
   journal::Kind kind = journal::Kind::target;
-  /// The main clause of the problem's text, followed by its measurements. If it is empty, conditions/ has the
-  /// words.
+  /// The main clause of the problem's text, followed by its measurements. If it is empty, history/changes has
+  /// the words.
   std::string statement;
   std::vector<std::pair<std::string, std::string>> evidence;
   std::optional<double> size;   ///< the journal gets an update when it grows

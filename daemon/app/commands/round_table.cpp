@@ -8,7 +8,6 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/alerting/health/conditions/details.hpp"
 #include "daemon/app/commands/scope_table.hpp"
 #include "daemon/app/commands/text_table.hpp"
 #include "daemon/core/base/byte_size.hpp"
@@ -26,6 +25,7 @@
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/wires.hpp"
+#include "daemon/history/changes/details.hpp"
 #include "daemon/web/pages/host_names.hpp"
 
 namespace qw {

@@ -5,11 +5,11 @@
 #include <functional>
 #include <string_view>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/alerting/health/policy.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/changes/findings.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/journal/updates.hpp"

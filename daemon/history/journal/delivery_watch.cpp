@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/history/changes/findings.hpp"
 #include "daemon/history/journal/event_json.hpp"
 
 namespace qw::journal {

@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/error.hpp"
+#include "daemon/history/changes/findings.hpp"
 #include "daemon/history/journal/event.hpp"
 
 /// An event as one line of JSON, and back. Whatever a target said fits into a line of a few kilobytes.

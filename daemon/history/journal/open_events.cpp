@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/stable_sort.hpp"
+#include "daemon/history/changes/findings.hpp"
 #include "daemon/history/journal/updates.hpp"
 
 namespace qw::journal {

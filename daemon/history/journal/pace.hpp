@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
 #include "daemon/core/base/time.hpp"
+#include "daemon/history/changes/findings.hpp"
 
 namespace qw::journal {
 

@@ -8,11 +8,11 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/history/changes/finders.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/incident_record.hpp"
 #include "daemon/history/journal/open_events.hpp"

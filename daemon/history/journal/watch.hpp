@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
-#include "daemon/alerting/health/conditions/picked.hpp"
 #include "daemon/alerting/health/policy.hpp"
+#include "daemon/history/changes/findings.hpp"
+#include "daemon/history/changes/picked.hpp"
 #include "daemon/history/journal/event.hpp"
 
 namespace qw::journal {

@@ -1,4 +1,4 @@
-#include "daemon/alerting/health/conditions/details.hpp"
+#include "daemon/history/changes/details.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
+#include "daemon/history/changes/findings.hpp"
 
 namespace qw::status {
 

@@ -1,11 +1,11 @@
 #include <fmt/format.h>
 
-#include "daemon/alerting/health/conditions/details.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/service_checks.hpp"
+#include "daemon/history/changes/details.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"

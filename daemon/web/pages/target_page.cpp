@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/health/conditions/details.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/service_checks.hpp"
+#include "daemon/history/changes/details.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include <fmt/ranges.h>
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/warnings.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 

@@ -5,12 +5,12 @@
 #include <set>
 #include <utility>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/system_profile.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 void find_replication(const Picked& samples, Findings& out) {

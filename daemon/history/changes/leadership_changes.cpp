@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "daemon/alerting/health/conditions/findings.hpp"
-#include "daemon/alerting/health/conditions/picked.hpp"
 #include "daemon/alerting/health/policy.hpp"
+#include "daemon/history/changes/findings.hpp"
+#include "daemon/history/changes/picked.hpp"
 
 /// Finds what the verdict does not cover: the conditions of threshold rules, hints and events. For the
 /// verdict's problems, these functions only describe the recovery.

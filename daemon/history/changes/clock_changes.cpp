@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/member_clocks.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {

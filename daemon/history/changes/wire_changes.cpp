@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemon/alerting/health/conditions/finders.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
-#include "daemon/alerting/health/conditions/details.hpp"
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/alerting/health/survey.hpp"
+#include "daemon/history/changes/details.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {

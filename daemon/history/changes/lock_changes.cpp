@@ -1,10 +1,10 @@
 #include <fmt/format.h>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {

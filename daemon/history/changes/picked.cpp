@@ -1,10 +1,10 @@
-#include "daemon/alerting/health/conditions/picked.hpp"
+#include "daemon/history/changes/picked.hpp"
 
 #include <algorithm>
 #include <array>
 
-#include "daemon/alerting/health/conditions/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/history/changes/finders.hpp"
 
 namespace qw::journal {
 namespace {
