@@ -51,9 +51,8 @@ WatchedTargets::WatchedTargets(Parts parts)
                              std::optional<rules::SavedState> alerts) { on_move(move, std::move(alerts)); },
            .alerts_of = [this](const TargetId& target) { return hand_over(target); }}),
       scheduler_(parts_.executor, parts_.clock, *this, parts_.on_bug) {
-  parts_.chronicle.on_past_episode([this](const causes::PastEpisode& past) {
-    parts_.rules.pipeline().finder().restore(past, parts_.clock.steady(), parts_.clock.wall());
-  });
+  parts_.chronicle.on_past_episode(
+      [this](const causes::PastEpisode& past) { parts_.rules.pipeline().migrate_episode(past); });
   parts_.chronicle.follow(parts_.rules.verdict().policy());
   auto& hooks = parts_.rules.pipeline().hooks();
   hooks.journal_round = std::bind_front(&Chronicle::on_round, &parts_.chronicle);
@@ -125,13 +124,18 @@ void WatchedTargets::adopt(config::Config& config, std::shared_ptr<members::Targ
   }
 }
 
+std::optional<probes::Absences> WatchedTargets::earlier_absences(const TargetId& id) {
+  // The times of a handover do not depend on the other daemon's wall clock.
+  const auto handed = handed_.extract(id);
+  if (handed && parts_.clock.steady() - handed.mapped().seen < probes::kSameAbsence)
+    return handed.mapped().absences;
+  if (!parts_.rules.runner().had_state().has_value()) return std::nullopt;
+  return parts_.rules.pipeline().absences(id, probes::kSameAbsence, parts_.clock);
+}
+
 /// Runs the targets that are asked by this daemon, all or nothing.
 std::vector<Error> WatchedTargets::schedule(const config::Config& config) {
-  auto entries = make_entries(config, context(), [this](const TargetId& id) {
-    const auto handed = handed_.extract(id);
-    const bool recent = handed && parts_.clock.steady() - handed.mapped().seen < probes::kSameAbsence;
-    return recent ? handed.mapped().absences : parts_.chronicle.absences(id);
-  });
+  auto entries = make_entries(config, context(), std::bind_front(&WatchedTargets::earlier_absences, this));
   std::erase_if(entries, [this](const schedule::Entry& entry) { return !placement_.asks(entry.id); });
   return scheduler_.replace(std::move(entries));
 }

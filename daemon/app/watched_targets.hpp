@@ -82,6 +82,7 @@ class WatchedTargets final : public schedule::Observer {
 
  private:
   probes::ProbeContext context();
+  std::optional<probes::Absences> earlier_absences(const TargetId& id);
   std::vector<Error> schedule(const config::Config& config);
   Result<void> on_members(const TargetId& id, const config::FoundPlan& plan, std::uint64_t fingerprint);
   void on_member_news(const members::News& news);

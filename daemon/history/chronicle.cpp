@@ -87,30 +87,17 @@ Task<void> Chronicle::stop(std::string_view why) {
   co_await journal_.flush();
 }
 
-bool Chronicle::on_round(const Round& round, const health::Problems& problems) {
+void Chronicle::on_round(const Round& round, const health::Problems& problems) {
   const auto before = watch_.changes();
   record(watch_.on_round(round, problems));
-  const bool news = watch_.changes() != before;
-  if (news) tell_news_();
-  return news;
+  if (watch_.changes() != before) tell_news_();
 }
 
-bool Chronicle::on_causes(const causes::Causes& all) {
+void Chronicle::on_causes(const causes::Causes& all) {
   auto events = causes_.on_causes(all, clock_.wall());
-  if (events.empty()) return false;
+  if (events.empty()) return;
   record(std::move(events));
   tell_news_();
-  return true;
-}
-
-std::optional<std::map<std::string, SteadyTime>> Chronicle::absences(const TargetId& target) const {
-  if (early_) return std::nullopt;
-  const auto now = clock_.wall();
-  std::map<std::string, SteadyTime> out;
-  for (const auto& [scope, since] : watch_.absences(target, now - probes::kSameAbsence)) {
-    if (since < now) out[scope] = clock_.steady() - (now - since);
-  }
-  return out;
 }
 
 void Chronicle::record(std::vector<Event> events) {

@@ -45,18 +45,15 @@ class Chronicle {
   /// Called when something has changed that the status page should tell at once.
   void on_news(std::function<void()> tell) { tell_news_ = std::move(tell); }
 
-  /// Whether something began, ended or happened in it.
-  bool on_round(const Round& round, const health::Problems& problems = {});
+  void on_round(const Round& round, const health::Problems& problems = {});
   /// As Watch::preparation().
   std::function<void()> preparation(const Round& round) { return watch_.preparation(round); }
-  /// Whether one of them began or ended.
-  bool on_causes(const causes::Causes& all);
-  /// Called for the recent episodes of incidents, in order of time, once the journal has been read.
+  void on_causes(const causes::Causes& all);
+  /// Called for the recent episodes of incidents, in order of time, once the journal has been read. Only an
+  /// upgrade needs them.
   void on_past_episode(std::function<void(const causes::PastEpisode&)> restore) {
     restore_episode_ = std::move(restore);
   }
-  /// As probes::EarlierAbsences.
-  std::optional<std::map<std::string, SteadyTime>> absences(const TargetId& target) const;
   /// `why`: for the end of what was wrong with it.
   void on_removed(const TargetId& target, std::string_view why);
   /// A target that one daemon at a time asks was taken or let go.

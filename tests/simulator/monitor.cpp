@@ -175,13 +175,11 @@ void Monitor::probe(Peers peers) {
     const auto id = cluster.id();
     if (id.name.empty() || !process_->placement.asks(id)) continue;
     probed_at_[i] = environment_->now();
-    const auto& last = last_responses_[id];
-    const bool resumes =
-        !process_->probers.contains(id) && last && now() - last->finished < probes::kSameAbsence;
+    const auto earlier = [this](const TargetId& target, const Clock& clock) {
+      return player_.pipeline().absences(target, probes::kSameAbsence, clock);
+    };
     auto& prober =
-        process_->probers
-            .try_emplace(id, *environment_, cluster, number_,
-                         resumes ? probes::absences_in(*last) : probes::Absences(), observations_of)
+        process_->probers.try_emplace(id, *environment_, cluster, number_, earlier, observations_of)
             .first->second;
     const auto round = prober.measure(inputs_->config.default_tuning);
     process_->unfinished.emplace(round->finished, round);
@@ -192,7 +190,6 @@ void Monitor::probe(Peers peers) {
     const auto round = unfinished.extract(unfinished.begin()).mapped();
     // The scheduler discards a round that timed out while the daemon was paused.
     if (round->finished < now() || !process_->probers.contains(round->target)) continue;
-    if (round->success) last_responses_[round->target] = round;
     process_->claims.on_round(*round, delivery_.is_failing(), round->finished);
     player_.play(round);
   }
@@ -233,7 +230,6 @@ void Monitor::place(Peers peers) {
 void Monitor::copy_alerts(const Monitor& peer, const TargetId& target) {
   if (!reaches(peer) || !peer.process_->claims.contains(target)) return;
   process_->copies[target] = peer.player_.engine().view().save(player_.pipeline().time_of(now()), target);
-  last_responses_[target] = peer.player_.series().last_round(target);
 }
 
 void Monitor::carry_out(const placement::Move& move) {

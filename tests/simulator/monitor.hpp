@@ -65,7 +65,6 @@ class Monitor {
   notify::SimulatedDelivery delivery_;
   replay::RulePlayer player_;
   std::unique_ptr<Process> process_;
-  std::map<TargetId, RoundPtr> last_responses_;  ///< the daemon has these from its journal, or from a peer
   Index requests_ = 0;
   int changed_at_ = -1;
   std::vector<int> probed_at_ = std::vector<int>(clusters_.size(), -1);

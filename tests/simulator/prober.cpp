@@ -24,14 +24,16 @@ class Prober::ModelProbe final : public probes::Probe {
   Prober* owner_;
 };
 
-Prober::Prober(const Environment& environment, const Cluster& cluster, Index daemon, probes::Absences earlier,
+Prober::Prober(const Environment& environment, const Cluster& cluster, Index daemon, EarlierAbsences earlier,
                ObservationSource observations_of)
     : environment_(&environment),
       cluster_(&cluster),
       daemon_(daemon),
       observations_of_(std::move(observations_of)),
       target_(cluster.id(), std::make_unique<ModelProbe>(*this), *this,
-              [earlier = std::move(earlier)](const TargetId&) { return earlier; }) {}
+              [this, earlier = std::move(earlier)](const TargetId& id) {
+                return earlier ? earlier(id, *this) : probes::Absences();
+              }) {}
 
 Facts Prober::poll(const probes::Question& question, SteadyTime deadline) {
   Poll poll{.daemon = daemon_,

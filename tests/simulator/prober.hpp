@@ -9,7 +9,9 @@ namespace qw::sim {
 /// Passes the facts of a model cluster through the daemon's signals.
 class Prober final : private Clock {
  public:
-  Prober(const Environment& environment, const Cluster& cluster, Index daemon, probes::Absences earlier = {},
+  using EarlierAbsences = std::function<probes::Absences(const TargetId&, const Clock&)>;
+
+  Prober(const Environment& environment, const Cluster& cluster, Index daemon, EarlierAbsences earlier = {},
          ObservationSource observations_of = {});
 
   /// A probe round that begins now. With a timeout, it ends in a later second.

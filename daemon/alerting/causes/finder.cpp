@@ -148,10 +148,6 @@ Finder::Update Finder::forget(const TargetId& target) {
   return has_problem_ && !is_pending_ ? search() : Update();
 }
 
-void Finder::restore(const PastEpisode& past, SteadyTime now, WallTime wall) {
-  restored_.emplace_back(past, now, wall);
-}
-
 const Observations& Finder::shared() {
   const auto pause = std::min(kPauseAfterChange * static_cast<std::int64_t>(members_), kLongestPause);
   if (now_ - selected_ > pause) {
@@ -166,7 +162,7 @@ Finder::Update Finder::search() {
   search_.wall_ = wall_;
   search_.explain_ = explain_;
   state_changed_ = has_removed_target_ = false;
-  for (const auto& [past, now, wall] : restored_) search_.incidents_.restore(past, now, wall);
+  for (const auto& past : restored_) search_.incidents_.restore(past, now_, wall_);
   restored_.clear();
 
   search_.has_problem_ = peers_.has_failures();
@@ -189,6 +185,7 @@ Finder::Update Finder::take_result() {
   members_ += search_.shared_observations_;
   has_problem_ = search_.has_problem_ || search_.series_.lingers() || search_.incidents_.has_intermittent();
   if (search_.changed_) causes_ = search_.causes_;
+  episodes_ = search_.incidents_.save(search_.now_, search_.wall_);
   return {.changed = search_.changed_, .series = std::exchange(search_.round_, nullptr)};
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 #include <span>
-#include <tuple>
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
@@ -54,7 +53,10 @@ class Finder {
   Update on_round(const Round& round);
   /// The target is no longer probed.
   Update forget(const TargetId& target);
-  void restore(const PastEpisode& past, SteadyTime now, WallTime wall);
+  /// Continues an incident of an earlier run, from the next search on.
+  void restore(PastEpisode past) { restored_.push_back(std::move(past)); }
+  /// The state to save, as of the last search.
+  const PastEpisodesPtr& episodes() const { return episodes_; }
 
   /// A search of more members takes too long for a round's callback, and becomes a pending search.
   void set_max_inline_members(std::size_t members) { max_inline_members_ = members; }
@@ -75,8 +77,9 @@ class Finder {
   Search search_;
   std::size_t max_inline_members_ = 50;
   bool is_pending_ = false;
-  bool has_removed_target_ = false;                                      ///< since the last search began
-  std::vector<std::tuple<PastEpisode, SteadyTime, WallTime>> restored_;  ///< for the next search
+  bool has_removed_target_ = false;    ///< since the last search began
+  std::vector<PastEpisode> restored_;  ///< for the next search
+  PastEpisodesPtr episodes_;
   Causes causes_;
   Observations shared_;
   bool explain_ = false;

@@ -153,6 +153,20 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
   }
 }
 
+PastEpisodesPtr Incidents::save(SteadyTime now, WallTime wall) const {
+  if (incidents_.empty()) return nullptr;
+  auto out = std::make_shared<std::vector<PastEpisode>>();
+  out->reserve(incidents_.size());
+  for (const auto& [subject, incident] : incidents_) {
+    out->push_back(
+        {.incident = incident.id, .episodes = incident.episodes, .since = incident.since, .ended = {}});
+    // A restored incident is last seen in the future while its evidence may still return.
+    if (!incident.is_present && incident.last_seen <= now)
+      out->back().ended = wall - (now - incident.last_seen);
+  }
+  return out;
+}
+
 void Incidents::restore(const PastEpisode& past, SteadyTime now, WallTime wall) {
   const auto ago = past.ended ? wall - *past.ended : -kEvidenceReturns;
   if (ago > kIncidentEnds || incidents_.size() >= kMaxIncidents) return;

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -8,13 +9,14 @@
 
 namespace qw::causes {
 
-/// The last episode of an incident, as the journal of an earlier run has it.
+/// The last episode of an incident, as it is saved for the next run.
 struct PastEpisode {
   std::string incident;
   unsigned episodes = 1;
   WallTime since;
   std::optional<WallTime> ended;
 };
+using PastEpisodesPtr = std::shared_ptr<const std::vector<PastEpisode>>;
 
 /// The part of an ID that identifies the subject, and is the same on every daemon.
 std::string_view subject_of_incident(std::string_view id);
@@ -29,6 +31,8 @@ class Incidents {
   void update(Causes& causes, SteadyTime now, WallTime wall);
   /// Continues an incident if its cause is found again.
   void restore(const PastEpisode& past, SteadyTime now, WallTime wall);
+  /// The counterpart of restore(). Null if there is no incident.
+  PastEpisodesPtr save(SteadyTime now, WallTime wall) const;
   /// Whether the result of update() can change with time alone.
   bool has_intermittent() const { return has_intermittent_; }
 

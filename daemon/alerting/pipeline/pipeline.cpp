@@ -4,6 +4,7 @@
 
 #include "daemon/alerting/pipeline/reserved_metrics.hpp"
 #include "daemon/alerting/rules/history.hpp"
+#include "daemon/alerting/rules/saved_episodes.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -40,10 +41,9 @@ void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
   if (verdict_changed) hurry(rules::groups_of_verdict(engine_), now);
   if (verdict_changed && hooks_.on_verdict_changed) hooks_.on_verdict_changed();
 
-  const bool has_changes =
-      hooks_.journal_round && hooks_.journal_round(*round, verdict.problems_of(round->target));
+  if (hooks_.journal_round) hooks_.journal_round(*round, verdict.problems_of(round->target));
   publish_causes(update, now);
-  note_series(*round, has_changes, now);
+  note_series(*round, verdict_changed, now);
 }
 
 void Pipeline::note_series(const Round& round, bool has_changes, SteadyTime now) {
@@ -64,13 +64,15 @@ void Pipeline::finish_search(SteadyTime now) {
 }
 
 void Pipeline::publish_causes(const causes::Finder::Update& update, SteadyTime now) {
+  engine_.set_cause_episodes(finder_.episodes());
   if (update.is_search_due && hooks_.on_search_due) hooks_.on_search_due();
   if (!update.series) return;
   if (hooks_.on_cause_series) hooks_.on_cause_series(*update.series);
   store_->publish(update.series);
   engine_.verdict().on_symptoms(update.series);
-  if (update.changed && hooks_.journal_causes && hooks_.journal_causes(finder_.causes()))
-    hurry(engine_.groups_of(update.series->target, {std::string(metric::kCause)}), now);
+  if (!update.changed) return;
+  if (hooks_.journal_causes) hooks_.journal_causes(finder_.causes());
+  hurry(engine_.groups_of(update.series->target, {std::string(metric::kCause)}), now);
 }
 
 void Pipeline::note_pause(SteadyTime now) {
@@ -139,7 +141,39 @@ void Pipeline::configure(Configuration next, SteadyTime now) {
   }
 }
 
+void Pipeline::restore_episodes(const rules::SavedState& state) {
+  for (auto& episode : rules::unpack_episodes(state)) {
+    has_saved_episodes_ = true;
+    finder_.restore(std::move(episode));
+  }
+}
+
+void Pipeline::migrate_episode(const causes::PastEpisode& past) {
+  if (!has_saved_episodes_) finder_.restore(past);
+}
+
+std::map<std::string, SteadyTime> Pipeline::absences(const TargetId& target, Nanoseconds max_age,
+                                                     const Clock& clock) const {
+  constexpr double kLongestAbsence = 1e9;
+  std::map<std::string, SteadyTime> out;
+  for (const auto& problem : engine_.verdict().problems_of(target)) {
+    const auto id = problem.code->id;
+    const auto age = clock.wall() - problem.last_observed;
+    if ((id != ProblemCode::no_leader && id != ProblemCode::lock_not_held) ||
+        problem.presence == health::Presence::recovered || std::chrono::abs(age) >= max_age)
+      continue;
+    // The value of an observed problem may be from a round that finished before the state was restored.
+    const bool is_observed = problem.presence == health::Presence::observed;
+    const std::chrono::duration<double> lasted(
+        std::min(is_observed ? problem.lasted : problem.value.value_or(problem.lasted), kLongestAbsence));
+    out.emplace(problem.labels.get("scope"), clock.steady() - std::max(age, Nanoseconds{}) -
+                                                 std::chrono::duration_cast<Nanoseconds>(lasted));
+  }
+  return out;
+}
+
 void Pipeline::restore(rules::SavedState state, SteadyTime now) {
+  restore_episodes(state);
   engine_.restore(std::move(state), time_of(now));
   for (const auto& target : elsewhere_) {
     unplaced_[target] = engine_.view().save(time_of(now), target);
@@ -154,6 +188,7 @@ void Pipeline::inherit(rules::SavedState state) {
       return std::ranges::count(elsewhere_, TargetId{alert.system, alert.target}) > 0;
     });
   }
+  restore_episodes(state);
   engine_.inherit(std::move(state));
   forget_unprobed();
 }

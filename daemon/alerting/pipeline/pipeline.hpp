@@ -20,9 +20,9 @@ class Pipeline {
  public:
   /// Each of these may be null.
   struct Hooks {
-    /// These two write the journal, and return whether anything began or ended.
-    std::function<bool(const Round&, const health::Problems&)> journal_round;
-    std::function<bool(const causes::Causes&)> journal_causes;
+    /// These two write the journal.
+    std::function<void(const Round&, const health::Problems&)> journal_round;
+    std::function<void(const causes::Causes&)> journal_causes;
     std::function<void(const Round&)> on_cause_series;
     std::function<void()> on_due_sooner;
     /// The finder has a pending search. The driver runs it, and then calls finish_search().
@@ -63,6 +63,13 @@ class Pipeline {
   /// The recent alerts that restore() has set aside because the target was not placed here.
   std::optional<rules::SavedState> extract_unplaced(const TargetId& target, SteadyTime now);
 
+  /// Up to 0.5.0, only the journal had the episodes of causes. Does nothing if the saved state had any.
+  void migrate_episode(const causes::PastEpisode& past);
+  /// Since when the scopes of a target have had no leader, for its new probe. Those that were last observed
+  /// more than `max_age` ago are left out.
+  std::map<std::string, SteadyTime> absences(const TargetId& target, Nanoseconds max_age,
+                                             const Clock& clock) const;
+
   /// Stores the verdict's gauges. Call it before each evaluation.
   void publish_verdict(SteadyTime now);
   const std::shared_ptr<const rules::DataHealth>& data_health();
@@ -81,6 +88,7 @@ class Pipeline {
     std::vector<std::size_t> groups;  ///< that select its series
   };
 
+  void restore_episodes(const rules::SavedState& state);
   void note_pause(SteadyTime now);
   void hurry(const std::vector<std::size_t>& groups, SteadyTime now);
   void publish_causes(const causes::Finder::Update& update, SteadyTime now);
@@ -90,6 +98,7 @@ class Pipeline {
   SteadyTime started_;
   SteadyTime last_active_ = started_;
   Nanoseconds paused_{};
+  bool has_saved_episodes_ = false;
   Hooks hooks_;
   causes::Finder finder_;
   rules::RuleEngine engine_;

@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/alerting/rules/saved_episodes.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 
@@ -166,10 +167,13 @@ AlertView RuleEngine::view() const {
       if (states && !states->all().empty()) out.rules_.push_back({group, states});
     }
   }
-  if (auto problems = verdict_->state(); !problems.empty() || !verdict_->lag_bounds().empty()) {
-    out.pack_problems_ = [state = std::move(problems), lag = verdict_->lag_bounds()](Millis now) {
+  if (auto problems = verdict_->state();
+      !problems.empty() || !verdict_->lag_bounds().empty() || cause_episodes_) {
+    out.pack_problems_ = [state = std::move(problems), lag = verdict_->lag_bounds(),
+                          episodes = cause_episodes_](Millis now) {
       auto packed = pack_problems(state, now);
       pack_lag(lag, now, packed);
+      if (episodes) pack_episodes(*episodes, now, packed);
       return packed;
     };
   }

@@ -11,6 +11,9 @@
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/round.hpp"
 
+namespace qw::causes {
+struct PastEpisode;
+}
 namespace qw::health {
 class Verdict;
 }
@@ -63,6 +66,11 @@ class RuleEngine {
   health::Verdict& verdict() { return *verdict_; }
   const health::Verdict& verdict() const { return *verdict_; }
 
+  /// They are saved with the alerts. Null: there are none.
+  void set_cause_episodes(std::shared_ptr<const std::vector<causes::PastEpisode>> episodes) {
+    cause_episodes_ = std::move(episodes);
+  }
+
   /// Takes the rules of a new configuration. Groups that did not change go on as they are; alerts of the
   /// others are found again by the names of group and rule and by the rule's labels; those of rules that are
   /// gone end now.
@@ -110,6 +118,7 @@ class RuleEngine {
 
   GroupSettings settings_;
   std::shared_ptr<health::Verdict> verdict_;
+  std::shared_ptr<const std::vector<causes::PastEpisode>> cause_episodes_;
   std::vector<std::shared_ptr<ActiveGroup>> groups_;
   std::vector<std::vector<RuleSelector>> selectors_;  ///< of each group
   /// Alerts of rules that are gone: ended, and kept as long as others that ended.

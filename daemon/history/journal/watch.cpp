@@ -389,19 +389,6 @@ void Watch::forget(const TargetId& target) {
   targets_.erase(target);
 }
 
-std::map<std::string, WallTime> Watch::absences(const TargetId& target, WallTime seen_after) const {
-  std::map<std::string, WallTime> out;
-  const auto known = targets_.find(target);
-  if (known == targets_.end()) return out;
-  for (const auto& [key, one] : known->second->open) {
-    const auto& condition = one.condition;
-    if (is_shown(one) && condition.what == "no_leader" &&
-        condition.unknown_since.value_or(seen_after) >= seen_after)
-      out[condition.subject] = condition.since;
-  }
-  return out;
-}
-
 std::vector<Condition> Watch::conditions() const {
   std::vector<Condition> out;
   for (const auto& [id, state] : targets_) {

@@ -51,8 +51,6 @@ class Watch {
   /// They are members no more: what was wrong with them is over.
   std::vector<Event> forget_members(const TargetId& target, std::span<const std::string> members,
                                     WallTime at);
-  /// Since when each scope of the target has no leader, where a round said so after `seen_after`.
-  std::map<std::string, WallTime> absences(const TargetId& target, WallTime seen_after) const;
   /// Critical ones first, then those that began first.
   std::vector<Condition> conditions() const;
   /// Conditions and events that the caps have left out since the start.

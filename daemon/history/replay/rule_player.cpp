@@ -11,7 +11,6 @@ using std::chrono::milliseconds;
 
 /// Where nothing was recorded for so long, the daemon was down.
 constexpr Nanoseconds kGap = std::chrono::minutes(1);
-constexpr std::size_t kRecentCauseEvents = 1000;
 
 }  // namespace
 
@@ -50,7 +49,7 @@ void RulePlayer::restart(SteadyTime now, std::vector<TargetId> targets, std::vec
   pipeline_->configure({groups_, settings_, std::move(targets), std::move(elsewhere)}, now);
   pipeline_->restore(std::move(saved), now);
   pipeline_->publish_verdict(now);
-  restore_causes();
+  reopen_causes();
   watch_.restored(engine());
   transitions_ = engine().transitions();
 }
@@ -60,7 +59,7 @@ void RulePlayer::connect_hooks() {
   auto& hooks = pipeline_->hooks();
   hooks.journal_round = std::bind_front(&RulePlayer::journal_round, this);
   hooks.journal_causes = [this](const causes::Causes& all) {
-    return journal_causes(cause_watch_.on_causes(all, wall_));
+    journal_causes(cause_watch_.on_causes(all, wall_));
   };
   hooks.on_search_due = [this] { search_ends_ = now_ + search_time_; };
   if (focus_ == nullptr) return;
@@ -70,13 +69,10 @@ void RulePlayer::connect_hooks() {
   };
 }
 
-/// The daemon reads these from its journal.
-void RulePlayer::restore_causes() {
-  const auto open = open_causes_.list();
+/// As in the daemon's journal, the causes of the last process stay open until they can have been found again.
+void RulePlayer::reopen_causes() {
   cause_watch_ = {};
-  for (const auto& event : open) cause_watch_.restore(event);
-  for (const auto& episode : journal::past_episodes(recent_causes_, open, wall_))
-    pipeline_->finder().restore(episode, now_, wall_);
+  for (const auto& event : open_causes_.list()) cause_watch_.restore(event);
 }
 
 void RulePlayer::observe(const RoundPtr& round) {
@@ -120,23 +116,17 @@ std::size_t RulePlayer::bytes() const {
          (alerts.pending + alerts.firing) * kOfAlert;
 }
 
-bool RulePlayer::journal_causes(std::vector<journal::Event> events) {
-  if (recent_causes_.size() > kRecentCauseEvents)
-    recent_causes_.erase(recent_causes_.begin(), recent_causes_.end() - kRecentCauseEvents / 2);
+void RulePlayer::journal_causes(std::vector<journal::Event> events) {
   for (auto& event : events) {
     open_causes_.take(event);
-    if (focus_ == nullptr) cause_events_.push_back(event);
-    recent_causes_.push_back(std::move(event));
+    if (focus_ == nullptr) cause_events_.push_back(std::move(event));
   }
-  return !events.empty();
 }
 
-bool RulePlayer::journal_round(const Round& round, const health::Problems& problems) {
-  const auto before = changes_.changes();
+void RulePlayer::journal_round(const Round& round, const health::Problems& problems) {
+  if (focus_ != nullptr) return;
   auto events = changes_.on_round(round, problems);
-  if (focus_ == nullptr && journaled_.size() < kMaxEvents)
-    std::ranges::move(events, std::back_inserter(journaled_));
-  return changes_.changes() != before;
+  if (journaled_.size() < kMaxEvents) std::ranges::move(events, std::back_inserter(journaled_));
 }
 
 void RulePlayer::run_until(SteadyTime end) {

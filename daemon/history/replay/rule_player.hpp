@@ -60,10 +60,10 @@ class RulePlayer {
 
  private:
   void connect_hooks();
-  void restore_causes();
+  void reopen_causes();
   RoundPtr part_in_focus(const RoundPtr& round);
-  bool journal_round(const Round& round, const health::Problems& problems);
-  bool journal_causes(std::vector<journal::Event> events);
+  void journal_round(const Round& round, const health::Problems& problems);
+  void journal_causes(std::vector<journal::Event> events);
   void evaluate(std::size_t group);
   void publish_alerts(rules::Millis at);
   void write_series(const rules::ActiveGroup& group, const rules::ActiveGroup::Output& output);
@@ -83,7 +83,7 @@ class RulePlayer {
   std::vector<journal::Event> journaled_;
   journal::CauseWatch cause_watch_;
   journal::OpenEvents open_causes_;
-  std::vector<journal::Event> cause_events_, recent_causes_;
+  std::vector<journal::Event> cause_events_;
   SteadyTime started_, now_;
   Nanoseconds search_time_ = std::chrono::milliseconds(100);
   SteadyTime search_ends_ = SteadyTime::max();
