@@ -23,6 +23,7 @@ constexpr const MetricFamily* kScopeFamilies[] = {&kScopes, &kScopesLeftOut};
 
 // A group keeps its counters through an outage of this length, and is then deleted.
 constexpr Nanoseconds kForgottenAfter = std::chrono::hours(1);
+constexpr std::size_t kMaxDeleted = 512;
 
 bool has_groups(const Facts& facts) {
   const auto scoped = [](const auto& fact) { return !fact.scope.empty(); };
@@ -195,9 +196,14 @@ std::vector<std::string> Scopes::ask_again() const {
 
 void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) {
   whole_.report("", now, of_views).write(out);
-  std::erase_if(groups_, [this, now](const auto& entry) {
+  // A group whose members all respond without it was deleted, and must not take the place of a living one.
+  const auto is_deleted = [](const auto& entry) { return entry.second.members.empty(); };
+  const bool is_crowded =
+      unevaluated_ > 0 || std::cmp_greater(std::ranges::count_if(groups_, is_deleted), kMaxDeleted);
+  std::erase_if(groups_, [&](const auto& entry) {
     // Where the probe chooses the scopes, those that it dropped would crowd out the next ones.
-    return !entry.second.observed && (omitted_ > 0 || entry.second.last_observed + kForgottenAfter < now);
+    return !entry.second.observed && (omitted_ > 0 || (is_crowded && is_deleted(entry)) ||
+                                      entry.second.last_observed + kForgottenAfter < now);
   });
 
   std::vector<ScopeSamples> all;

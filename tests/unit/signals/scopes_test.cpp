@@ -133,6 +133,16 @@ TEST(Progress, IsStalledSinceTheLeaderFirstReportedIt) {
   EXPECT_EQ(stalled_after(405'000, "53"), 0);
 }
 
+TEST(Scopes, DeletedOnesLeaveRoomForNewOnes) {
+  Story story(shards());
+  for (int batch = 0; batch < 50; ++batch) {
+    Look poll = led_by(5000.0 * batch);
+    for (int i = 0; i < 90; ++i) poll.leads("a", 1).in_scope(std::to_string((100 * batch) + i));
+    story.round({poll});
+    ASSERT_EQ(story.value("leaders{scope=" + std::to_string((100 * batch) + 89) + "}"), 1) << batch;
+  }
+}
+
 TEST(Scopes, OneWithoutALeaderIsEvaluatedBeyondTheLimit) {
   Story story(shards());
   for (const double sent : {0, 5000, 10'000}) {
