@@ -37,6 +37,7 @@
 #include "daemon/web/metrics/daemon_snapshot.hpp"
 #include "daemon/web/metrics/own_samples.hpp"
 #include "daemon/web/replay/replays.hpp"
+#include "probes/common/bookmarks.hpp"
 
 namespace qw {
 namespace {
@@ -115,6 +116,7 @@ struct App::Impl {
   // In order of construction; what is used by others comes first, and the groups of tasks come last.
   Inputs inputs;  ///< the first ones, until start()
   std::optional<bool> after_failure;
+  std::string state_directory;
   asio::io_context io{1};
   SystemClock clock;
   asio::signal_set signals{io, SIGTERM, SIGINT, SIGHUP};
@@ -167,13 +169,14 @@ int App::run() {
 App::Impl::Impl(const AppOptions& options, Inputs inputs_)
     : inputs(std::move(inputs_)),
       after_failure(options.after_failure),
+      state_directory(state_folder(options.storage_path)),
       chronicle({.executor = io.get_executor(),
                  .clock = clock,
                  .disk = workers.disk,
                  .on_bug = bug_sink(),
                  .deliveries = [this] { return notifier.stats(); },
                  .silent = [this] { return notifier.silent(); },
-                 .folder = state_folder(options.storage_path)}),
+                 .folder = state_directory}),
       rules({.executor = io.get_executor(),
              .clock = clock,
              .store = store,
@@ -188,15 +191,12 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                    refresh();
                    return own_samples.read_for_rules(self.collect_since(after, clock.steady()), host);
                  },
-             .folder = state_folder(options.storage_path)}),
+             .folder = state_directory}),
       recorder({.clock = clock,
                 .disk = workers.disk,
-                .directory = recording::recording_directory(state_folder(options.storage_path)),
+                .directory = recording::recording_directory(state_directory),
                 .version = std::string(version())}),
-      replays({.clock = clock,
-               .disk = workers.disk,
-               .recorder = recorder,
-               .directory = state_folder(options.storage_path)}),
+      replays({.clock = clock, .disk = workers.disk, .recorder = recorder, .directory = state_directory}),
       targets({.executor = io.get_executor(),
                .clock = clock,
                .net = net,
@@ -210,14 +210,14 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                .recorder = recorder,
                .last_heard = last_heard(),
                .on_bug = bug_sink(),
-               .storage = state_folder(options.storage_path)}),
+               .storage = state_directory}),
       site(store, rules.index(), self, workers.http,
            {.refresh = [this] { refresh(); }, .view = [this] { return view(); }}),
       week({.clock = &clock,
             .pool = &workers.http,
             .disk = &workers.disk,
             .history = [this] { return site.history(); },
-            .folder = state_folder(options.storage_path)}),
+            .folder = state_directory}),
       http(
           io.get_executor(), [this](net::ServerRequest request) { return answer(std::move(request)); },
           net::HttpServer::Limits(), bug_sink()),
@@ -313,6 +313,7 @@ bool App::Impl::start() {
   tasks.spawn("node alerts", node_alerts.run(clock, workers.http, targets.placing().daemons()));
   tasks.spawn("members", targets.run_members([this] { return configuration.update_targets(); }));
   tasks.spawn("recording", recorder.run());
+  tasks.spawn("bookmarks", probes::Bookmarks::remove_unused_daily(&clock, &workers.disk, state_directory));
   tasks.spawn("status page", site.keep_page_live());
   tasks.spawn("history", week.run());
   tasks.spawn("service manager", manager.run());

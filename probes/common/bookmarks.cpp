@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "daemon/core/base/text.hpp"
@@ -20,11 +21,45 @@ constexpr const char* kBookmarkWrites = "bookmark writes";
 /// The first round waits this long for the file. It is less than the time by which a round may be late.
 constexpr Nanoseconds kFirstLoadWait = std::chrono::milliseconds(50);
 
+/// A target that returns after a shorter time still has its bookmarks.
+constexpr Nanoseconds kUnusedBookmarksKept = std::chrono::days(30);
+
+/// The paths of the process's existing Bookmarks. A file's name does not reveal its target.
+class PathsInUse {
+ public:
+  static PathsInUse& instance() {
+    // It is never destroyed, because a worker may release a file while the process exits.
+    static auto& paths = *std::make_unique<PathsInUse>().release();
+    return paths;
+  }
+  void add(const std::string& path) {
+    const std::scoped_lock lock(mutex_);
+    paths_.insert(path);
+  }
+  void remove(const std::string& path) {
+    const std::scoped_lock lock(mutex_);
+    paths_.erase(paths_.find(path));
+  }
+  bool contains(const std::string& path) {
+    const std::scoped_lock lock(mutex_);
+    return paths_.contains(path);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::multiset<std::string> paths_;
+};
+
 }  // namespace
 
 /// Shared with the disk workers. The mutex is never held during I/O.
 struct Bookmarks::File {
-  explicit File(std::string path) : file(std::move(path), kFormat) {}
+  explicit File(std::string path) : file(std::move(path), kFormat) {
+    PathsInUse::instance().add(file.path());
+  }
+  ~File() { PathsInUse::instance().remove(file.path()); }
+  File(const File&) = delete;
+  File& operator=(const File&) = delete;
 
   void read() {
     auto outcome = file.read(parse, print);
@@ -71,6 +106,32 @@ Bookmarks::Bookmarks(const ProbeContext& context, std::string_view what)
   state_->file =
       std::make_shared<File>(fmt::format("{}/bookmarks/{}-{:016x}", context.storage, context.target.system,
                                          stable_hash(fmt::format("{}\n{}", context.target.name, what))));
+}
+
+void Bookmarks::remove_unused(const std::string& storage) {
+  namespace fs = std::filesystem;
+  const auto now = fs::file_time_type::clock::now();
+  std::error_code listing;
+  for (fs::directory_iterator entry(storage + "/bookmarks", listing);
+       !listing && entry != fs::directory_iterator(); entry.increment(listing)) {
+    std::error_code error;
+    if (PathsInUse::instance().contains(entry->path().string())) {
+      fs::last_write_time(entry->path(), now, error);
+    } else if (const auto used = entry->last_write_time(error); !error && now - used > kUnusedBookmarksKept) {
+      fs::remove(entry->path(), error);
+    }
+  }
+}
+
+Task<void> Bookmarks::remove_unused_daily(const Clock* clock, async::WorkerPool* disk, std::string storage) {
+  // By then, discovery and placement have created the probes.
+  auto due = clock->steady() + std::chrono::hours(1);
+  while (!storage.empty()) {
+    const bool is_running = co_await async::sleep_until(due);
+    if (!is_running) co_return;
+    disk->post([storage] { remove_unused(storage); }, kBookmarkWrites);
+    due = clock->steady() + std::chrono::days(1);
+  }
 }
 
 Bookmarks::Values& Bookmarks::values() {

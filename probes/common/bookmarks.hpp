@@ -27,6 +27,11 @@ class Bookmarks {
   /// Starts to write the values if they have changed. Adds a warning if writing fails or hangs.
   void save(Facts& into);
 
+  /// Marks the files of existing probes as used, and deletes those that have been unused for 30 days. Blocks.
+  static void remove_unused(const std::string& storage);
+  /// Runs until it is canceled.
+  static Task<void> remove_unused_daily(const Clock* clock, async::WorkerPool* disk, std::string storage);
+
   static constexpr storage::Format kFormat{"quorumwatch-bookmarks",
                                            [](std::string_view) { return 4UZ << 20U; }};
   static storage::Parsed<Values> parse(std::string_view text);

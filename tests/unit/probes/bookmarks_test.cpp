@@ -162,5 +162,25 @@ TEST_F(BookmarksOnDisk, TheNextProbeOfATargetHasTheValuesWithoutTheDisk) {
   EXPECT_EQ(next.values(), (Bookmarks::Values{{"offset", "1"}}));
 }
 
+TEST_F(BookmarksOnDisk, AreRemovedAMonthAfterTheirLastUse) {
+  namespace fs = std::filesystem;
+  const auto keeps_file_of_age = [this](int days) {
+    for (const auto& file : fs::directory_iterator(storage_ + "/bookmarks"))
+      fs::last_write_time(file, fs::file_time_type::clock::now() - std::chrono::days(days));
+    Bookmarks::remove_unused(storage_);
+    return !fs::is_empty(storage_ + "/bookmarks");
+  };
+  {
+    auto bookmarks = loaded();
+    bookmarks.values()["offset"] = "1";
+    save(bookmarks);
+    settle();
+    EXPECT_TRUE(keeps_file_of_age(400));
+  }
+  Bookmarks::remove_unused(storage_);
+  EXPECT_TRUE(keeps_file_of_age(29));
+  EXPECT_FALSE(keeps_file_of_age(31));
+}
+
 }  // namespace
 }  // namespace qw::probes
