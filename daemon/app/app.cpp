@@ -464,6 +464,8 @@ void App::Impl::refresh() {
   now.journal = chronicle.journal().stats();
   now.journal_left_out = chronicle.left_out();
   now.recording_dropped = recorder.dropped();
+  if (const auto start = recorder.start())
+    now.recording_period = std::max(clock.wall() - *start, Nanoseconds{});
 
   now.http = http.stats();
   now.reflector = configuration.reflector_totals();

@@ -195,6 +195,7 @@ class SinceRecordings(Release):
         )
         rounds = len(re.findall(r"^round ", text, re.M))
         replayed = self.history("replay", "--config.file=quorumwatch.yml")
+        self.assertIn("The recording reaches back only", replayed)
         self.assertIn(f"{rounds} probe rounds of {self.targets} targets", replayed)
         self.assertRegex(replayed, r"\bTargetDown\b.*redis down")
         self.assertRegex(replayed, r"\bTargetDown\b.*etcd shared")

@@ -158,6 +158,15 @@ int print_suggestions(const Replayer& play, const replay::Tunings& tunings, std:
   return out ? 0 : 1;
 }
 
+/// `since` and `now` bound the requested time range. Empty if the recording covers its start.
+std::string describe_short_recording(const Span& span, WallTime since, WallTime now) {
+  if (!span.from || *span.from - since < replay::kSlack) return "";
+  return fmt::format(
+      "The recording reaches back only {} of the requested {}. The daemon keeps at most "
+      "`recording.max_bytes`.\n",
+      spoken_duration(seconds(now - *span.from)), spoken_duration(seconds(now - since)));
+}
+
 bool load(const std::vector<std::string>& files, std::vector<rules::RuleGroup>& into, std::ostream& err) {
   auto loaded = load_rules(files);
   for (const auto& problem : loaded.problems) err << problem.print() << '\n';
@@ -215,16 +224,24 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
 
   const SystemClock clock;
   const std::chrono::hours by_default(flags.suggest ? 7 * 24 : 1);
-  const auto since = flags.target.empty() ? clock.wall() - flags.since.value_or(by_default) : WallTime();
+  const auto started = clock.wall();
+  const auto since = flags.target.empty() ? started - flags.since.value_or(by_default) : WallTime();
   const auto read = [&](recording::Reader& into) {
     return flags.target.empty() ? read_directory(recording::recording_directory(state), since, into)
                                 : recording::read_file(flags.target, into);
   };
+  std::string shortfall;
   const auto play = [&](const replay::Tunings& tunings, const replay::OnRound& on_round) {
-    return replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round, on_alerts);
+    auto result =
+        replay::play(read, since, tried, settings_of(inputs.config, ""), {}, tunings, on_round, on_alerts);
+    if (result && flags.target.empty()) shortfall = describe_short_recording(result->span, since, started);
+    return result;
   };
-  if (flags.suggest)
-    return print_suggestions(play, replay::tunings_without_discovery(inputs.config), out, err);
+  if (flags.suggest) {
+    const int status = print_suggestions(play, replay::tunings_without_discovery(inputs.config), out, err);
+    if (!shortfall.empty()) out << "# " << shortfall << std::flush;
+    return status;
+  }
   const auto played = play(replay::tunings_without_discovery(inputs.config), {});
   if (!played) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
@@ -274,6 +291,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     print_problems(events, out);
   }
   print_unrecorded(unrecorded, out);
+  if (!shortfall.empty()) out << '\n' << shortfall;
   out.flush();
   return out ? 0 : 1;
 }

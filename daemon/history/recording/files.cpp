@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "daemon/core/base/gzip.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/files/file_series.hpp"
 
 namespace qw::recording {
@@ -140,6 +141,22 @@ Result<void> read_directory(const std::string& directory, WallTime since, Reader
 
 std::vector<storage::SeriesFile> list_recorded(const std::string& directory, std::string_view suffix) {
   return storage::list_files(directory, suffix).value_or(std::vector<storage::SeriesFile>());
+}
+
+std::optional<WallTime> first_round_in(const std::string& path) {
+  constexpr std::size_t kHeadBytes = 4096;
+  constexpr std::string_view kTimeField = " at=";
+  std::array<char, kHeadBytes> block{};
+  std::ifstream in(path, std::ios::binary);
+  in.read(block.data(), block.size());
+  std::string head;
+  Gunzip().add({block.data(), static_cast<std::size_t>(in.gcount())},
+               [&head](std::string_view text) { head += text.substr(0, kHeadBytes - head.size()); });
+  const auto field = head.find(kTimeField, head.find("\nround "));
+  if (field == std::string::npos) return std::nullopt;
+  const auto value = std::string_view(head).substr(field + kTimeField.size());
+  const auto time = parse_int64(value.substr(0, value.find_first_of(" \n")));
+  return time ? std::optional(WallTime(Nanoseconds(*time))) : std::nullopt;
 }
 
 void forget(const std::string& directory) {

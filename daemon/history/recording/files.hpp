@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -22,6 +23,9 @@ Result<void> read_file(const std::string& path, Reader& into);
 Result<void> read_directory(const std::string& directory, WallTime since, Reader& into);
 /// Empty if the directory cannot be read.
 std::vector<storage::SeriesFile> list_recorded(const std::string& directory, std::string_view suffix);
+/// The time of the first round in one of the daemon's files. Nothing if it cannot be read.
+std::optional<WallTime> first_round_in(const std::string& path);
+
 /// Deletes the daemon's recording.
 void forget(const std::string& directory);
 

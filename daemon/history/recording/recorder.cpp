@@ -47,7 +47,21 @@ struct Recorder::Files {
     return mesh.append(write_packed(run, of_mesh), mesh_limits);
   }
 
+  /// Of the clusters' rounds, or else of the mesh's.
+  std::optional<WallTime> find_start() {
+    auto listed = list_recorded(directory, kSuffix);
+    if (listed.empty()) listed = list_recorded(directory, kMeshSuffix);
+    // A file is empty if the disk was full.
+    std::erase_if(listed, [](const auto& file) { return file.size == 0; });
+    if (listed.empty()) return std::nullopt;
+    if (std::exchange(oldest_path, listed.front().path) != listed.front().path || !start)
+      start = first_round_in(oldest_path);
+    return start;
+  }
+
   const std::string directory;
+  std::string oldest_path;
+  std::optional<WallTime> start;  ///< of that file
   storage::FileSeries series, mesh;
   std::optional<bool> has_mesh;  ///< also from an earlier run
 };
@@ -112,15 +126,19 @@ Task<void> Recorder::flush() {
   limits.max_age = Nanoseconds::max();
   large_bytes_ = 0;
   auto job = [files = files_, this_run = run_, rounds = std::exchange(waiting_, {}), forgets,
-              limits]() mutable -> Result<void> {
+              limits]() mutable -> Result<std::optional<WallTime>> {
     if (forgets) {
       forget(files->directory);
-      return {};
+      files->start.reset();
+      return std::nullopt;
     }
-    return files->append(this_run, std::move(rounds), limits);
+    if (const auto appended = files->append(this_run, std::move(rounds), limits); !appended)
+      return std::unexpected(appended.error());
+    return files->find_start();
   };
   auto writing = async::run(&disk_, std::move(job), {.lane = files_->directory});
   const auto written = co_await std::move(writing);
+  if (written) start_ = *written;
   if (!written) {
     forgets_ = max_bytes_ == 0;
     drop(count, written.error().message());

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,9 @@ class Recorder {
   /// Rounds that did not fit into the queue, or whose write failed or timed out.
   std::uint64_t dropped() const { return dropped_; }
 
+  /// The time of the oldest recorded round. Nothing before the first write, or without a recording.
+  std::optional<WallTime> start() const { return start_; }
+
  private:
   struct Files;
   void drop(std::size_t rounds, std::string_view reason);
@@ -51,6 +55,7 @@ class Recorder {
   std::size_t large_bytes_ = 0;  ///< of the large queued rounds, which are written at once
   async::ConditionVariable large_round_;
   std::uint64_t dropped_ = 0;
+  std::optional<WallTime> start_;
   bool dropping_ = false;  ///< has been logged
 };
 

@@ -38,6 +38,10 @@ constexpr MetricFamily kTargets{"quorumwatch_targets", gauge, "Number of monitor
 constexpr MetricFamily kRecordingDropped{
     "quorumwatch_recording_rounds_dropped_total", counter,
     "Probe rounds not recorded because the queue was full, or the write failed or timed out.", ""};
+constexpr MetricFamily kRecordingPeriod{"quorumwatch_recording_period_seconds", gauge,
+                                        "Age of the oldest recorded probe round, which is how far back a "
+                                        "replay reaches. Absent without a recording.",
+                                        ""};
 constexpr MetricFamily kOldestJob{"quorumwatch_worker_oldest_job_seconds", gauge,
                                   "Age of the oldest queued or running job of a worker pool (disk, rules, "
                                   "probes or http). 0 if the pool is idle.",
@@ -193,7 +197,7 @@ constexpr std::array kSnapshotFamilies{// Listed for the metric reference.
                                        kGroupInterval,      kGroupMissed,
                                        kGroupIterations,    kGroupDuration,
                                        kGroupLast,          kGroupRules,
-                                       kRuleTemplates};
+                                       kRuleTemplates,      kRecordingPeriod};
 
 void collect_resources(const DaemonSnapshot& daemon, FamilyList& out) {
   out.add(kTargets, daemon.targets);
@@ -205,6 +209,7 @@ void collect_resources(const DaemonSnapshot& daemon, FamilyList& out) {
   out.add(kLiveCoroutines, daemon.live_coroutines);
   out.add(kLogDropped, daemon.log_dropped);
   out.add(kRecordingDropped, daemon.recording_dropped);
+  out.add(kRecordingPeriod, daemon.recording_period);
   out.add(kAfterFailure, daemon.started_after_failure);
   for (const auto& [pool, age] : daemon.oldest_jobs) out.add(kOldestJob, age, {{"kind", std::string(pool)}});
 

@@ -19,7 +19,7 @@ namespace qw::exporting {
 struct DaemonSnapshot {
   std::size_t targets = 0, rounds_in_flight = 0, series = 0, dns_in_flight = 0, live_coroutines = 0;
   std::uint64_t series_dropped = 0, log_dropped = 0, recording_dropped = 0, journal_left_out = 0;
-  std::optional<Nanoseconds> dns_cache_age;
+  std::optional<Nanoseconds> dns_cache_age, recording_period;
   std::optional<bool> started_after_failure;
   std::map<std::string_view, Nanoseconds> oldest_jobs;  ///< by worker pool
   net::HttpServer::Stats http;

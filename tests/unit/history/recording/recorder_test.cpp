@@ -39,6 +39,21 @@ class RecorderTest : public testing::Test {
   asio::io_context io_{1};
 };
 
+TEST_F(RecorderTest, ItsPeriodBeginsWithTheOldestRoundOfAnyRun) {
+  async::WorkerPool disk(2, std::chrono::seconds(60));
+  const WallTime first(std::chrono::seconds(1'795'000'000));
+  for (const auto at : {first, first + std::chrono::hours(1)}) {
+    const auto recorder = make_recorder(disk);
+    EXPECT_FALSE(recorder->start());
+    auto round = std::make_shared<Round>();
+    round->target = {.system = "redis", .name = "shop"};
+    round->at = at;
+    recorder->on_round(round);
+    flush(*recorder);
+    EXPECT_EQ(recorder->start(), first);
+  }
+}
+
 TEST_F(RecorderTest, CountsTheRoundsOfAWriteThatTimesOut) {
   async::WorkerPool disk(2, std::chrono::milliseconds(20));
   const auto recorder = make_recorder(disk);
