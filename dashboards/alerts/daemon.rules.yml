@@ -210,6 +210,20 @@ groups:
             The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules
             cannot report an outage of its targets. Upgrade the daemon, or load the rules of its release.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
+      # An outage of all targets adds up to half to the daemon's own memory. For a daemon that is alone in its cgroup, this is two thirds of the limit.
+      - alert: QuorumwatchMemoryNearLimit
+        expr: >-
+          quorumwatch_memory_used_bytes / quorumwatch_memory_limit_bytes
+          and quorumwatch_memory_used_bytes + process_resident_memory_bytes / 2 > quorumwatch_memory_limit_bytes
+        for: 10m
+        keep_firing_for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The quorumwatch daemon may exceed its memory limit during an outage.
+          description: >-
+            {{ $value | humanizePercentage }} of the daemon's memory limit is in use, without reclaimable cache. An outage of many targets
+            can add half to the daemon's memory, and the kernel would then kill it.
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemoryNearLimit
       # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
       - alert: QuorumwatchLoopLag
         expr: histogram_quantile(0.99, rate(quorumwatch_event_loop_lag_seconds_bucket[5m])) > 0.1

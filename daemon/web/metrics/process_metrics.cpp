@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/files/memory_limit.hpp"
 
 namespace qw::exporting {
 namespace {
@@ -27,7 +28,17 @@ constexpr MetricFamily kMaxFds{"process_max_fds", MetricType::gauge,
                                "Maximum number of open file descriptors.", ""};
 constexpr MetricFamily kStart{"process_start_time_seconds", MetricType::gauge,
                               "Start time of the process in seconds since the Unix epoch.", ""};
-constexpr std::array kFamilies{kCpu, kMaxFds, kOpenFds, kResident, kStart, kVirtual};
+constexpr MetricFamily kMemoryLimit{
+    "quorumwatch_memory_limit_bytes", MetricType::gauge,
+    "Memory limit of the daemon's cgroup, or of the ancestor with the least room. Absent without a limit.",
+    ""};
+constexpr MetricFamily kMemoryUsed{
+    "quorumwatch_memory_used_bytes", MetricType::gauge,
+    "Memory that counts towards quorumwatch_memory_limit_bytes, without the cache that the kernel can "
+    "reclaim. It includes other processes under the same limit.",
+    ""};
+constexpr std::array kFamilies{kCpu,   kMaxFds,  kOpenFds,     kResident,
+                               kStart, kVirtual, kMemoryLimit, kMemoryUsed};
 
 double seconds_of(const timeval& time) {
   return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
@@ -98,6 +109,10 @@ void collect_process_metrics(double start_time, FamilyList& out) {
   out.add(kResident, proc_field(pages, 1, page));
   out.add(kVirtual, proc_field(pages, 0, page));
   out.add(kOpenFds, open_descriptors());
+  if (const auto memory = storage::read_memory_limit()) {
+    out.add(kMemoryLimit, memory->limit_bytes);
+    out.add(kMemoryUsed, memory->used_bytes);
+  }
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) out.add(kMaxFds, static_cast<double>(limit.rlim_cur));
   if (start_time > 0) out.add(kStart, start_time);

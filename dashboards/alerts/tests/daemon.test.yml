@@ -19,6 +19,28 @@ tests:
               description: "In the last 5 minutes, the 99th percentile scheduling delay of the event loop was 989.2ms, so measurements were delayed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLoopLag"
               summary: "The quorumwatch event loop lagged in the last 5 minutes (CPU starvation)."
+  - name: QuorumwatchMemoryNearLimit
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_memory_limit_bytes{instance="broken"}', values: "100x20"}
+      - {series: 'quorumwatch_memory_used_bytes{instance="broken"}', values: "70x20"}
+      - {series: 'process_resident_memory_bytes{instance="broken"}', values: "72x20"}
+      - {series: 'quorumwatch_memory_limit_bytes{instance="fine"}', values: "100x20"}
+      - {series: 'quorumwatch_memory_used_bytes{instance="fine"}', values: "60x20"}
+      - {series: 'process_resident_memory_bytes{instance="fine"}', values: "62x20"}
+      - {series: 'quorumwatch_memory_limit_bytes{instance="shared"}', values: "1000x20"}
+      - {series: 'quorumwatch_memory_used_bytes{instance="shared"}', values: "900x20"}
+      - {series: 'process_resident_memory_bytes{instance="shared"}', values: "62x20"}
+      - {series: 'process_resident_memory_bytes{instance="unlimited"}', values: "5000x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchMemoryNearLimit
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {instance: "broken", severity: "warning"}
+            exp_annotations:
+              description: "70% of the daemon's memory limit is in use, without reclaimable cache. An outage of many targets can add half to the daemon's memory, and the kernel would then kill it."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemoryNearLimit"
+              summary: "The quorumwatch daemon may exceed its memory limit during an outage."
   - name: QuorumwatchRoundsMissed
     interval: 1m
     input_series:

@@ -192,10 +192,13 @@ export const self = (rule: Find): Board => ({
         lines(
           {
             title: "Memory", unit: "bytes",
-            is: "Resident memory of the daemon.",
+            is: "Resident memory of the daemon. If its cgroup has a limit, also that limit and the memory that counts towards it.",
             absent: NO_DAEMON,
+            runbooks: [rule("MemoryNearLimit")],
           },
           [each(daemons("process_resident_memory_bytes")), DAEMON],
+          [each(daemons("quorumwatch_memory_used_bytes")), `${DAEMON} cgroup`],
+          [each(daemons("quorumwatch_memory_limit_bytes")), `${DAEMON} limit`],
         ),
         lines(
           {

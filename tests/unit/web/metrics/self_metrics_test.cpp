@@ -7,6 +7,7 @@
 #include <cmath>
 #include <set>
 
+#include "daemon/core/files/memory_limit.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/web/metrics/daemon_snapshot.hpp"
 #include "daemon/web/metrics/own_samples.hpp"
@@ -244,7 +245,7 @@ TEST_F(SelfMetricsTest, EveryFamilyIsDescribedOnceAndAsItIsExported) {
   self_.config_reloaded(true, clock_.wall());
   self_.config_reloaded(false, clock_.wall(), "q.yml:3:5: unknown key");
   self_.wall_clock_jumped(std::chrono::seconds(1));
-  daemon_.dns_cache_age = std::chrono::seconds(1);
+  daemon_.dns_cache_age = daemon_.recording_period = std::chrono::seconds(1);
   daemon_.oldest_jobs["disk"] = {};
   daemon_.started_after_failure = false;
   daemon_.reflector = probes::Reflector::Stats();
@@ -257,6 +258,10 @@ TEST_F(SelfMetricsTest, EveryFamilyIsDescribedOnceAndAsItIsExported) {
   for (const auto& family : SelfMetrics::families()) {
     EXPECT_TRUE(described.emplace(family.name).second) << family.name;
     const auto found = page.families.find(std::string(family.name));
+    if (family.name.starts_with("quorumwatch_memory_") && !storage::read_memory_limit()) {
+      EXPECT_TRUE(found == page.families.end()) << "without a limit, " << family.name << " is absent";
+      continue;
+    }
     if (found == page.families.end()) {
       ADD_FAILURE() << family.name << " is described but not exported";
       continue;
