@@ -308,6 +308,8 @@ class AlertState(unittest.TestCase):
                     daemon.terminate()
                     self.assertEqual(0, daemon.wait(timeout=10))
                     self.running.remove(daemon)
+                # No alert may depend on the journal.
+                shutil.rmtree(os.path.join(self.state, "journal"))
                 daemon = self.start()
             # Long enough for the first rounds of all targets, and for what they could end.
             time.sleep(choice.uniform(0.5, 2.5))
