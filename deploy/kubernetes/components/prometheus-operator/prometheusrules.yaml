@@ -360,7 +360,7 @@ spec:
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
               The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ if eq $labels.system "kafka" }}Increase the retention of {{ $labels.topic }}
@@ -439,7 +439,7 @@ spec:
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               This affects {{ .Value }} partition(s) or shard(s).{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
@@ -726,6 +726,20 @@ spec:
               The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules
               cannot report an outage of its targets. Upgrade the daemon, or load the rules of its release.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
+        # An outage of all targets adds up to half to the daemon's own memory. For a daemon that is alone in its cgroup, this is two thirds of the limit.
+        - alert: QuorumwatchMemoryNearLimit
+          expr: >-
+            quorumwatch_memory_used_bytes / quorumwatch_memory_limit_bytes
+            and quorumwatch_memory_used_bytes + process_resident_memory_bytes / 2 > quorumwatch_memory_limit_bytes
+          for: 10m
+          keep_firing_for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: The quorumwatch daemon may exceed its memory limit during an outage.
+            description: >-
+              {{ $value | humanizePercentage }} of the daemon's memory limit is in use, without reclaimable cache. An outage of many targets
+              can add half to the daemon's memory, and the kernel would then kill it.
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemoryNearLimit
         # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
         - alert: QuorumwatchLoopLag
           expr: histogram_quantile(0.99, rate(quorumwatch_event_loop_lag_seconds_bucket[5m])) > 0.1
@@ -1751,7 +1765,7 @@ spec:
               {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
               | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
@@ -1909,7 +1923,7 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Start or reconnect the missing voter. Do not restart or upgrade another voter until it is back.
+              Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until it is back.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -1989,7 +2003,7 @@ spec:
               {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
               $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
             first_step: >-
-              Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime.
+              Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
         # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
@@ -2033,7 +2047,7 @@ spec:
               longer than the renewal interval.
               {{- else }} but does not hold the lock {{ $labels.scope }}. Its work may be done twice.{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query -}}
@@ -2056,7 +2070,7 @@ spec:
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
@@ -2112,7 +2126,7 @@ spec:
               or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
               | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks.
@@ -2413,7 +2427,7 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
               fails now, its latest commits may be lost.
             first_step: >-
-              Start or reconnect a semi-synchronous replica, and let it catch up before any failover.
+              Check why the semi-synchronous replicas do not acknowledge, and let them catch up before any failover.
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -2817,7 +2831,7 @@ spec:
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
