@@ -226,7 +226,14 @@ TEXTS = {
                 "cause": "",
             },
         ),
-        alert("QuorumLost orders", {"description": "no quorum. Members: 1 of 2 respond; no reply: 10.0.0.1:5432.", "first_step": "", "cause": ""}),
+        alert(
+            "QuorumLost orders",
+            {
+                "description": "no quorum. Members: 1 of 2 respond; no reply: 10.0.0.1:5432.",
+                "first_step": "",
+                "cause": "",
+            },
+        ),
     ],
     "sides": [
         alert(

@@ -197,13 +197,13 @@ tests:
             exp_annotations:
               description: "redis uneven: the shard with slots 0-9 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
-              first_step: "Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime."
+              first_step: "Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime."
               summary: "A Redis Cluster shard has no replica."
           - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "0-16383"}
             exp_annotations:
               description: "redis broken: the shard with slots 0-16383 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
-              first_step: "Start or reconnect the shard's replica, or add one. Do not restart the shard's primary in the meantime."
+              first_step: "Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime."
               summary: "A Redis Cluster shard has no replica."
   - name: QuorumwatchLockNotInUse
     interval: 1m

@@ -124,7 +124,7 @@ tests:
               description: "mysql broken: db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
               host: node-7
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback"
-              first_step: "Start or reconnect a semi-synchronous replica, and let it catch up before any failover."
+              first_step: "Check why the semi-synchronous replicas do not acknowledge, and let them catch up before any failover."
               summary: "MySQL semi-synchronous replication has fallen back to asynchronous."
   - name: QuorumwatchSinglePointOfFailure
     interval: 1m

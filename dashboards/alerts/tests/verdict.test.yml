@@ -146,8 +146,8 @@ tests:
       - {series: 'quorumwatch_problem{code="reads_failing",system="etcd",target="reads_failing",operation="read",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="reads_failing",system="etcd",target="reads_failing",operation="read",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="reads_failing",system="etcd",target="reads_failing",operation="read",instance="n:10979",text="the text of reads_failing.",first_step="The step for reads_failing."}', values: "90x3"}
-      - {series: 'quorumwatch_cause_info{system="etcd",target="reads_failing",instance="n:10979",cause="host_unreachable",reason="Host h is down."}', values: "1x3"}
-      - {series: 'quorumwatch_cause_info{system="etcd",target="reads_failing",instance="o:10979",cause="host_unreachable",reason="Host h is down."}', values: "1x3"}
+      - {series: 'quorumwatch_cause_of_damage_info{system="etcd",target="reads_failing",instance="n:10979",cause="host_unreachable",reason="Host h is down."}', values: "1x3"}
+      - {series: 'quorumwatch_cause_of_damage_info{system="etcd",target="reads_failing",instance="o:10979",cause="host_unreachable",reason="Host h is down."}', values: "1x3"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="reads_failing",cause="clock_skewed",reason="An unrelated fault."}', values: "1x3"}
       - {series: 'quorumwatch_problem{code="member_reads_failing",system="etcd",target="member_reads_failing",member="n1",operation="read",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_reads_failing",system="etcd",target="member_reads_failing",member="n1",operation="read",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
@@ -426,7 +426,7 @@ tests:
             exp_annotations:
               description: "etcd quorum_at_risk: the text of quorum_at_risk."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
-              first_step: "Start or reconnect the missing voter. Do not restart or upgrade another voter until it is back."
+              first_step: "Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until it is back."
               summary: "Cluster will lose quorum if one more voter fails."
       - alertname: QuorumwatchNoFailOver
         eval_time: 90s

@@ -2126,7 +2126,7 @@ spec:
               or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
               | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
             cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks.
