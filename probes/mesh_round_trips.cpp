@@ -11,6 +11,7 @@
 #include "daemon/core/model/own_mesh_host.hpp"
 #include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/tuning.hpp"
+#include "probes/own_host.hpp"
 
 namespace qw::probes {
 namespace {
@@ -43,7 +44,7 @@ struct HostPath {
 };
 using HostPaths = std::map<std::pair<std::string_view, std::string_view>, HostPath>;
 
-HostPaths paths_between(const MembersByHost& hosts, const Round& mesh, SteadyTime now) {
+HostPaths paths_between(const MembersByHost& hosts, const Round& mesh, std::string_view own, SteadyTime now) {
   HostPaths out;
   // The newest time counts. Of several methods, the fastest includes the least processing.
   const auto add = [&](std::string_view from, std::string_view to, HostPath path) {
@@ -56,7 +57,6 @@ HostPaths paths_between(const MembersByHost& hosts, const Round& mesh, SteadyTim
   };
 
   const auto* const tuning = mesh.tuning.get();
-  const auto own = own_mesh_host(mesh);
   for (const auto& [series, value] : mesh.samples) {
     if (series->family->name == metric::kRttSeconds)
       add(own, machine_of(tuning, series->labels.get("member")), {.seconds = value, .at = mesh.finished});
@@ -82,9 +82,9 @@ class MeshRoundTripProbe final : public Probe {
     if (!facts || !is_first_poll || facts->responded.size() < 2 || now < next_read_) co_return facts;
     next_read_ = now + kMeshReadInterval;
     for (const auto& round : last_rounds_()) {
-      if (round->target.system == kMeshSystem)
-        std::ranges::move(mesh_round_trips(*round, *facts, now),
-                          std::back_inserter(facts->member_round_trips));
+      if (round->target.system != kMeshSystem) continue;
+      facts->traits.own_host = find_own_host(*facts, own_names(now), round->tuning.get());
+      std::ranges::move(mesh_round_trips(*round, *facts, now), std::back_inserter(facts->member_round_trips));
     }
     co_return facts;
   }
@@ -101,7 +101,10 @@ class MeshRoundTripProbe final : public Probe {
 std::vector<MemberRoundTrip> mesh_round_trips(const Round& mesh, const Facts& cluster, SteadyTime now) {
   std::vector<MemberRoundTrip> out;
   const auto hosts = members_by_host(cluster, mesh.tuning.get());
-  for (const auto& [ends, path] : paths_between(hosts, mesh, now)) {
+  // A mesh without STAMP does not report on which host it runs, but a member on that host shows it.
+  auto own = own_mesh_host(mesh);
+  if (own.empty()) own = machine_of(mesh.tuning.get(), cluster.traits.own_host);
+  for (const auto& [ends, path] : paths_between(hosts, mesh, own, now)) {
     const auto value = std::chrono::round<Nanoseconds>(std::chrono::duration<double>(path.seconds));
     for (const auto member : hosts.at(ends.first)) {
       for (const auto peer : hosts.at(ends.second))

@@ -66,9 +66,7 @@ std::string clock_advice(std::vector<std::string> hosts, const Traits& traits) {
   // A member without an address has no host.
   std::erase(hosts, "");
   const auto problem = hosts.empty() ? std::string("The clocks of the members are not measured.")
-                       : hosts.size() == 1
-                           ? fmt::format("The clock of {} is not measured.", hosts.front())
-                           : fmt::format("The clocks of {} are not measured.", name_some(hosts));
+                                     : fmt::format("The clock is not measured on {}.", name_some(hosts));
   if (traits.managed_service) return problem + " The provider of a managed service maintains them.";
   return fmt::format("{} Add a `clocks` target for the chronyd or NTP server of each host, or {}.", problem,
                      kRunMeshAdvice);

@@ -68,5 +68,15 @@ TEST(MeshRoundTrips, FindsHostsThroughPodsAndConfiguredNames) {
   EXPECT_THAT(pairs_in(mesh, cluster), testing::ElementsAre("10.0.0.1:1 pod:1 0.04"));
 }
 
+TEST(MeshRoundTrips, TakeTheOwnHostFromTheClusterIfTheMeshLacksIt) {
+  auto mesh = mesh_on_a();
+  mesh.facts->traits.own_host.clear();
+  Facts cluster;
+  cluster.responded = {{"a:1"}, {"b:1"}};
+  EXPECT_TRUE(pairs_in(mesh, cluster).empty());
+  cluster.traits.own_host = "a";
+  EXPECT_EQ(pairs_in(mesh, cluster), std::vector<std::string>{"a:1 b:1 0.04"});
+}
+
 }  // namespace
 }  // namespace qw::probes

@@ -54,7 +54,7 @@ TEST(UnmeasuredSignals, AnotherTargetCanMeasureTheClocks) {
   std::vector others{round_with_clock_of("ntp://a")};
   const auto signals = unmeasured_signals(round, others);
   ASSERT_THAT(signals, ElementsAre(is_signal("clock_skew")));
-  EXPECT_THAT(signals[0].advice, HasSubstr("The clock of b is not measured."));
+  EXPECT_THAT(signals[0].advice, HasSubstr("The clock is not measured on b."));
   others.push_back(round_with_clock_of("b"));
   EXPECT_TRUE(unmeasured_signals(round, others).empty());
 }
