@@ -24,7 +24,7 @@ class Sides(drills.Drill):
 
     def expect_lag(self, location: str, write: Callable[[], object]) -> None:
         """Writes until the daemon has located the replica's lag."""
-        located = f'q_replication_lag_location{{location="{location}"}}'
+        located = f'q_replication_lag_location{{part="{location}"}}'
 
         def is_located() -> bool:
             write()

@@ -30,7 +30,7 @@ LagPlace locate_lag(Survey& survey, const ReplicaRow& row, bool is_down) {
   bool is_unreceived = false, is_unapplied = false;
   for (const auto* place : survey.select(metric::kReplicationLagLocation, "member", row.member)) {
     if (label(place, "scope") == row.scope)
-      (label(place, "location") == "unreceived" ? is_unreceived : is_unapplied) = true;
+      (label(place, "part") == "unreceived" ? is_unreceived : is_unapplied) = true;
   }
   if (is_down) return {.sentence = "", .first_step = "Check whether the replica is running and reachable."};
   if (is_unreceived && is_unapplied)

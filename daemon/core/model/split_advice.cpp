@@ -28,7 +28,7 @@ std::optional<SideComparison> compare_sides(std::span<const Sample> samples, std
     const auto& labels = sample.series->labels;
     const auto family = sample.series->family->name;
     if (family == metric::kSplitBrainComparisonInfo && labels.get("scope") == scope)
-      states[labels.get("member")][labels.get("aspect")] = labels.get("state");
+      states[labels.get("member")][labels.get("what")] = labels.get("state");
     if (family == metric::kSplitBrainLeaderOrder && labels.get("scope") == scope && sample.value == 2)
       promoted = labels.get("member");
   }

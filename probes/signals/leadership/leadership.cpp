@@ -111,12 +111,12 @@ constexpr MetricFamily kSideInfo{
     "writes, and rejoined or kept after the repair. reason is the evidence. In a cluster without leaders, "
     "one member represents each side.",
     "member scope state reason"};
-constexpr MetricFamily kComparison{metric::kSplitBrainComparisonInfo, gauge,
-                                   "1 for each known aspect of the two leaders of a split brain, while both "
-                                   "are leaders. It has the evidence "
-                                   "of quorumwatch_split_brain_side_info as the cells of a table. Unshared "
-                                   "data is what the other side lacks.",
-                                   "member scope aspect state"};
+constexpr MetricFamily kComparison{
+    metric::kSplitBrainComparisonInfo, gauge,
+    "1 for each known aspect (what) of the two leaders of a split brain, while both are leaders. It has the "
+    "evidence of quorumwatch_split_brain_side_info as the cells of a table. Unshared data is what the other "
+    "side lacks.",
+    "member scope what state"};
 constexpr MetricFamily kMemberLeftBehind{
     "quorumwatch_member_of_another_cluster", gauge,
     "1 for each member that quorumwatch_members_of_another_cluster counts. Absent otherwise.",
@@ -351,7 +351,7 @@ void Leadership::State::report_split_brain(const Standing& standing, ScopeSample
       if (side.cells.at(row).empty()) continue;
       out.add_info(
           kComparison,
-          {{"member", side.member}, {"aspect", kSideAspectNames.at(row)}, {"state", side.cells.at(row)}});
+          {{"member", side.member}, {"what", kSideAspectNames.at(row)}, {"state", side.cells.at(row)}});
     }
   }
   for (const auto* member : {&overlap->older, &overlap->newer}) {

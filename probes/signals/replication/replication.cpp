@@ -31,11 +31,10 @@ constexpr MetricFamily kLowerBound{metric::kReplicationLagIsLowerBound, gauge,
                                    "member scope"};
 constexpr MetricFamily kLocation{
     metric::kReplicationLagLocation, gauge,
-    "1 for each place that accounts for more than 10 seconds of the replica's lag: location is unreceived "
-    "for "
+    "1 for each place that accounts for more than 10 seconds of the replica's lag: part is unreceived for "
     "data that has not reached the replica, and unapplied for data that it has received but not applied. "
     "Absent if the server does not report both positions, or no leader is reachable.",
-    "member scope location"};
+    "member scope part"};
 constexpr MetricFamily kBytes{
     metric::kReplicationLagBytes, gauge,
     "Bytes that the leader has written and the replica has not. Without a reachable leader, a lower bound "
@@ -215,9 +214,9 @@ void report_location(const Standpoint& member, const PositionHistory& past, Scop
   };
   const auto received = written_at(std::max(replica.position, replica.received.value_or(0)));
   if (replica.asked.sent - received > kFarBehind)
-    out.add_info(kLocation, {{"member", member.member}, {"location", "unreceived"}});
+    out.add_info(kLocation, {{"member", member.member}, {"part", "unreceived"}});
   if (received - written_at(replica.position) - member.delay() > kFarBehind)
-    out.add_info(kLocation, {{"member", member.member}, {"location", "unapplied"}});
+    out.add_info(kLocation, {{"member", member.member}, {"part", "unapplied"}});
 }
 
 /// A member is as far behind as the worst of its own log and its replica shards.

@@ -462,7 +462,7 @@ std::string locate(std::uint64_t applied, std::optional<std::uint64_t> received,
   }
   std::string out;
   for (const std::string place : {"unreceived", "unapplied"}) {
-    if (story.value("replication_lag_location{location=" + place + ",member=r}")) out += place + " ";
+    if (story.value("replication_lag_location{member=r,part=" + place + "}")) out += place + " ";
   }
   return out;
 }

@@ -92,15 +92,15 @@ TEST_F(ClusterPage, ASplitBrainIsTwoTreesAndNamesTheSideToStop) {
 
 TEST_F(ClusterPage, ATableComparesTheSidesAndSaysWhichWasPromoted) {
   static constexpr MetricFamily kComparison{"quorumwatch_split_brain_comparison_info", MetricType::gauge, "x",
-                                            "member aspect state"};
+                                            "member what state"};
   add_member("a:1", "");
   add_member("c:1", "");
   samples.add(kSplit, 1, {{"kind", "unfenced"}});
   samples.add(kOrder, 1, {{"member", "c:1"}}).add(kOrder, 2, {{"member", "a:1"}});
   samples.add(kSideAdvice, 1, {{"member", "a:1"}, {"state", "undecided"}, {"reason", "is idle"}});
-  samples.add(kComparison, 1, {{"member", "a:1"}, {"aspect", "writes"}, {"state", "idle"}});
-  samples.add(kComparison, 1, {{"member", "c:1"}, {"aspect", "writes"}, {"state", "busy"}});
-  samples.add(kComparison, 1, {{"member", "a:1"}, {"aspect", "connections"}, {"state", "3"}});
+  samples.add(kComparison, 1, {{"member", "a:1"}, {"what", "writes"}, {"state", "idle"}});
+  samples.add(kComparison, 1, {{"member", "c:1"}, {"what", "writes"}, {"state", "busy"}});
+  samples.add(kComparison, 1, {{"member", "a:1"}, {"what", "connections"}, {"state", "3"}});
   const auto shown = text("topology");
   EXPECT_THAT(shown, HasSubstr("sidec:1a:1promotedno, the old leaderyes, the new leaderwritesbusyidle"
                                "connectionsunknown3The evidence does not show"));
