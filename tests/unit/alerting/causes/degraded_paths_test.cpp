@@ -57,9 +57,8 @@ class DegradedPaths : public testing::Test {
 TEST_F(DegradedPaths, ASlowLinkBetweenSitesNamesBothSidesWithoutTheFarDaemons) {
   measure("abc", "abc", Outcome::succeeded);
   measure("abc", "def", Outcome::slow, 0.503, "0.0402");
-  ASSERT_THAT(
-      summaries(),
-      ElementsAre("The network is slow between (a, b, c) and (d, e, f): about 500 ms, usually 40 ms."));
+  ASSERT_THAT(summaries(),
+              ElementsAre("The network is slow between (a, b, c) and (d, e, f): about 500ms, usually 40ms."));
   EXPECT_EQ(causes_[0].host + causes_[0].peer, "");
   EXPECT_THAT(causes_[0].hosts, ElementsAre("a", "b", "c", "d", "e", "f"));
   EXPECT_FALSE(causes_[0].critical);
@@ -92,7 +91,7 @@ TEST_F(DegradedPaths, ALinkIsNotBlamedForPathsWithDifferentFaults) {
   measure("a", "bc", Outcome::lossy, 0.3);
   measure("a", "d", Outcome::slow, 0.2);
   EXPECT_THAT(summaries(), ElementsAre("The network loses packets between a and (b, c). The network is slow "
-                                       "between a and d: about 200 ms."));
+                                       "between a and d: about 200ms."));
 }
 
 TEST_F(DegradedPaths, TheLastPathOfAFaultIsNoNewFault) {
@@ -101,7 +100,7 @@ TEST_F(DegradedPaths, TheLastPathOfAFaultIsNoNewFault) {
   EXPECT_THAT(summaries(), ElementsAre("The network path between a and c loses packets."));
   measure("a", "d", Outcome::slow, 0.2);
   EXPECT_THAT(summaries(), ElementsAre("The network loses packets between a and c. The network is slow "
-                                       "between a and d: about 200 ms."));
+                                       "between a and d: about 200ms."));
   observations_.pop_back();
   ASSERT_THAT(summaries(), ElementsAre("The network loses packets between a and c."));
   EXPECT_TRUE(has_several_paths(causes_[0]));

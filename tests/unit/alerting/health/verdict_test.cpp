@@ -40,12 +40,12 @@ TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {
     return text;
   };
   cluster.run(15, kAllDown);
-  EXPECT_THAT(exported_text(), testing::EndsWith("probably fail too."));
+  EXPECT_THAT(exported_text(), testing::HasSubstr("probably fail too. Members:"));
   for (int failure = 0; failure < 3; ++failure) {
     cluster.run(10);
     cluster.run(15, kAllDown);
   }
-  EXPECT_THAT(exported_text(), testing::EndsWith("This is a repeated failure."));
+  EXPECT_THAT(exported_text(), testing::HasSubstr("This is a repeated failure. Members:"));
 }
 
 TEST(Verdict, WithoutExplainEachSpecificSymptomHasItsAlert) {
@@ -312,7 +312,8 @@ TEST(Verdict, ACrashRecoveryIsAnOutageAndNoLoginProblem) {
 TEST(Verdict, TheErrorOfTheLastRunningServerComesBeforeTimeouts) {
   JudgedCluster cluster;
   ASSERT_EQ(cluster.run(90, "power_loss of=0; crash part=1; wrong_password"), Alerts{"TargetDown"});
-  EXPECT_THAT(cluster.problems().front().text, testing::HasSubstr("(rejected). Error: wrong password."));
+  EXPECT_THAT(cluster.problems().front().text,
+              testing::HasSubstr("all probes failed. Error: wrong password."));
 }
 
 TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {

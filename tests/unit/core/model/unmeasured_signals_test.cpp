@@ -41,7 +41,7 @@ TEST(UnmeasuredSignals, ListsAllSixWithTheAdviceOfTheSystem) {
                                    is_signal("member_rtt"), is_signal("clock_skew")));
   EXPECT_THAT(signals[3].advice, HasSubstr("`streams` or `lists`"));
   EXPECT_THAT(signals[4].advice, HasSubstr("`nodes` target"));
-  EXPECT_THAT(signals[5].advice, HasSubstr("The clocks of a"));
+  EXPECT_THAT(signals[5].advice, HasSubstr("The clock is not measured on a, b."));
 }
 
 TEST(UnmeasuredSignals, AnotherTargetCanMeasureTheClocks) {
