@@ -11,7 +11,7 @@ class PostgresLag(sides.Sides):
     def test_paused_replay_has_received_the_data(self):
         primary, standby = self.up("postgres", "--standbys", "1")
         sql(primary, "create table orders (number int)")
-        self.watch_pair(primary, standby)
+        self.watch_pair(primary, standby, username="monitor")
         sql(standby, "select pg_wal_replay_pause()")
         self.expect_lag("unapplied", lambda: write(primary))
 
