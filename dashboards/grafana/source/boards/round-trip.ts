@@ -35,7 +35,7 @@ export const roundTrip = (rule: Find): Board => ({
           },
           "peer", "member",
           `max by (member, peer) (${of("quorumwatch_member_rtt_seconds", MEMBER)})`,
-        ).id(101),
+        ).id(103),
         lines(
           {
             title: "Slowest peer of each member", unit: "s", width: 12, height: 9,
