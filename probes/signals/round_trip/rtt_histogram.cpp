@@ -57,7 +57,11 @@ Nanoseconds RecentRtt::upper_bound(std::size_t bucket) {
 
 void RecentRtt::add(SteadyTime now, Nanoseconds value) {
   auto& slice = slices_.at(now);
-  ++slice.buckets[bucket_of(value)];
+  const auto index = static_cast<std::uint32_t>(bucket_of(value));
+  auto bucket = std::ranges::lower_bound(slice.buckets, index, {}, &Bucket::index);
+  if (bucket == slice.buckets.end() || bucket->index != index)
+    bucket = slice.buckets.insert(bucket, {.index = index});
+  ++bucket->count;
   ++slice.count;
   slice.longest = std::max(slice.longest, value);
 }
@@ -73,8 +77,7 @@ std::optional<Nanoseconds> RecentRtt::quantile(SteadyTime now, double q) {
   std::uint64_t count = 0;
   Nanoseconds longest{};
   for (const auto& slice : slices_.window(now)) {
-    if (slice.count == 0) continue;
-    for (std::size_t i = 0; i < kBuckets; ++i) sums[i] += slice.buckets[i];
+    for (const auto& bucket : slice.buckets) sums.at(bucket.index) += bucket.count;
     count += slice.count;
     longest = std::max(longest, slice.longest);
   }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "daemon/core/base/time.hpp"
 #include "probes/signals/round_trip/time_slots.hpp"
@@ -41,8 +42,12 @@ class RecentRtt {
 
  private:
   static constexpr std::size_t kBuckets = 384;
+  struct Bucket {
+    std::uint32_t index = 0, count = 0;
+  };
   struct Slice {
-    std::array<std::uint32_t, kBuckets> buckets{};
+    /// Only those in use, in ascending order. One request per probe round fills at most ten.
+    std::vector<Bucket> buckets;
     std::uint32_t count = 0;
     Nanoseconds longest{};
   };

@@ -79,7 +79,7 @@ std::uint64_t LossVerdict::settle_tails(SteadyTime now, std::uint64_t late) {
     spread_.look(now, 0, lost);
     // A loss from before the verdict must not undo the evidence that the path has recovered since.
     if (lost > 0 && !test_.confirmed()) test_.look(LossTest::kSlice, 1);
-    tails_.pop_front();
+    tails_.erase(tails_.begin());
   }
   return late;
 }

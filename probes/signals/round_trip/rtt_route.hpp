@@ -1,6 +1,5 @@
 #pragma once
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <span>
@@ -46,7 +45,7 @@ class LossVerdict {
   LossTest test_;
   LossSpread spread_;
   RepeatedFailures echoes_;
-  std::deque<Tail> tails_;  ///< not yet counted in `test_`
+  std::vector<Tail> tails_;  ///< not yet counted in `test_`
 };
 
 /// Packets to one member by one method, as they were counted.
