@@ -16,7 +16,6 @@ from support.measured import AS_PROMETHEUS, LoopHolds, scrape
 from support.paths import DAEMON
 
 WATCHDOG_SECONDS = 30
-WARM_UP_SECONDS = 15
 SCRAPE_SECONDS = 15
 # The sizing table's MiB for the daemon itself, and the stacks of its threads, which the limit counts in full.
 BASE_MEMORY, STACKS = 35, 24
@@ -99,7 +98,9 @@ def listen_to_watchdog(path: str) -> list[float]:
     return times
 
 
-def measure(site: Site, scenario: Scenario, size: int, healthy_seconds: int, failing_seconds: int) -> Result:
+def measure(
+    site: Site, scenario: Scenario, size: int, warm_up_seconds: int, healthy_seconds: int, failing_seconds: int
+) -> Result:
     storm = scenario.build(site, size)
     # While the first alerts begin, while the outages page, and with all warnings.
     moments = sorted({10, storm.wait + 5, storm.wait + 15, failing_seconds - 20})
@@ -115,7 +116,7 @@ def measure(site: Site, scenario: Scenario, size: int, healthy_seconds: int, fai
     busy = Watcher(site, "busy", storm.targets + pairs, env=env, program=program)
     # A target's name determines when it is probed, so both daemons see a split at the same time.
     calm = Watcher(site, "calm", pairs)
-    time.sleep(WARM_UP_SECONDS)
+    time.sleep(warm_up_seconds)
     holds.take()
     healthy = busy.measure(holds, healthy_seconds)
 
