@@ -7,11 +7,11 @@
 namespace qw::probes {
 
 /// Holds each request of a single member in turn, except the `essential` ones, whose lines start with these
-/// texts. The member must stay up and keep its role.
+/// texts. The member must stay up and keep its role in the cluster itself.
 inline void expect_up_while_each_request_hangs(const ProbeKind& kind, const Words& replies,
                                                const std::set<std::string>& essential,
                                                const std::string& options = "") {
-  const auto leaders = TextCluster(kind, {replies}, options).value("quorumwatch_leaders");
+  const auto leaders = TextCluster(kind, {replies}, options).value("quorumwatch_leaders", "scope", "");
   for (const auto& entry : replies) {
     const auto& request = entry.first;
     if (std::ranges::any_of(essential, [&](const auto& start) { return request.starts_with(start); }))
@@ -25,7 +25,7 @@ inline void expect_up_while_each_request_hangs(const ProbeKind& kind, const Word
       const auto& round = single.round();
       longest = std::max<Nanoseconds>(longest, round.finished - round.started);
       EXPECT_EQ(single.value("quorumwatch_member_up"), 1) << round.reason;
-      EXPECT_EQ(single.value("quorumwatch_leaders"), leaders);
+      EXPECT_EQ(single.value("quorumwatch_leaders", "scope", ""), leaders);
     }
     EXPECT_GT(longest, std::chrono::milliseconds(100)) << "the request was never sent";
   }

@@ -440,7 +440,7 @@ TEST(Consul, EstimatesRoundTripsFromTheCoordinatesOfOneDatacenter) {
 TEST(Consul, AServerIsUpWhileAnOptionalRequestHangs) {
   auto server = replies(http(self({.state = "Leader"})), http(servers(1)));
   server["GET /v1/agent/members HTTP/1.1"] = http("[]");
-  server["GET /v1/kv/jobs"] = http("", "404 Not Found");
+  server["GET /v1/kv/jobs HTTP/1.1"] = http("", "404 Not Found");
   expect_up_while_each_request_hangs(kConsul, server, {"GET /v1/agent/self"}, "locks: [jobs]");
 }
 

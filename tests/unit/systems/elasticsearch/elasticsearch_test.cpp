@@ -508,7 +508,9 @@ TEST(Elasticsearch, TheCacheOfAFrozenNodeIsNotAFullDisk) {
 }
 
 TEST(Elasticsearch, ANodeIsUpWhileAnOptionalRequestHangs) {
-  const auto replies = node({.nodes = "a", .voters = "a", .data_nodes = 1});
+  auto replies = node({.nodes = "a", .voters = "a", .data_nodes = 1});
+  // A single node has no replicas whose lag could be read.
+  replies.erase(get(es::kShardsPath));
   expect_up_while_each_request_hangs(kElasticsearch, replies, {get(es::kStatePath), get(es::kNodePath)});
 }
 

@@ -63,6 +63,7 @@ class MysqlWithHeldStatement : public ReplyFixture {
       if (request.contains(statement)) return std::string();
       if (!request.contains("SHOW GLOBAL VARIABLES")) return table({});
       return table({{"server_id", "1"},
+                    {"server_uuid", "3e11fa47-71ca-11e1-9e33-c80aa9429562"},
                     {"version", "8.4.0"},
                     {"log_bin", "ON"},
                     {"group_replication_group_name", "g"}});
