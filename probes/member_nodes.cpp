@@ -55,7 +55,7 @@ class MemberNodes final : public Probe {
 
   NodeSet member_hosts() const {
     NodeSet hosts;
-    for (const auto& round : context_.last_rounds()) {
+    for (const auto& round : context_.last_rounds(kAllSystems)) {
       if (round->target.system == "nodes") continue;
       for (const auto& pod : round->facts->traits.pods) hosts.insert(pod.node);
       for (const auto& fact : round->facts->responded) hosts.emplace(host_of(fact.member));

@@ -81,8 +81,7 @@ class MeshRoundTripProbe final : public Probe {
     const auto now = clock_->steady();
     if (!facts || !is_first_poll || facts->responded.size() < 2 || now < next_read_) co_return facts;
     next_read_ = now + kMeshReadInterval;
-    for (const auto& round : last_rounds_()) {
-      if (round->target.system != kMeshSystem) continue;
+    for (const auto& round : last_rounds_(kMeshSystem)) {
       facts->traits.own_host = find_own_host(*facts, own_names(now), round->tuning.get());
       std::ranges::move(mesh_round_trips(*round, *facts, now), std::back_inserter(facts->member_round_trips));
     }
@@ -92,7 +91,7 @@ class MeshRoundTripProbe final : public Probe {
  private:
   std::unique_ptr<Probe> probe_;
   const Clock* clock_;
-  std::function<std::vector<RoundPtr>()> last_rounds_;
+  LastRounds last_rounds_;
   SteadyTime next_read_;
 };
 

@@ -78,6 +78,11 @@ using LastHeard = std::function<std::optional<SteadyTime>(const asio::ip::addres
 /// Asks a system that answers on its own host only, by a deadline.
 using LocalWord = std::function<Task<Result<std::string>>(SteadyTime)>;
 
+/// The last rounds of the targets of one system. A probe that runs for many targets must not request those of
+/// kAllSystems in every probe round, because the cost grows with the square of their number.
+using LastRounds = std::function<std::vector<RoundPtr>(std::string_view system)>;
+inline constexpr std::string_view kAllSystems;
+
 /// What every probe may use; all of it outlives the probe.
 struct ProbeContext {
   net::Net& net;
@@ -87,8 +92,7 @@ struct ProbeContext {
   /// The last round of another target, null where this daemon has none; empty: no daemon runs.
   std::function<RoundPtr(const TargetId&)> last_round = {};
   async::WorkerPool* pool = nullptr;  ///< for computations, never for files; null: they run on the loop
-  /// The last rounds of all targets; empty: they are not known.
-  std::function<std::vector<RoundPtr>()> last_rounds = {};
+  LastRounds last_rounds = {};        ///< empty: they are not known
   /// Lets the daemons of other hosts ask for what a system tells on this host alone; empty: no daemon runs.
   std::function<void(std::string system, std::weak_ptr<LocalWord>)> offer = {};
   std::string storage = {};           ///< the daemon's folder of state; empty: nothing is kept

@@ -66,7 +66,11 @@ probes::ProbeContext WatchedTargets::context() {
           .last_heard = parts_.last_heard,
           .last_round = [this](const TargetId& id) { return parts_.store.last_round(id); },
           .pool = &parts_.pool,
-          .last_rounds = [this] { return parts_.store.snapshot()->rounds; },
+          .last_rounds =
+              [this](std::string_view system) {
+                return system == probes::kAllSystems ? parts_.store.snapshot()->rounds
+                                                     : parts_.store.last_rounds_of(system);
+              },
           .offer =
               [this](std::string system, std::weak_ptr<probes::LocalWord> word) {
                 offered_[std::move(system)] = std::move(word);

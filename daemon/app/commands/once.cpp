@@ -50,11 +50,17 @@ Result<std::vector<Round>> measure_all(const std::vector<config::TargetConfig>& 
   net::Net net(io.get_executor(), resolver);
   std::vector<std::unique_ptr<probes::Target>> targets;
   std::vector<RoundPtr> others;
+  const auto last_rounds = [&others](std::string_view system) {
+    auto rounds = others;
+    if (system != probes::kAllSystems)
+      std::erase_if(rounds, [system](const RoundPtr& round) { return round->target.system != system; });
+    return rounds;
+  };
   for (const auto& config : configs) {
-    auto made = make_target(config, {.net = net,
-                                     .clock = clock,
-                                     .last_rounds = [&others] { return others; },
-                                     .peer_api = [&peer_api] { return peer_api; }});
+    auto made =
+        make_target(config, {.net = net, .clock = clock, .last_rounds = last_rounds, .peer_api = [&peer_api] {
+                               return peer_api;
+                             }});
     if (!made) return std::unexpected(made.error().within(config.common.system + " " + config.common.name));
     targets.push_back(std::move(*made));
   }

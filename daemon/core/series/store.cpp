@@ -116,6 +116,16 @@ RoundPtr Store::last_round(const TargetId& target) const {
   return found == impl().rounds.end() ? nullptr : found->second;
 }
 
+std::vector<RoundPtr> Store::last_rounds_of(std::string_view system) const {
+  std::vector<RoundPtr> out;
+  const auto& rounds = impl().rounds;
+  for (auto next = rounds.lower_bound({.system = std::string(system), .name = {}});
+       next != rounds.end() && next->first.system == system; ++next) {
+    if (!next->second->derived) out.push_back(next->second);
+  }
+  return out;
+}
+
 std::vector<SeriesView> Store::select(std::span<const Matcher> matchers, SteadyTime from,
                                       SteadyTime to) const {
   const Selector selector(matchers, impl().patterns);

@@ -77,6 +77,8 @@ class Store {
   SnapshotPtr snapshot() const;
   /// Null where the target has none.
   RoundPtr last_round(const TargetId& target) const;
+  /// Unlike snapshot(), this does not visit the targets of other systems.
+  std::vector<RoundPtr> last_rounds_of(std::string_view system) const;
   /// Series with points in [from, to], stale markers among them. A point's time is the end of its round.
   /// Without retention the last rounds are all there is. A regular expression that RE2 refuses matches
   /// nothing.

@@ -167,7 +167,7 @@ Task<CertificateWatch::Outcome> CertificateWatch::poll(std::set<std::string> mem
   }
   const auto now = context_.clock.steady();
   if (context_.last_rounds && now >= next_clocks_) {
-    clocks_ = find_clock_offsets({members.begin(), members.end()}, context_.last_rounds());
+    clocks_ = find_clock_offsets({members.begin(), members.end()}, context_.last_rounds(kAllSystems));
     next_clocks_ = now + options_.pause / 20;
   }
   if (!all.empty()) add_certificate_readings(all, clocks_, context_.clock.wall(), into);

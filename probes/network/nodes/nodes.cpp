@@ -152,7 +152,7 @@ class Nodes final : public Probe {
 
   std::vector<PeerEntry> entries() const {
     if (!options_.from_targets) return options_.members;
-    const auto rounds = context_.last_rounds ? context_.last_rounds() : std::vector<RoundPtr>();
+    const auto rounds = context_.last_rounds ? context_.last_rounds(kAllSystems) : std::vector<RoundPtr>();
     auto hosts = hosts_of_targets(rounds, options_.members);
     for (auto& entry : hosts) {
       if (const auto zone = options_.zones.find(entry.host); zone != options_.zones.end())

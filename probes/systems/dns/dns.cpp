@@ -90,7 +90,8 @@ class Dns final : public Probe {
   }
 
   Task<void> find_leader(WatchedName& into, Facts& facts, SteadyTime deadline) {
-    const auto rounds = context_.last_rounds ? context_.last_rounds() : std::vector<RoundPtr>();
+    const auto rounds =
+        context_.last_rounds ? context_.last_rounds(options_.follows->system) : std::vector<RoundPtr>();
     const auto round = std::ranges::find_if(
         rounds, [this](const RoundPtr& candidate) { return candidate->target == options_.follows; });
     if (round == rounds.end()) {

@@ -20,12 +20,12 @@ bool is_patroni_lock_of(const LockClaim& lock, const PostgresSaid& server) {
 
 }  // namespace
 
-void add_patroni_lock(const std::vector<PostgresOutcome>& outcomes,
-                      const std::function<std::vector<RoundPtr>()>& last_rounds, Facts& into) {
+void add_patroni_lock(const std::vector<PostgresOutcome>& outcomes, const LastRounds& last_rounds,
+                      Facts& into) {
   if (!last_rounds || std::ranges::count(into.claims, Claim::leader, &LeadershipClaim::claim) < 2) return;
 
   MemberNames holders;
-  for (const auto& round : last_rounds()) {
+  for (const auto& round : last_rounds(kAllSystems)) {
     for (const auto& lock : round->facts->lock_claims) {
       for (const auto& outcome : outcomes) {
         if (outcome.said && is_patroni_lock_of(lock, *outcome.said)) holders.insert(outcome.member);
@@ -37,11 +37,10 @@ void add_patroni_lock(const std::vector<PostgresOutcome>& outcomes,
   for (auto& claim : into.claims) claim.holds_lock = holders.contains(claim.member);
 }
 
-bool add_patroni_requirement(const PostgresSaid& primary,
-                             const std::function<std::vector<RoundPtr>()>& last_rounds, Facts& into) {
+bool add_patroni_requirement(const PostgresSaid& primary, const LastRounds& last_rounds, Facts& into) {
   if (!last_rounds) return false;
   const auto hash = hash_managed_primary(primary.system, primary.activity.cluster_name, primary.member);
-  for (const auto& round : last_rounds()) {
+  for (const auto& round : last_rounds(kAllSystems)) {
     if (round->facts->traits.managed_primary != hash) continue;
     // The Patroni target raises the alert for a single point of failure.
     into.requirements.push_back({.consequence = "Patroni would have no writable primary",

@@ -56,8 +56,10 @@ class NodesTest : public ::testing::Test {
     ProbeMaker maker;
     const auto problems = configure(keys, &maker);
     ASSERT_TRUE(problems.empty()) << problems.front();
-    auto made =
-        maker({.net = net_, .clock = clock_, .last_rounds = [this] { return rounds_; }, .memory = memory_});
+    auto made = maker({.net = net_,
+                       .clock = clock_,
+                       .last_rounds = [this](std::string_view) { return rounds_; },
+                       .memory = memory_});
     ASSERT_TRUE(made);
     probe_ = std::move(*made);
   }

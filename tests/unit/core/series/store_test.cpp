@@ -214,6 +214,23 @@ TEST(Store, HistoryBeginsWithTheLastRoundsWhenItIsAskedFor) {
   EXPECT_EQ(store.history_bytes(), 0U);
 }
 
+TEST(Store, ListsTheLastRoundsOfOneSystem) {
+  Store store({});
+  const auto publish = [&store](std::string system, std::string name) {
+    auto round = std::make_shared<Round>();
+    round->target = {.system = std::move(system), .name = std::move(name)};
+    store.publish(round);
+    return RoundPtr(round);
+  };
+  publish("etcd", "a");
+  publish("redis", "a");
+  const auto second = publish("nodes", "b");
+  const auto first = publish("nodes", "a");
+
+  EXPECT_THAT(store.last_rounds_of("nodes"), ElementsAre(first, second));
+  EXPECT_THAT(store.last_rounds_of("node"), ElementsAre());
+}
+
 TEST(Store, AShorterRetentionTakesEffectAtOnceAndALongerOneFromNowOn) {
   Store store(keeping(seconds(100)));
   Source a("a");

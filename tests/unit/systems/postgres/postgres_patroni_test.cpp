@@ -27,7 +27,7 @@ std::string find_lock_holders(const std::string& key, const std::string& second,
     facts.claims.emplace_back().member = member;
     facts.claims.back().claim = Claim::leader;
   }
-  add_patroni_lock(outcomes, [&round] { return std::vector<RoundPtr>{round}; }, facts);
+  add_patroni_lock(outcomes, [&round](std::string_view) { return std::vector<RoundPtr>{round}; }, facts);
 
   std::string out;
   for (const auto& claim : facts.claims)
