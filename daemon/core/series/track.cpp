@@ -3,6 +3,14 @@
 #include <algorithm>
 
 namespace qw::store {
+namespace {
+
+/// Distinguishes zeros of both signs, and the stale marker from other NaNs.
+bool has_same_bits(double a, double b) {
+  return std::bit_cast<std::uint64_t>(a) == std::bit_cast<std::uint64_t>(b);
+}
+
+}  // namespace
 
 void RoundTimes::drop_before(SteadyTime time) {
   while (front_ < times_.size() && times_[front_] < time) ++front_;
@@ -25,30 +33,47 @@ RoundTimes::Number RoundTimes::after(SteadyTime time) const {
   return base_ + static_cast<Number>(found - times_.begin());
 }
 
+Track::Run Track::Run::starting(Number round, double value) {
+  constexpr Number kRoundBits = 0x7fff'ffff;
+  return {.first = round & kRoundBits, .rises = 0, .bits = std::bit_cast<std::array<Number, 2>>(value)};
+}
+
 bool Track::push(Number round, double value) {
   if (round < end_) return false;
-  const auto before = count_;
-  const bool gap = count_ > 0 && round != end_;
+  const bool is_open = count_ > 0 && !run(count_ - 1).is_stale();
+  const bool continues = is_open && round == end_;
+  const bool changes = !continues || !has_same_bits(last_value(), value);
   // A gap needs an end to what was before; a series that ends in order has its marker already.
-  if (gap && !is_stale_marker(last_value())) {
-    append({.first = end_, .bits = std::bit_cast<std::array<Number, 2>>(stale_marker())});
-  }
-  const auto bits = std::bit_cast<std::array<Number, 2>>(value);
-  if (count_ == 0 || is_stale_marker(last_value()) || run(count_ - 1).bits != bits)
-    append({.first = round, .bits = bits});
+  if (is_open && !continues) append(Run::starting(end_, stale_marker()));
+  if (!continues || !extend(value)) append(Run::starting(round, value));
   end_ = round + 1;
-  return count_ != before;
+  return changes;
+}
+
+bool Track::extend(double value) {
+  auto& last = runs_[slot(count_ - 1)];
+  if (has_same_bits(last.value_in(end_), value)) return true;
+  // A run of one round can still become a rising one.
+  if (Number{last.first} + 1 != end_ || !has_same_bits(last_value() + 1, value)) return false;
+  last.rises = 1;
+  return true;
 }
 
 void Track::widen(Spread& spread, SteadyTime time) const {
-  const auto first = run_before(times_->after(time, Seen::marked));
+  const auto after = times_->after(time, Seen::marked);
+  const auto first = run_before(after);
   std::optional<double> before;
-  for (auto index = first == count_ ? 0 : first; index < count_; ++index) {
-    const auto value = run(index).value();
-    if (is_stale_marker(value)) continue;
+  const auto add = [&](double value) {
     spread = {true, spread.moves || (before && before != value), std::min(spread.low, value),
               std::max(spread.high, value)};
     before = value;
+  };
+  for (auto index = first == count_ ? 0 : first; index < count_; ++index) {
+    const auto& current = run(index);
+    if (current.is_stale()) continue;
+    const auto last_round = end_of(index) - 1;
+    add(current.value_in(index == first ? std::min(after - 1, last_round) : Number{current.first}));
+    if (current.rises != 0) add(current.value_in(last_round));
   }
 }
 
@@ -100,10 +125,9 @@ std::optional<Point> Track::newest(SteadyTime from, SteadyTime to, Seen seen) co
   if (end <= times_->first()) return std::nullopt;
   const auto index = run_before(end);
   if (index == count_) return std::nullopt;
-  const auto value = run(index).value();
-  const auto round = is_stale_marker(value) ? run(index).first : end - 1;
+  const auto round = run(index).is_stale() ? Number{run(index).first} : end - 1;
   if (round < times_->first() || times_->at(round) < from) return std::nullopt;
-  return Point{.at = times_->at(round), .value = value};
+  return Point{.at = times_->at(round), .value = run(index).value_in(round)};
 }
 
 std::size_t Track::points_between(SteadyTime from, SteadyTime to, Seen seen) const {

@@ -52,7 +52,8 @@ struct Spread {
 };
 
 /// The values of one series, round by round. Most of what a cluster says is the same for hours, so a value is
-/// kept once for all the rounds in a row that had it, in twelve bytes.
+/// kept once for all the rounds in a row that had it, in twelve bytes. The same holds for a counter that
+/// rises by one in each round, as most buckets of a member's histogram do.
 class Track {
  public:
   using Number = RoundTimes::Number;
@@ -78,15 +79,22 @@ class Track {
   std::size_t points_between(SteadyTime from, SteadyTime to, Seen seen = Seen::all) const;
   /// Adds the value that held at `time` among the marked rounds, and all later ones.
   void widen(Spread& spread, SteadyTime time) const;
-  double last_value() const { return run(count_ - 1).value(); }
+  double last_value() const { return run(count_ - 1).value_in(end_ - 1); }
   std::size_t bytes() const { return sizeof(*this) + capacity_ * sizeof(Run); }
 
  private:
   /// Its value holds from round `first` up to the next run; a stale marker in its first round alone.
   struct Run {
-    Number first;
+    Number first : 31;  ///< 6 years at the shortest probe interval
+    Number rises : 1;   ///< by one in each round
     std::array<Number, 2> bits;
-    double value() const { return std::bit_cast<double>(bits); }
+
+    static Run starting(Number round, double value);
+    double value_in(Number round) const {
+      const auto value = std::bit_cast<double>(bits);
+      return rises != 0 && round > first ? value + (round - first) : value;
+    }
+    bool is_stale() const { return is_stale_marker(value_in(first)); }
   };
 
   const Run& run(std::size_t index) const { return runs_[slot(index)]; }
@@ -94,7 +102,11 @@ class Track {
     const auto at = head_ + index;
     return at < capacity_ ? at : at - capacity_;
   }
+  /// One past the last round of a run.
+  Number end_of(std::size_t index) const { return index + 1 < count_ ? Number{run(index + 1).first} : end_; }
   void append(Run run);
+  /// Lets the last run continue into round `end_`, if it can have that value there.
+  bool extend(double value);
   /// The last run that begins before round `before`; count_ where there is none.
   std::size_t run_before(Number before) const;
 
@@ -115,11 +127,11 @@ void Track::visit(SteadyTime from, SteadyTime to, Visit visit, Seen seen) const 
   std::size_t index = run_before(begin + 1);
   if (index == count_) index = 0;
   for (; index < count_ && run(index).first < end; ++index) {
-    const auto first = run(index).first;
-    const auto value = run(index).value();
-    const auto next = index + 1 < count_ ? std::min(run(index + 1).first, end) : end;
-    const auto last = is_stale_marker(value) ? std::min(first + 1, end) : next;
-    for (auto round = std::max(first, begin); round < last; ++round) visit(times_->at(round), value);
+    const auto current = run(index);
+    const Number first = current.first;
+    const auto last = std::min(current.is_stale() ? first + 1 : end_of(index), end);
+    for (auto round = std::max(first, begin); round < last; ++round)
+      visit(times_->at(round), current.value_in(round));
   }
 }
 

@@ -234,7 +234,7 @@ TEST(Store, ListsTheLastRoundsOfOneSystem) {
 TEST(Store, AShorterRetentionTakesEffectAtOnceAndALongerOneFromNowOn) {
   Store store(keeping(seconds(100)));
   Source a("a");
-  for (int t = 1; t <= 50; ++t) store.publish(a.add(kLeaders, t).round(t));
+  for (int t = 1; t <= 50; ++t) store.publish(a.add(kLeaders, 2 * t).round(t));
   const auto before = store.history_bytes();
   store.set_retention(seconds(5));
   EXPECT_EQ(store.retention(), seconds(5));

@@ -7,6 +7,7 @@
 #include <optional>
 #include <random>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace qw::store {
@@ -74,7 +75,7 @@ TEST(Track, ASeriesThatEndsHasAMarkerAndNothingAfterIt) {
 TEST(Track, OldRoundsAreGivenBack) {
   Story story;
   for (int i = 1; i <= 1000; ++i) {
-    story.round(i);
+    story.round(2 * i);
     story.times.drop_before(at(i - 10));
     story.track.drop_before(story.times.first());
   }
@@ -93,6 +94,39 @@ TEST(Track, AValueThatStaysIsKeptOnce) {
   for (int i = 0; i < 10'000; ++i) story.round(7);
   EXPECT_LE(story.track.bytes(), sizeof(Track) + 12);
   EXPECT_EQ(story.track.between(at(0), at(20'000)).size(), 10'000U);
+}
+
+TEST(Track, ACounterOfRoundsIsKeptOnce) {
+  Story story;
+  for (int i = 0; i < 10'000; ++i) story.round(40 + i);
+  EXPECT_LE(story.track.bytes(), sizeof(Track) + 12);
+  EXPECT_EQ(print(story.track.between(at(500), at(502))), "500=539 501=540 502=541 ");
+  EXPECT_EQ(story.newest(0, 777), "777=816 ");
+  EXPECT_EQ(story.track.last_value(), 10'039);
+}
+
+TEST(Track, ReportsEachRiseOfACounterAsAChange) {
+  const RoundTimes times;
+  Track track(nullptr, times);
+  EXPECT_TRUE(track.push(0, 1));
+  EXPECT_TRUE(track.push(1, 2));
+  EXPECT_TRUE(track.push(2, 3));
+  EXPECT_FALSE(track.push(3, 3));
+  EXPECT_TRUE(track.push(4, 4));
+}
+
+TEST(Track, TheSpreadOfACounterBeginsAtTheRequestedTime) {
+  Story story;
+  story.round(10).round(11).round(12).round(13).round(stale_marker());
+  story.times.mark();
+  const auto spread_from = [&story](int second) {
+    Spread spread;
+    story.track.widen(spread, at(second));
+    return std::tuple(spread.low, spread.high, spread.moves);
+  };
+  EXPECT_EQ(spread_from(0), std::tuple(10.0, 13.0, true));
+  EXPECT_EQ(spread_from(2), std::tuple(11.0, 13.0, true));
+  EXPECT_EQ(spread_from(4), std::tuple(13.0, 13.0, false));
 }
 
 TEST(Track, ZerosOfBothSignsAndNansAreDifferentValues) {
@@ -115,6 +149,7 @@ TEST(Track, IsAsGoodAsAListOfPoints) {
     bool ended = true;
     double value = 0;
     for (int i = 1; i <= 300; ++i) {
+      if (run % 2 == 1 && chance(70)) ++value;
       if (chance(30)) value = static_cast<double>(random() % 5);
       const bool there = chance(85);
       if (there) {
