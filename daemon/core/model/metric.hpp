@@ -43,6 +43,8 @@ using SeriesPtr = std::shared_ptr<const Series>;
 struct SameSeries {
   std::size_t operator()(const SeriesPtr& series) const { return series->hash(); }
   bool operator()(const SeriesPtr& a, const SeriesPtr& b) const { return a == b || a->is_same(*b); }
+  std::size_t operator()(const Series* series) const { return series->hash(); }
+  bool operator()(const Series* a, const Series* b) const { return a == b || a->is_same(*b); }
 };
 class PageLayout;
 struct Tuning;

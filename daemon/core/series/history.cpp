@@ -58,7 +58,7 @@ bool History::advance(Target& target, const Round& round, std::size_t series) {
     target.all[target.checked] = target.all.back();
     target.all.pop_back();
     unlist(line);
-    target.lines.erase(target.lines.find(line.track.series()));
+    target.lines.erase(target.lines.find(line.track.series().get()));
   }
   return true;
 }
@@ -93,22 +93,20 @@ RoundTimes::Number History::first_of(const Line& line, const Target& target, Rou
 
 History::Line* History::find_or_make(Target& target, const SeriesPtr& series, std::size_t position) {
   if (auto* const line = target.order[position]; line && line->track.series() == series) return line;
-  if (const auto found = target.lines.find(series); found != target.lines.end()) {
-    return target.order[position] = found->second.get();
-  }
-  auto line = std::make_unique<Line>(series, target.times);
+  const auto [found, is_new] = target.lines.try_emplace(series.get(), series, target.times);
+  auto* const line = target.order[position] = &found->second;
+  if (!is_new) return line;
   const auto name = metric_name(*series);
   if (const auto longer = longer_.find(name); longer != longer_.end()) line->longer = longer->second;
   auto& named = by_name_[name];
   line->named = &named;
   line->name_index = named.lines.size();
-  named.lines.push_back(line.get());
+  named.lines.push_back(line);
   named.index.add(*line);
   ++series_;
   named.version = ++version_;
-  target.order[position] = line.get();
-  target.all.push_back(line.get());
-  return target.lines.emplace(series, std::move(line)).first->second.get();
+  target.all.push_back(line);
+  return line;
 }
 
 bool History::end_vanished(Line& line, const Target& target, RoundTimes::Number usual) const {
@@ -124,7 +122,7 @@ void History::set_retention(Nanoseconds retention) {
   for (auto& [id, target] : targets_) {
     if (target.times.next() == target.times.first()) continue;
     const auto usual = drop_times(target);
-    for (auto& [key, line] : target.lines) line->track.drop_before(first_of(*line, target, usual));
+    for (auto& [key, line] : target.lines) line.track.drop_before(first_of(line, target, usual));
   }
 }
 
@@ -155,7 +153,7 @@ void History::mark() {
 void History::forget(const TargetId& target) {
   const auto found = targets_.find(target);
   if (found == targets_.end()) return;
-  for (const auto& [key, line] : found->second.lines) unlist(*line);
+  for (const auto& [key, line] : found->second.lines) unlist(line);
   targets_.erase(found);
 }
 
@@ -210,7 +208,7 @@ std::size_t History::bytes() const {
   std::size_t bytes = 0;
   for (const auto& [id, target] : targets_) {
     bytes += (target.times.next() - target.times.first()) * sizeof(SteadyTime);
-    for (const auto& [key, line] : target.lines) bytes += line->track.bytes();
+    for (const auto& [key, line] : target.lines) bytes += line.track.bytes();
   }
   return bytes;
 }

@@ -57,7 +57,8 @@ class History {
   };
   struct Target {
     RoundTimes times;
-    std::unordered_map<SeriesPtr, std::unique_ptr<Line>, SameSeries, SameSeries> lines;
+    /// Each key is the series of its line's track, which keeps it alive.
+    std::unordered_map<const Series*, Line, SameSeries, SameSeries> lines;
     /// The lines in the order of the last round's samples: the next round mostly has the same, which saves
     /// the look-up.
     std::vector<Line*> order;
