@@ -75,6 +75,10 @@ RttRoute* RoundTrips::State::route(const RouteName& name) {
 }
 
 void RoundTrips::observe(const Facts& facts) {
+  // The first round trips of a route with packets already belong to its delay statistics.
+  for (const auto& train : facts.trains) {
+    if (auto* route = state_->route(name_of(&train))) route->packets();
+  }
   RouteName last_name;
   RttRoute* last = nullptr;  // facts come member by member
   for (const auto& trip : facts.round_trips) {

@@ -165,6 +165,11 @@ void RttRoute::begin() {
   }
 }
 
+RttRoute::PacketState& RttRoute::packets() {
+  if (!packets_) packets_ = std::make_unique<PacketState>();
+  return *packets_;
+}
+
 /// The entry of a way. Beyond the cap, and for good, the rest counts for the member alone.
 RttRoute::Path* RttRoute::path(const std::string& name, SteadyTime now) {
   auto found = paths_.find(name);
@@ -187,12 +192,12 @@ void RttRoute::add(const RoundTrip& trip) {
   histogram_.add(value);
   recent_.add(now, value);
   shift_.add(value);
-  wire_.add(value);
-  if (trip.held) peer_.add(*trip.held);
-  if (trip.send_lag) {
-    self_.add(*trip.send_lag);
-    send_lag_ = std::max(send_lag_, trip.send_lag);
+  if (packets_) {
+    packets_->wire.add(value);
+    if (trip.held) packets_->peer.add(*trip.held);
+    if (trip.send_lag) packets_->self.add(*trip.send_lag);
   }
+  send_lag_ = std::max(send_lag_, trip.send_lag);
   if (auto* way = path(trip.path, now)) {
     // RFC 3550 6.4.1, with the difference of two round trips for that of two transit times.
     if (way->last) {
@@ -300,27 +305,28 @@ void RttRoute::count_path(const PacketTrain& train, bool silent, PacketCounts& l
 /// Which of the lost ones were lost in which direction is not told, only how many: nearly always all in one.
 void RttRoute::judge(const Counted& counted, std::span<const std::uint64_t> places) {
   const auto& [at, look, extra] = counted;
-  minute_.at(at).add(look);
+  auto& state = packets();
+  state.minute.at(at).add(look);
   const auto lost = look.sent - look.received;
   last_look_clean_ = lost == 0;
-  if (has_single_echoes_) return loss_.add_single_echo({at, look.sent, lost, look.late});
-  loss_.look({at, look.sent, lost, look.late, extra, places});
+  if (has_single_echoes_) return state.loss.add_single_echo({at, look.sent, lost, look.late});
+  state.loss.look({at, look.sent, lost, look.late, extra, places});
   if (tells_direction_) {
     const auto forward = places.first(std::min<std::size_t>(places.size(), look.lost_forward));
-    forward_.look({at, look.sent, look.lost_forward, 0, extra, forward});
+    state.forward.look({at, look.sent, look.lost_forward, 0, extra, forward});
     const auto arrived = look.sent - std::min(look.sent, look.lost_forward);
     const auto backward = places.last(std::min<std::size_t>(places.size(), look.lost_backward));
-    backward_.look({at, arrived, look.lost_backward, 0, extra, backward});
+    state.backward.look({at, arrived, look.lost_backward, 0, extra, backward});
   }
   if (!extra) return;
   shift_.settle();
-  if (loss_.test().confirmed()) recheck_ = last_asked_ + kRecheck;
+  if (state.loss.test().confirmed()) recheck_ = last_asked_ + kRecheck;
 }
 
 RttRoute::Wish RttRoute::wish(SteadyTime now) const {
-  if (!has_trains() || last_look_silent_ || has_single_echoes_) return {};
+  if (!packets_ || !has_trains() || last_look_silent_ || has_single_echoes_) return {};
   Wish wish;
-  for (const auto* verdict : {&loss_, &forward_, &backward_}) {
+  for (const auto* verdict : {&packets_->loss, &packets_->forward, &packets_->backward}) {
     const auto& test = verdict->test();
     if (!test.undecided() || (test.confirmed() && (!last_look_clean_ || now < recheck_))) continue;
     wish.packets = kLossBurst;
@@ -359,7 +365,7 @@ std::optional<Nanoseconds> RttRoute::path_spread() {
 
 PacketCounts RttRoute::last_minute(SteadyTime now) {
   PacketCounts sum;
-  for (const auto& slice : minute_.window(now)) sum.add(slice);
+  for (const auto& slice : packets().minute.window(now)) sum.add(slice);
   return sum;
 }
 

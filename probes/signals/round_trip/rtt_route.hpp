@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -76,7 +77,16 @@ class LossDirections {
 /// Bounded, whatever the facts say.
 class RttRoute {
  public:
+  /// Exists only for methods that send packets. It is most of a route's memory.
+  struct PacketState {
+    TimeSlots<PacketCounts, 6> minute{std::chrono::seconds(10)};
+    LossVerdict loss, forward, backward;
+    DelayPart wire, peer, self;
+  };
+
   void begin();
+  /// Creates the state on the first call. Round trips that were added before are not part of it.
+  PacketState& packets();
   void add(const RoundTrip& trip);
   /// All trains of one look.
   void add(std::span<const PacketTrain* const> trains);
@@ -109,13 +119,7 @@ class RttRoute {
   std::optional<double> worst_path_loss() const;
   bool has_trains() const { return counts_.sent > 0; }
   bool tells_direction() const { return tells_direction_; }
-  LossVerdict& loss() { return loss_; }
-  LossVerdict& loss_forward() { return forward_; }
-  LossVerdict& loss_backward() { return backward_; }
   const RepeatedFailures& new_flows() const { return new_flows_; }
-  DelayPart& wire() { return wire_; }
-  DelayPart& peer() { return peer_; }
-  DelayPart& self() { return self_; }
   SteadyTime last_asked() const { return last_asked_; }
 
   /// Packets to send at once, and how near they may bring a verdict (0 to 1). No packets: they would tell
@@ -159,12 +163,10 @@ class RttRoute {
   RttHistogram histogram_;
   RecentRtt recent_;
   PacketCounts counts_;
-  TimeSlots<PacketCounts, 6> minute_{std::chrono::seconds(10)};
-  LossVerdict loss_, forward_, backward_;
+  std::unique_ptr<PacketState> packets_;
   RepeatedFailures new_flows_;
   bool has_single_echoes_ = false;
   DelayShift shift_;
-  DelayPart wire_, peer_, self_;
   SteadyTime last_asked_;
   SteadyTime recheck_;                      ///< when a confirmed loss may be tested again
   std::optional<SteadyTime> silent_since_;  ///< no packet has been answered since then

@@ -162,9 +162,9 @@ void write_slow_parts(RttRoute& route, SteadyTime now, RouteWriter& out) {
   const auto write = [&](DelayPart& part, std::string_view word) {
     if (part.known()) out.add(kSlow, part.slow(now) ? 1 : 0, {"part", word});
   };
-  write(route.wire(), "wire");
-  write(route.peer(), "peer");
-  write(route.self(), "self");
+  write(route.packets().wire, "wire");
+  write(route.packets().peer, "peer");
+  write(route.packets().self, "self");
 }
 
 void write_counts(const RttRoute& route, RouteWriter& out) {
@@ -201,10 +201,10 @@ void write_loss(RttRoute& route, SteadyTime now, RouteWriter& out) {
     out.add(kConfirmed, verdict.confirmed(now) ? 1 : 0, {"direction", direction});
     out.add(kConfirmedSamples, static_cast<double>(verdict.packets(now)), {"direction", direction});
   };
-  write(route.loss(), "any");
+  write(route.packets().loss, "any");
   if (!route.tells_direction()) return;
-  write(route.loss_forward(), "forward");
-  write(route.loss_backward(), "backward");
+  write(route.packets().forward, "forward");
+  write(route.packets().backward, "backward");
 }
 
 }  // namespace
