@@ -120,7 +120,8 @@ void ClockSource::settle() {
   }
   if (!coarse) memory_.clear();
   memory_.push_back(seen);
-  while (memory_.size() > kMostRemembered || seen.at - memory_.front().at > kMemory) memory_.pop_front();
+  while (memory_.size() > kMostRemembered || seen.at - memory_.front().at > kMemory)
+    memory_.erase(memory_.begin());
 }
 
 /// What lies between is either a step or a slew. A slow one is a slew at once and a fast one a step; in

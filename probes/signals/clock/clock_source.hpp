@@ -1,8 +1,8 @@
 #pragma once
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "daemon/core/model/clock_interval.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -71,7 +71,7 @@ class ClockSource {
   void count(const Move& move);
 
   std::string member_, source_;
-  std::deque<Seen> memory_;
+  std::vector<Seen> memory_;
   std::optional<Fresh> fresh_;
   std::optional<Nanoseconds> jump_;  ///< by which it moved within this round
   std::optional<Move> pending_;      ///< what is either a step or the beginning of a slew

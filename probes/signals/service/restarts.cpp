@@ -34,7 +34,7 @@ void Restarts::observe(const Facts& facts) {
     auto& member = members_[process.member];
     if (is_known && has_restarted(member, process)) ++member.restarts;
     if (std::ranges::find(member.runs, process.run) == member.runs.end()) member.runs.push_back(process.run);
-    if (member.runs.size() > kRunsKept) member.runs.pop_front();
+    if (member.runs.size() > kRunsKept) member.runs.erase(member.runs.begin());
     member.last = process;
     member.last_probed = process.asked.received;
     member.is_listed = true;

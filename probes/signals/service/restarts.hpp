@@ -1,8 +1,8 @@
 #pragma once
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "daemon/core/model/facts.hpp"
 
@@ -19,7 +19,7 @@ class Restarts {
   struct Member {
     MemberProcess last;
     SteadyTime last_probed;
-    std::deque<std::string> runs;  ///< recent values of MemberProcess::run
+    std::vector<std::string> runs;  ///< recent values of MemberProcess::run
     std::uint64_t restarts = 0;
     /// A member that has left has no series, but keeps its count: discovery may drop a crashing Pod.
     bool is_listed = true;
