@@ -53,7 +53,10 @@ void Pipeline::note_series(const Round& round, bool has_changes, SteadyTime now)
   // An evaluation that began after the round finished can read it, and its alerts must not seem older.
   const auto update = target.observe(round, time_of(round.finished));
   if (update.changed) health_ = nullptr;
-  if (update.names) target.groups = engine_.groups_of(round.target, *update.names);
+  if (update.names) {
+    target.groups = engine_.groups_of(round.target, *update.names);
+    target.share_names(names_by_system_[round.target.system]);
+  }
   if (has_changes || update.reachability_changed) hurry(target.groups, now);
 }
 

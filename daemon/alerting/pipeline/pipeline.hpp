@@ -104,6 +104,7 @@ class Pipeline {
   rules::RuleEngine engine_;
   GroupSchedule schedule_;
   std::map<TargetId, Target> targets_;
+  std::map<std::string, std::shared_ptr<const Target::Names>> names_by_system_;
   std::vector<TargetId> elsewhere_;
   std::map<TargetId, rules::SavedState> unplaced_;
   std::shared_ptr<const rules::DataHealth> health_;  ///< null after a change

@@ -51,6 +51,12 @@ SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
   return out;
 }
 
+void SeenTarget::share_names(std::shared_ptr<const Names>& common) {
+  if (!names) return;
+  if (common && *common == *names) names = common;
+  common = names;
+}
+
 TargetHealth SeenTarget::health(const TargetId& id) const {
   return {.system = id.system,
           .target = id.name,

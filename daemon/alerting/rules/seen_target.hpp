@@ -26,6 +26,8 @@ struct SeenTarget {
     std::shared_ptr<const Names> names = nullptr;
   };
   Update observe(const Round& round, Millis now);
+  /// Most targets of a system have the same metrics. Uses `common` if it equals `names`, or else replaces it.
+  void share_names(std::shared_ptr<const Names>& common);
   TargetHealth health(const TargetId& id) const;
 };
 
