@@ -35,7 +35,7 @@ class Reach {
       const bool is_degraded = failure->outcome == Outcome::lossy || failure->outcome == Outcome::slow ||
                                failure->step == Step::large_echo;
       if (failure->origin.empty() && is_degraded) degraded_hosts_.insert(failure->host);
-      if ((!cause_->peer.empty() || has_several_paths(*cause_)) && failure->observer != failure->host) {
+      if (failure->observer != failure->host && names_path_of(*failure)) {
         paths_.emplace(failure->observer, failure->host);
         paths_.emplace(failure->host, failure->observer);
       }
@@ -81,6 +81,12 @@ class Reach {
  private:
   bool includes(const std::string& host) const {
     return !host.empty() && (host == cause_->host || std::ranges::binary_search(cause_->hosts, host));
+  }
+
+  /// Merged paths also bring the reports of members on other hosts, whose paths the cause does not state.
+  bool names_path_of(const Observation& failure) const {
+    if (!has_several_paths(*cause_)) return !cause_->peer.empty();
+    return includes(failure.host) && (failure.observer.empty() || includes(failure.observer));
   }
 
   bool is_about_ports() const {
