@@ -1,12 +1,15 @@
 """The installations of tests/bench/storm and their faults. All need a network namespace of their own."""
 
 import contextlib
+import ctypes
 import dataclasses
 import json
+import resource
 import signal
 import subprocess
 import sys
-from collections.abc import Callable
+import tempfile
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +17,7 @@ from support.paths import BUILD
 from support.waiting import PATIENCE, until
 
 Target = dict[str, Any]
+CLONE_NEWNET = 0x40000000
 
 
 @dataclasses.dataclass
@@ -81,6 +85,16 @@ class Site(contextlib.ExitStack):
     def split(self, pair: Target) -> None:
         for host in pair["members"]:
             self.run(f"redis-cli -h {host} replicaof no one && redis-cli -h {host} set owner {host}")
+
+
+@contextlib.contextmanager
+def isolated_site(name: str) -> Iterator[Site]:
+    """Moves this process to a new network namespace for good."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (20_000, 20_000))
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+        raise OSError(ctypes.get_errno(), "cannot create a network namespace")
+    with tempfile.TemporaryDirectory(prefix=f"qw-storm-{name}-") as directory, Site(Path(directory)) as site:
+        yield site
 
 
 def unreachable(site: Site, size: int, verdict: str) -> Storm:
@@ -155,5 +169,7 @@ SCENARIOS = {
         lambda site, size: Storm(*site.clusters("queues", size), {"broker"}, wait=60), 20_000, (50, 105)
     ),
     "refusing": Scenario(lambda site, size: unreachable(site, size, "reject with tcp reset"), 1000, (60, 600)),
+    # With the daemon's own 35 MiB, this is the limit of the Helm chart.
+    "chart": Scenario(lambda site, size: unreachable(site, size, "drop"), 500, (60, 221)),
     "partitions": Scenario(stopped_groups, 100_000, (30, 300)),
 }
