@@ -144,13 +144,15 @@ def pages(shown, what, system):
 def pages_without_prometheus(shown, folder):
     """With Prometheus dead the daemon's page arrives all the same."""
     before = pages(shown, "FIRING", "postgres")
+    # A split brain that returns while its page is open continues that page.
+    until(lambda: pages(shown, "RESOLVED", "postgres") == before, 120 + 60, "the page for the first split to end")
     output([LAB, "--dir", folder, "kill", "prometheus"])
     output([os.path.join(DEMO, "break"), "postgres-split"])
     broken = time.monotonic()
     until(lambda: pages(shown, "FIRING", "postgres") > before, 60, "the page, without Prometheus")
     print(f"the page arrived {time.monotonic() - broken:.1f} s after the split")
     output([os.path.join(DEMO, "heal"), "postgres-split"])
-    until(lambda: pages(shown, "RESOLVED", "postgres") > 0, 120 + 60, "the end of it to be told")
+    until(lambda: pages(shown, "RESOLVED", "postgres") > before, 120 + 60, "the end of it to be told")
 
 
 def is_played_again(folder, shown):
