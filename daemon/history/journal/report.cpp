@@ -122,8 +122,8 @@ std::string describe_cause(const IncidentRecord& record) {
 bool endangers_data(const Event& event) {
   // Threshold rules report these, so the verdict gives them no impact.
   constexpr std::string_view kDamage[] = {
-      "messages_lost",    "canary_lost",    "slot_lost",          "errant",
-      "epoch_regression", "events_missing", "events_out_of_order"};
+      "messages_lost",    "truncated",      "canary_lost",         "slot_lost",    "errant",
+      "epoch_regression", "events_missing", "events_out_of_order", "without_lock", "takeover"};
   return event.kind != Kind::alert &&
          (impact_of(event) == health::Impact::data || std::ranges::count(kDamage, event.what) > 0);
 }
@@ -376,7 +376,7 @@ class Report {
     for (const auto& one : incidents_) {
       if (one.ended) continue;
       if (one.began->kind == Kind::alert && one.began->what == "firing") firing.push_back(&one);
-      if (one.began->kind == Kind::split_brain && one.worst->severity == Severity::critical)
+      if (one.began->kind == Kind::split_brain && endangers_data(*one.worst))
         split.emplace(one.began->target, one.began->at);
     }
     if (firing.empty()) return;

@@ -128,6 +128,18 @@ TEST_F(Overviews, AnIsolatedLeaderPutsDataAtRisk) {
   EXPECT_THAT(words(probe(5)), ElementsAre("ended isolated a:1"));
 }
 
+TEST_F(Overviews, DamageThatOnlyARuleAlertsOnIsDataAtRisk) {
+  for (const auto& [kind, what] : {std::pair{Kind::split_brain, "without_lock"},
+                                   {Kind::split_brain, "takeover"},
+                                   {Kind::consumer, "truncated"}}) {
+    journal.clear();
+    // With the shipped rules, the alert has the severity, and the observation has none.
+    add(5, kind, Change::began, Severity::info, {"application", "jobs"}, what, "damage");
+    add(5, Kind::alert, Change::began, Severity::critical, {"application", "jobs"}, "firing", "firing");
+    EXPECT_THAT(report(0, 10), HasSubstr("* **Data at risk:** **application jobs**: damage.")) << what;
+  }
+}
+
 TEST_F(Overviews, ASplitBrainEndsWhileAThirdMemberIsUnreachable) {
   split_for(5);
   probe(5);
