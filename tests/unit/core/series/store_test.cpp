@@ -249,7 +249,8 @@ TEST(Store, OnlyWhatSomebodyLooksFurtherBackAtIsKeptForLonger) {
   Store store(keeping(seconds(5)));
   store.keep_longer({{"quorumwatch_leaders", seconds(20)}, {"quorumwatch_leader_claim", seconds(1)}});
   Source a("a");
-  for (int t = 1; t <= 50; ++t) store.publish(a.add(kLeaders, t).add(kClaim, t, "x").round(t));
+  // A value that stays or rises by one is a single entry, which is dropped only as a whole.
+  for (int t = 1; t <= 50; ++t) store.publish(a.add(kLeaders, 2 * t).add(kClaim, 2 * t, "x").round(t));
   EXPECT_EQ(store.select(named("quorumwatch_leaders"), at(0), at(99))[0].points.size(), 21U);
   EXPECT_EQ(store.select(named("quorumwatch_leader_claim"), at(0), at(99))[0].points.size(), 6U);
   store.keep_longer({});
