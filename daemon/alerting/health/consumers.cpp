@@ -41,6 +41,7 @@ void find_statuses(Survey& survey) {
   using enum ProblemCode;
   for (const auto* sample : survey.select(metric::kConsumerStatus, is_positive)) {
     const auto status = label(sample, "status");
+    if (status == "ok" || is_status_remembered(survey, consumer_of(sample))) continue;
     if (status == "stopped") survey.add(consumer_stopped, sample, "");
     if (status == "stalled") survey.add(consumer_stalled, sample, "");
     if (status == "blocked") survey.add(consumer_blocked, sample, "");
@@ -224,6 +225,12 @@ std::string describe_backlog(const ConsumerRow& row, const StalledOwners& stalle
   return fmt::format("{}{}{}.", describe_without_counts(row), owners.empty() ? "" : "; stalled ", owners);
 }
 
+bool is_status_remembered(Survey& survey, const Labels& consumer) {
+  // Such a queue has its purpose, but none of its numbers.
+  return survey.find(metric::kConsumerPurpose, consumer) != nullptr &&
+         survey.find(metric::kConsumerLagErrorSeconds, consumer) == nullptr;
+}
+
 void find_consumer_problems(Survey& survey) {
   find_statuses(survey);
   find_lag(survey);
@@ -245,7 +252,8 @@ void find_hung_consumers(Survey& survey, const Episodes& known) {
     }
   }
   for (const auto* status : statuses) {
-    if (status != nullptr && label(status, "status") == "stalled")
+    if (status != nullptr && label(status, "status") == "stalled" &&
+        !is_status_remembered(survey, consumer_of(status)))
       survey.add(ProblemCode::consumer_hung, status, "");
   }
 }

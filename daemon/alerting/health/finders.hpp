@@ -32,6 +32,8 @@ void find_unavailable_resources(Survey& survey);
 void find_replication_problems(Survey& survey, Memory& memory);
 /// Thousands of consumers can fail at once, so this leaves the texts to describe_consumer_problems().
 void find_consumer_problems(Survey& survey);
+/// A queue that the latest listing lacks keeps its last status for a while, which is no observation.
+bool is_status_remembered(Survey& survey, const Labels& consumer);
 /// A new probe does not know the consumer's pace, so a page in `known` continues while the stall does.
 void find_hung_consumers(Survey& survey, const Episodes& known);
 /// Call it after cap_problems().

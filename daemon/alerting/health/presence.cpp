@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
@@ -115,9 +116,11 @@ Evidence evidence_of_measurement(const Problem& problem, Survey& survey) {
   const bool is_complete = is_measured && std::ranges::all_of(problem.witnesses, is_read) &&
                            !(lacks_leader && threshold_of_bounded_lag(problem, survey));
   if (survey.coverage().is_unknown(subject, [is_complete] { return is_complete; })) return Evidence::missing;
-  if (problem.code->metric == metric::kConsumerStatus && is_measured &&
-      label(measurement, "status") == "unknown")
-    return Evidence::missing;
+  if (problem.code->metric == metric::kConsumerStatus && is_measured) {
+    const auto status = label(measurement, "status");
+    if (status == "unknown" || (status == subject.get("status") && is_status_remembered(survey, subject)))
+      return Evidence::missing;
+  }
   // The ratio is still high, but rests on too few packets to confirm the problem.
   if (problem.code->id == ProblemCode::heavy_packet_loss && is_measured && measurement->value > kHeavyLoss)
     return Evidence::missing;
