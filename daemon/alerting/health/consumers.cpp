@@ -189,6 +189,24 @@ std::string describe_claimed_age(Survey& survey, const Problem& problem) {
                      text.substr(0, 10), text.substr(11, 5));
 }
 
+/// A pause includes the time for which the consumer was stopped, so a stall must first last for its warning.
+void drop_new_stalls(std::set<const Sample*>& statuses, Survey& survey, const Episodes& known) {
+  if (statuses.empty()) return;
+  std::set<const Sample*> lasting;
+  std::size_t stalls = 0;
+  for (const auto& [key, episode] : known) {
+    for (const auto& problem : episode.problems) {
+      if (problem.code->id != ProblemCode::consumer_stalled) continue;
+      ++stalls;
+      if (problem.stage != Stage::waiting)
+        lasting.insert(survey.find(metric::kConsumerStatus, problem.labels));
+    }
+  }
+  // Beyond the cap, a stall has no warning to wait for.
+  if (stalls < kMaxProblemsOfCode)
+    std::erase_if(statuses, [&lasting](const Sample* status) { return !lasting.contains(status); });
+}
+
 bool is_of_consumer(const Problem& problem) {
   return problem.code->metric.starts_with(metric::kConsumerPrefix);
 }
@@ -244,6 +262,7 @@ void find_hung_consumers(Survey& survey, const Episodes& known) {
     if (limit != nullptr && pause->value > limit->value)
       statuses.insert(survey.find(metric::kConsumerStatus, consumer_of(pause)));
   }
+  drop_new_stalls(statuses, survey, known);
   for (const auto& [key, episode] : known) {
     for (const auto& page : episode.problems) {
       if (page.code->id == ProblemCode::consumer_hung && page.stage == Stage::reported &&
