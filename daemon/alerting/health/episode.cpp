@@ -119,7 +119,13 @@ void continue_problem(Problem& known, Problem found) {
   known = std::move(found);
 }
 
-void add_observation(Episode& episode, Problem found, WallTime now, const Policy& policy) {
+/// A missing leader counts from the last probe that found one, and a long interval exceeds the whole wait.
+void await_second_probe(Problem& found, double elapsed) {
+  if (found.code->inferred && found.wait_reason != WaitReason::overridden && found.lasted <= 2 * elapsed)
+    found.wait = std::max(found.wait, found.lasted + kJitter);
+}
+
+void add_observation(Episode& episode, Problem found, const Step& step, const Policy& policy) {
   const double gap = std::exchange(episode.calm, 0);
   if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
   // The finder already waits for the next failure, so a second wait would only delay the resolution.
@@ -139,7 +145,7 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
     episode.failing -= doubted;
     episode.blind += doubted;
   }
-  found.last_observed = now;
+  found.last_observed = step.now;
   found.severity = policy.severity_of(*found.code);
 
   auto& problems = episode.problems;
@@ -151,8 +157,10 @@ void add_observation(Episode& episode, Problem found, WallTime now, const Policy
     if (!is_observed(*known)) continue_problem(*known, std::move(found));
     return;
   }
-  found.since = now - std::chrono::duration_cast<Nanoseconds>(std::chrono::duration<double>(found.lasted));
+  found.since =
+      step.now - std::chrono::duration_cast<Nanoseconds>(std::chrono::duration<double>(found.lasted));
   found.lasted = std::max(found.lasted, kJitter);
+  await_second_probe(found, step.elapsed);
   const auto place = std::ranges::upper_bound(problems, found.code, {}, &Problem::code);
   problems.insert(place, std::move(found));
 }
@@ -350,7 +358,7 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (auto& [key, episode] : episodes) count_time(episode, step.elapsed);
   for (auto& problem : step.observed) {
     auto& episode = episodes[episode_key(problem)];
-    add_observation(episode, std::move(problem), step.now, policy);
+    add_observation(episode, std::move(problem), step, policy);
   }
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
