@@ -32,6 +32,15 @@ Reach reach_in(const Survey& survey, std::string_view own_host) {
   return out;
 }
 
+/// A rejected login does not explain why the members have since stopped accepting connections.
+bool is_outdated(const causes::Cause& cause, const Survey& survey) {
+  const auto& failures = survey.round().facts->unanswered;
+  return cause.kind == causes::Kind::login_rejected && !failures.empty() &&
+         std::ranges::all_of(failures, [](const Unanswered& failure) {
+           return failure.error.kind() == ErrorKind::refused || is_lost(failure.error);
+         });
+}
+
 bool is_doubted(const Problem& problem) {
   return (problem.impact != problem.code->impact || problem.stage == Stage::hidden) &&
          problem.code->inferred && problem.impact == Impact::blind && problem.presence != Presence::recovered;
@@ -82,7 +91,7 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
       (may_continue && is_in_doubt(target)) || seems_isolated() || seems_in_minority(survey.round());
   for (const auto& cause : causes) {
     const auto* const affected = cause.find(id);
-    if (affected == nullptr) continue;
+    if (affected == nullptr || is_outdated(cause, survey)) continue;
     // A path that only the daemon uses hides a member, but cannot harm its cluster.
     const bool is_end = cause.peer.empty() ? std::ranges::binary_search(cause.hosts, own_host_)
                                            : cause.host == own_host_ || cause.peer == own_host_;
