@@ -41,8 +41,16 @@ std::string subject_of(const Cause& cause) {
   return fmt::format("{} {} {} {}", is_network ? "network" : name(cause.kind), first, second, cause.member);
 }
 
-/// Whether a larger fault keeps the daemon from naming this unreachable host.
+/// Whether a stopped server or a lost host keeps the daemon from reading the clock of `host`.
+bool hides_clock(const Cause& cause, const std::string& host) {
+  return (cause.kind == Kind::process_unresponsive || is_about_host_network(cause)) &&
+         (cause.host == host || std::ranges::binary_search(cause.hosts, host));
+}
+
+/// Whether another fault keeps the daemon from naming this unreachable host or wrong clock.
 bool is_obscured(const Cause& lost, const Causes& causes) {
+  if (lost.kind == Kind::clock_skewed)
+    return std::ranges::any_of(causes, [&lost](const Cause& cause) { return hides_clock(cause, lost.host); });
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
                   (cause.kind == lost.kind && std::ranges::binary_search(cause.hosts, lost.host));

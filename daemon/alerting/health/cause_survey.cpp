@@ -169,6 +169,7 @@ Evidence CauseSurvey::evidence_for(const Problem& problem, SteadyTime now) {
   if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return unknown;
   // Servers exit when their disk is full, and then no longer report it.
   if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;
+  if (problem.code->id == ProblemCode::clock_skewed && sum.all > 0 && sum.responding == 0) return unknown;
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.
   if (problem.code->id == ProblemCode::host_unreachable && problem.is_headline && sum.all > 0 &&
       sum.lost == sum.all &&
