@@ -57,9 +57,9 @@ bool is_of_verdict(std::string_view what) {
   return std::ranges::count(health::codes(), what, &health::Code::what) > 0;
 }
 
-std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const health::Problems& problems,
-                                                       Findings& findings) {
-  std::map<ConditionKey, health::Presence> held;
+std::map<ConditionKey, Held> apply_verdict(const Round& round, const health::Problems& problems,
+                                           Findings& findings) {
+  std::map<ConditionKey, Held> held;
   std::vector<Findings::Finding> observed;
   // A page and a warning can share a condition.
   std::vector<const health::Problem*> worst_first;
@@ -82,7 +82,8 @@ std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const
     if (is_waiting && !round.success && code.severity != Severity::critical) continue;
     // The journal records when a split ended, and not when its alert did.
     if (code.shortest > 0 && problem.presence == health::Presence::recovered) continue;
-    auto& presence = held.try_emplace(key, health::Presence::recovered).first->second;
+    auto& [presence, severity] = held[key];
+    severity = std::max(severity, problem.severity);
     if (presence == health::Presence::observed) continue;
     presence = std::min(presence, problem.presence);
     if (presence != health::Presence::observed || (is_waiting && problem.lasted < entry.delay)) continue;

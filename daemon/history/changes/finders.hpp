@@ -24,9 +24,14 @@ inline constexpr std::string_view kTargetDown = "silent";
 
 /// Runs all the finders below on a successful round.
 void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings);
+/// What the problems of one condition have in common.
+struct Held {
+  health::Presence presence = health::Presence::recovered;  ///< of the most recently observed
+  Severity severity = Severity::info;                       ///< of the worst
+};
 /// Adds a finding for each observed problem. Returns the conditions that the verdict keeps open.
-std::map<ConditionKey, health::Presence> apply_verdict(const Round& round, const health::Problems& problems,
-                                                       Findings& findings);
+std::map<ConditionKey, Held> apply_verdict(const Round& round, const health::Problems& problems,
+                                           Findings& findings);
 /// Whether one of the verdict's codes has this kind of condition.
 bool is_of_verdict(std::string_view what);
 

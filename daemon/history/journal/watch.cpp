@@ -242,9 +242,12 @@ struct Watch::Tell {
       const auto next = std::next(at);
       auto& open = at->second;
       if (const auto problem = held.find(at->first); problem != held.end()) {
-        hold(open, problem->second);
+        const auto [presence, severity] = problem->second;
+        hold(open, presence);
+        // The page has ended, and only its warning remains.
+        open.condition.severity = std::min(open.condition.severity, severity);
         // Its wait is paused, so no page is on its way.
-        if (round.success && problem->second == health::Presence::unknown && all_wait)
+        if (round.success && presence == health::Presence::unknown && all_wait)
           open.condition.severity = std::min(open.condition.severity, Severity::warning);
       } else if (round.success && open.heard != round.finished && ends_with_verdict(open)) {
         ended(at, "");
