@@ -66,12 +66,19 @@ bool keeps_its_pace(Survey& survey, const Sample* lag, std::string_view status) 
   return status == "ok" && members != nullptr && members->value == 0;
 }
 
+/// A message that arrived during a gap in the probes may be much younger than its estimate.
+double least_lag(Survey& survey, const Sample* lag) {
+  const auto* const error = survey.find(metric::kConsumerLagErrorSeconds, consumer_of(lag));
+  // An infinite error marks a lower bound.
+  return error == nullptr || std::isinf(error->value) ? lag->value : lag->value - error->value;
+}
+
 void find_lag(Survey& survey) {
   const double lowest = lowest_lag_threshold(survey.round().tuning.get());
   for (const auto* sample : survey.select(metric::kConsumerLagSeconds)) {
     if (sample->value <= lowest) continue;
     const auto set = thresholds_of(survey, sample->series->labels);
-    if (sample->value > set.effective(Threshold::consumer_lag_critical))
+    if (least_lag(survey, sample) > set.effective(Threshold::consumer_lag_critical))
       survey.add(ProblemCode::consumer_lag_long, sample, "");
     if (sample->value <= set.effective(Threshold::consumer_lag)) continue;
 

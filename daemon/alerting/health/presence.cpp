@@ -65,6 +65,16 @@ bool is_disproved(const Problem& problem, Survey& survey) {
          survey.select(metric::kLeaderClaim, "scope", problem.labels.get("scope"), is_positive).size() == 1;
 }
 
+double threshold_of_lag(const Problem& problem, const Survey& survey) {
+  const auto specs = threshold_specs();
+  const auto threshold = std::ranges::find(specs, problem.code->alert, &ThresholdSpec::alert)->threshold;
+  const auto& tuning = survey.round().tuning;
+  const auto set =
+      tuning ? tuning->thresholds_of(problem.labels.get("consumer_group"), problem.labels.get("topic"))
+             : Thresholds();
+  return set.effective(threshold);
+}
+
 /// The threshold of a lag that is only a lower bound in this round, and otherwise nothing.
 std::optional<double> threshold_of_bounded_lag(const Problem& problem, Survey& survey) {
   const bool is_of_replica = problem.code->metric == metric::kReplicationLagSeconds;
@@ -72,14 +82,8 @@ std::optional<double> threshold_of_bounded_lag(const Problem& problem, Survey& s
   const auto* const bound = survey.find(
       is_of_replica ? metric::kReplicationLagIsLowerBound : metric::kConsumerLagErrorSeconds, problem.labels);
   if (bound == nullptr || !(is_of_replica ? bound->value > 0 : std::isinf(bound->value))) return std::nullopt;
-
-  const auto specs = threshold_specs();
-  const auto threshold = std::ranges::find(specs, problem.code->alert, &ThresholdSpec::alert)->threshold;
-  const auto& tuning = survey.round().tuning;
-  const auto set =
-      tuning ? tuning->thresholds_of(problem.labels.get("consumer_group"), problem.labels.get("topic"))
-             : Thresholds();
-  return std::isinf(set.effective(threshold)) ? std::nullopt : std::optional(set.effective(threshold));
+  const double threshold = threshold_of_lag(problem, survey);
+  return std::isinf(threshold) ? std::nullopt : std::optional(threshold);
 }
 
 /// For how many seconds a new probe must observe the subject before its silence about the problem counts.
@@ -123,6 +127,10 @@ Evidence evidence_of_measurement(const Problem& problem, Survey& survey) {
   }
   // The ratio is still high, but rests on too few packets to confirm the problem.
   if (problem.code->id == ProblemCode::heavy_packet_loss && is_measured && measurement->value > kHeavyLoss)
+    return Evidence::missing;
+  // The same for a lag whose error has grown.
+  if (problem.code->id == ProblemCode::consumer_lag_long && is_measured &&
+      measurement->value > threshold_of_lag(problem, survey))
     return Evidence::missing;
   if (problem.is_restored && problem.warmed_up < warm_up_of(problem, survey, is_measured))
     return Evidence::warming_up;
