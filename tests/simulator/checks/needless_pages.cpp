@@ -112,6 +112,8 @@ class PageCheck {
   bool adds_to_wait(int at) const {
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
     if (has_reason(at)) return true;
+    // A server reports the age of a backlog, whatever the name of its target was.
+    if (is_about(Harm::consumer_lag)) return audit_->is_harmed(duties_.front()->concern, at);
     if (is_about(Harm::outage) || is_about(Harm::database_full))
       return has(Harm::outage) || has(Harm::database_full);
     return (is_about(Harm::shards_degraded) || is_about(Harm::shards_offline)) &&
