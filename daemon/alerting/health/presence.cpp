@@ -122,6 +122,8 @@ Evidence evidence_of_measurement(const Problem& problem, Survey& survey) {
   if (survey.coverage().is_unknown(subject, [is_complete] { return is_complete; })) return Evidence::missing;
   if (problem.code->metric == metric::kConsumerStatus && is_measured) {
     const auto status = label(measurement, "status");
+    // The group has lost its offsets, and its own alert takes over. Its backlog is only the last known one.
+    if (status == "forgotten") return Evidence::ended;
     if (status == "unknown" || (status == subject.get("status") && is_status_remembered(survey, subject)))
       return Evidence::missing;
   }
