@@ -194,12 +194,17 @@ void remove_ended(Episode& episode) {
       return !has_recovered(other) && (stands_for(headline, other) || !is_reported(other));
     });
   }
-  std::erase_if(episode.problems, [&](const Problem& problem) {
+  const auto has_ended = [&](const Problem& problem) {
     if (is_reported(problem) && problem.lasted < problem.code->shortest) return false;
     if (problem.is_headline) return is_calm && episode.calm + kJitter >= calm_needed(episode, problem);
     if (!has_recovered(problem)) return !was_reported && problem.absent > kRemembered;
     return problem.absent + kJitter >= (is_reported(problem) ? problem.code->calm : problem.code->bridge);
-  });
+  };
+  for (const auto& problem : episode.problems) {
+    if (problem.is_headline && problem.severity == Severity::critical && has_ended(problem))
+      episode.ended_page = std::make_shared<const Problem>(problem);
+  }
+  std::erase_if(episode.problems, has_ended);
   if (was_reported && episode.problems.empty()) episode.failing = episode.blind = 0;
 }
 

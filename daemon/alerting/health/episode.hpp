@@ -1,6 +1,7 @@
 #pragma once
 #include <functional>
 #include <map>
+#include <memory>
 #include <utility>
 
 #include "daemon/alerting/health/policy.hpp"
@@ -14,6 +15,8 @@ struct Episode {
   double blind = 0;        ///< the same for the time in which the daemon could not see the cluster
   double calm = 0;         ///< since all problems were shown to have ended
   double longest_gap = 0;  ///< between two failures
+  /// The last page that has ended. Its Alertmanager group outlives it. Not saved.
+  std::shared_ptr<const Problem> ended_page = nullptr;
 };
 using Episodes = std::map<std::pair<Group, Labels>, Episode>;
 

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/health/subject.hpp"
-
 namespace qw::health {
 namespace {
 
@@ -15,6 +13,8 @@ constexpr Nanoseconds kSameFault = std::chrono::seconds(15);
 constexpr double kDoubling = 1.99;
 /// In seconds. A doubling must outlast an election, and the first page must have been delivered.
 constexpr double kLastingDoubling = 30, kAfterFirstPage = 60, kBetweenPages = 300;
+/// In seconds after a recovery: the longest wait for the end of a page, and the shipped `group_interval`.
+constexpr double kGroupLasts = 75 + 60;
 
 bool is_outage_of_whole(const Problem& problem) {
   return problem.code->group == Group::service && problem.labels.get("scope").empty() && !problem.is_partial;
@@ -29,6 +29,23 @@ std::string_view worse_kind(const Problem& problem, const Problem& lesser) {
       (lesser.is_partial || id == target_unobserved || id == shard_alarm_active))
     return "outage";
   return problem.code->id == partitions_leaderless && id == under_min_isr ? "offline" : "";
+}
+
+/// The same for the open pages of an episode, and for one that Alertmanager may not have closed yet.
+std::string_view worse_kind(const Problem& problem, const Episode& episode) {
+  for (const auto& other : episode.problems) {
+    if (&other == &problem || other.stage != Stage::reported) continue;
+    std::string_view kind;
+    // Further symptoms of the outage belong to the group of its first one.
+    if (is_outage_of_whole(problem) && is_outage_of_whole(other)) {
+      kind = other.notified.alerts.front();
+    } else if (problem.since - other.since > kSameFault || episode.longest_gap > 0) {
+      kind = worse_kind(problem, other);
+    }
+    if (!kind.empty()) return kind;
+  }
+  const bool has_just_ended = episode.ended_page && episode.problems.empty() && episode.calm < kGroupLasts;
+  return has_just_ended ? worse_kind(problem, *episode.ended_page) : "";
 }
 
 /// Each of these has an alert of its own, and they share a group.
@@ -88,16 +105,9 @@ void note_worse_kind(Problem& problem, const Episodes& of_target) {
       (!is_outage_of_whole(problem) && problem.code->id != ProblemCode::partitions_leaderless))
     return;
   std::string_view kind;
-  find_problem(of_target, [&](const Problem& other) {
-    if (&other == &problem || other.stage != Stage::reported) return false;
-    // Further symptoms of the outage belong to the group of its first one.
-    if (is_outage_of_whole(problem) && is_outage_of_whole(other)) {
-      kind = other.notified.alerts.front();
-    } else if (problem.since - other.since > kSameFault) {
-      kind = worse_kind(problem, other);
-    }
-    return !kind.empty();
-  });
+  for (const auto& [key, episode] : of_target) {
+    if (kind.empty()) kind = worse_kind(problem, episode);
+  }
   problem.notified = {.alerts = {std::string(kind)}};
 }
 
