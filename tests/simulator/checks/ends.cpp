@@ -49,9 +49,11 @@ void check_period(Audit& audit, const Notice& notice) {
   const int end = notice.began + (notice.alert() == "SplitBrain" ? 110 : kLongPeriod - 60);
   if (notice.ended >= end) return;
   const bool lasts = std::ranges::any_of(audit.run().notices, [&](const Notice& copy) {
+    // A daemon that takes over continues the period of the earlier copy.
+    const int due = end - std::max(0, notice.began - copy.began);
     return copy.alert() == notice.alert() && cluster_of(copy) == cluster_of(notice) && copy.arrived <= end &&
            copy.ended >= notice.ended &&
-           (copy.has_expired || copy.ended >= std::min(audit.run().length(), end));
+           (copy.has_expired || copy.ended >= std::min(audit.run().length(), due));
   });
   if (!lasts) audit.add(3, "ends before its period", notice, notice.ended);
 }

@@ -134,10 +134,10 @@ class DutyCheck {
     return std::nullopt;
   }
 
-  /// A consumer that empties its backlog between its stops, as a frequent job does, delays no message for
-  /// longer than one stop.
+  /// A consumer that empties its backlog between its pauses, as a frequent job does, delays no message for
+  /// longer than one pause.
   bool has_caught_up(int at) const {
-    return concern_.harm == Harm::stopped_consumer &&
+    return (concern_.harm == Harm::stopped_consumer || concern_.harm == Harm::hung_consumer) &&
            !audit_->is_harmed({concern_.cluster, Harm::consumer_lag, concern_.part}, at);
   }
 

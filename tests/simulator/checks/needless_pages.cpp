@@ -172,7 +172,9 @@ Index allowed_incidents(const Scenario& scenario, const Duty& duty, int from, in
   bool is_intermittent = false;
   for (const auto& fault : scenario.faults) {
     if (!fault.overlaps(from, to)) continue;
-    ++faults;
+    // Without the observations of the others, each daemon knows only its own path to the host.
+    const bool is_of_host = fault.kind == FaultKind::link_loss || fault.kind == FaultKind::link_delay;
+    faults += is_of_host && scenario.clusters[duty.concern.cluster].unshared ? scenario.daemons.size() : 1;
     is_intermittent |= fault.off > 0;
   }
   // Without `causes.explain`, a wrong clock also pages as the cause on its host.
