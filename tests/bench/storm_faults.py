@@ -159,17 +159,17 @@ class Scenario:
 
 
 SCENARIOS = {
-    "zone": Scenario(lost_zone, 1000, (60, 600)),
-    "tls": Scenario(tls_reconnection, 100, (60, 60)),
+    "zone": Scenario(lost_zone, 1000, (44, 440)),
+    "tls": Scenario(tls_reconnection, 100, (44, 44)),
     "broker": Scenario(
         lambda site, size: Storm(*site.clusters("broker", size), {"broker"}, wait=120), 20_000, (50, 220)
     ),
-    "hanging": Scenario(lambda site, size: unreachable(site, size, "drop"), 1000, (60, 600)),
+    "hanging": Scenario(lambda site, size: unreachable(site, size, "drop"), 1000, (44, 440)),
     "queues": Scenario(
         lambda site, size: Storm(*site.clusters("queues", size), {"broker"}, wait=60), 20_000, (50, 105)
     ),
-    "refusing": Scenario(lambda site, size: unreachable(site, size, "reject with tcp reset"), 1000, (60, 600)),
-    # With the daemon's own 35 MiB, this is the limit of the Helm chart.
-    "chart": Scenario(lambda site, size: unreachable(site, size, "drop"), 500, (60, 221)),
+    "refusing": Scenario(lambda site, size: unreachable(site, size, "reject with tcp reset"), 1000, (44, 440)),
+    # With the daemon's own 35 MiB, this fits the limit of the Helm chart.
+    "chart": Scenario(lambda site, size: unreachable(site, size, "drop"), 500, (44, 220)),
     "partitions": Scenario(stopped_groups, 100_000, (30, 300)),
 }
