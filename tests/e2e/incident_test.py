@@ -110,6 +110,9 @@ def check_daemon(shown):
     ):
         until(lambda words=words: words in get("/"), 10, f"the page to say {words}")
     for query in dashboards.queries("locks", dashboards.load()["locks"]):
+        # The incident configures no thresholds. dashboards/alerts_test.py runs the queries for their lines.
+        if query.legend.endswith(" threshold)"):
+            continue
         asked = {
             "query": query.filled({"__rate_interval": "15s"}),
             "start": time.time() - 200,
