@@ -32,6 +32,7 @@ NEEDS = {
     "overview: panel 'Failing checks' A": "redis-full",
     "split-brain: panel 'Overlap duration' A": "redis-split",
     "split-brain: panel 'Diverged writes' A": "postgres-split",
+    "consumer-lag: panel 'Worst partitions' A": "kafka-stall",
     # Counted from the first member that does not answer on.
     "self: panel 'Failed member probes' A": "etcd-kill",
     "leader-elections: panel 'etcd alarms' A": "etcd-alarm",
@@ -98,7 +99,8 @@ def main():
         if not with_kafka:
             print("NOT TESTED: panels about Kafka, whose jars cannot be had here")
             assert not os.environ.get("CI"), "no Kafka on a CI machine"
-        live = LivePanels(display, dashboards.load(), prometheus, f"http://{nodes['quorumwatch']['address']}:10979", WINDOWS)
+        urls = [f"http://{nodes[daemon]['address']}:10979" for daemon in ("quorumwatch", "mesh-1")]
+        live = LivePanels(display, dashboards.load(), prometheus, *urls, WINDOWS)
         hold(prometheus, with_kafka, live)
     except BaseException:
         print(f"daemon's log:\n{log_of(folder, 'quorumwatch')}")
@@ -125,6 +127,8 @@ def hold(prometheus, with_kafka, live):
     queries = [query for query in queries if not any(name in query.expression for name in ("quorumwatch_shards_leaderless{", "quorumwatch_commits_hanging{"))]
     # The demo configures no thresholds. dashboards/alerts_test.py runs the queries for their lines.
     queries = [query for query in queries if not query.legend.endswith(" threshold)")]
+    # The demo's daemon has no memory limit, and therefore neither of these gauges.
+    queries = [query for query in queries if not any(name in query.expression for name in ("_memory_used_bytes{", "_memory_limit_bytes{"))]
     # These links appear only for the systems that have them. dashboards/live.py checks one.
     queries = [query for query in queries if "panel 'Details'" not in query.place]
     if not with_kafka:

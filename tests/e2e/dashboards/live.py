@@ -11,6 +11,7 @@ from support.waiting import PATIENCE, until
 
 HEALTHY = "healthy"
 GREY = "#808080"
+MESH_PAGES = ("/target/etcd/stretched", "/target/nodes/mesh", "/target/clocks/reference", "/target/host/localhost")
 # For each state of the demo: the dashboard, the panel or annotation, and patterns for the name, text and colour of an item that it must display.
 EXPECTED = {
     HEALTHY: [
@@ -72,7 +73,8 @@ EXPECTED = {
 
 
 class LivePanels:
-    def __init__(self, display, boards, prometheus, status_url, windows):
+    def __init__(self, display, boards, prometheus, status_url, mesh_url, windows):
+        self.mesh_url = mesh_url
         self.display, self.boards, self.prometheus, self.status_url, self.windows = (
             display,
             boards,
@@ -101,7 +103,7 @@ class LivePanels:
         for link in sorted(links):
             assert link.startswith(self.status_url) and "$" not in link, f"the link {link} does not lead to the daemon"
             try:
-                urllib.request.urlopen(link, timeout=PATIENCE).close()
+                urllib.request.urlopen(self._at_its_daemon(link), timeout=PATIENCE).close()
             except OSError as problem:
                 raise AssertionError(f"the link {link} is broken: {problem}") from None
 
@@ -113,6 +115,11 @@ class LivePanels:
             if annotation["name"] == title:
                 items += self.display.annotation(annotation, self._query(annotation, seconds=300))
         return items
+
+    def _at_its_daemon(self, link):
+        """A user who looks at the targets of the mesh daemons sets `Status page` to one of those."""
+        path = link.removeprefix(self.status_url)
+        return self.mesh_url + path if path in MESH_PAGES else link
 
     def _wait_for_item(self, board, title, *patterns):
         until(
