@@ -121,6 +121,7 @@ deep_mistakes() { check "deliberate mistakes in the paging path" tests/deep/mist
 
 deep_long() {
   might "one fault, one page" tests/deep/multi_host
+  check "Patroni, for the random faults" tests/packages recipes
   might "random faults" tests/deep/campaign
   might "five faults, five incidents" tests/deep/five_incidents
   check "build the comparison of the views" build release unit_app
