@@ -171,5 +171,5 @@ SCENARIOS = {
     "refusing": Scenario(lambda site, size: unreachable(site, size, "reject with tcp reset"), 1000, (44, 440)),
     # With the daemon's own 35 MiB, this fits the limit of the Helm chart.
     "chart": Scenario(lambda site, size: unreachable(site, size, "drop"), 500, (44, 220)),
-    "partitions": Scenario(stopped_groups, 100_000, (30, 300)),
+    "partitions": Scenario(stopped_groups, 100_000, (35, 350)),
 }
