@@ -21,11 +21,6 @@ Labels consumer_of(const Sample* sample) {
           {"topic", std::string(label(sample, "topic"))}};
 }
 
-Thresholds thresholds_of(const Survey& survey, const auto& labels) {
-  const auto& tuning = survey.round().tuning;
-  return tuning ? tuning->thresholds_of(labels.get("consumer_group"), labels.get("topic")) : Thresholds();
-}
-
 /// Matching every consumer against the configured patterns would cost more than the rest of the round.
 double lowest_lag_threshold(const Tuning* tuning) {
   const auto lowest_in = [](const Thresholds& set) {

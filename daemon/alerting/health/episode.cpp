@@ -18,8 +18,6 @@ constexpr double kJitter = 0.25;
 constexpr double kRecoveryRate = 0.125;
 /// Separate failures must exceed the wait by this much, because a rolling restart has several elections.
 constexpr double kInterruptedMargin = 15;
-/// With a probe interval and the delivery, a flapping alert still resolves within 90 s.
-constexpr double kMaxCalm = 75;
 /// For the gaps of an episode, and for an unreported problem without evidence.
 constexpr double kRemembered = 300;
 /// How long a problem that is due waits for a page that would include it.

@@ -9,6 +9,7 @@
 #include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 /// Finders state and word what one round shows. They have no timers and ignore each other's alerts.
 namespace qw::health {
@@ -32,6 +33,11 @@ void find_unavailable_resources(Survey& survey);
 void find_replication_problems(Survey& survey, Memory& memory);
 /// Thousands of consumers can fail at once, so this leaves the texts to describe_consumer_problems().
 void find_consumer_problems(Survey& survey);
+/// Those of the consumer that `labels` name, or else of the target.
+Thresholds thresholds_of(const Survey& survey, const auto& labels) {
+  const auto& tuning = survey.round().tuning;
+  return tuning ? tuning->thresholds_of(labels.get("consumer_group"), labels.get("topic")) : Thresholds();
+}
 /// A queue that the latest listing lacks keeps its last status for a while, which is no observation.
 bool is_status_remembered(Survey& survey, const Labels& consumer);
 /// A new probe does not know the consumer's pace, so a page in `known` continues while the stall does.

@@ -68,11 +68,7 @@ bool is_disproved(const Problem& problem, Survey& survey) {
 double threshold_of_lag(const Problem& problem, const Survey& survey) {
   const auto specs = threshold_specs();
   const auto threshold = std::ranges::find(specs, problem.code->alert, &ThresholdSpec::alert)->threshold;
-  const auto& tuning = survey.round().tuning;
-  const auto set =
-      tuning ? tuning->thresholds_of(problem.labels.get("consumer_group"), problem.labels.get("topic"))
-             : Thresholds();
-  return set.effective(threshold);
+  return thresholds_of(survey, problem.labels).effective(threshold);
 }
 
 /// The threshold of a lag that is only a lower bound in this round, and otherwise nothing.

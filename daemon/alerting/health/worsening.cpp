@@ -14,7 +14,7 @@ constexpr double kDoubling = 1.99;
 /// In seconds. A doubling must outlast an election, and the first page must have been delivered.
 constexpr double kLastingDoubling = 30, kAfterFirstPage = 60, kBetweenPages = 300;
 /// In seconds after a recovery: the longest wait for the end of a page, and the shipped `group_interval`.
-constexpr double kGroupLasts = 75 + 60;
+constexpr double kGroupLasts = kMaxCalm + 60;
 
 bool is_outage_of_whole(const Problem& problem) {
   return problem.code->group == Group::service && problem.labels.get("scope").empty() && !problem.is_partial;
