@@ -109,7 +109,8 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
   if (!is_blind && (lost == lost_hosts_.end() || lost->second.size() < 2)) return nullptr;
 
   for (auto& problem : survey.found()) {
-    if (is_blind && problem.code->inferred) problem.impact = Impact::blind;
+    // A server that refuses the requests for one of its databases has responded.
+    if (is_blind && problem.code->inferred && !problem.is_partial) problem.impact = Impact::blind;
   }
   return find_blinding(target, of_causes);
 }
