@@ -54,22 +54,36 @@ void Blindness::observe(const Survey& survey) {
   if (const auto& own = round.facts->traits.own_host; !own.empty())
     own_host_ = machine_of(round.tuning.get(), own);
 
+  const auto earlier = losses_.find(round.target);
+  const auto lost_since = earlier == losses_.end() ? round.started : earlier->second.since;
   forget(round.target);
   if (causes::has_lost_most_peers(round)) lost_meshes_[round.target] = causes::probed_mesh_size(round);
   auto reach = reach_in(survey, own_host_);
-  if (reach.reaches_other_host) reaching_.insert(round.target);
+  if (reach.reaches_other_host) {
+    reaching_.insert(round.target);
+    last_reached_ = std::max(last_reached_, round.started);
+  }
   for (const auto& host : reach.lost_hosts) ++losses_by_host_[host];
-  if (!reach.lost_hosts.empty()) lost_hosts_[round.target] = std::move(reach.lost_hosts);
+  if (!reach.lost_hosts.empty())
+    losses_[round.target] = {.hosts = std::move(reach.lost_hosts), .since = lost_since};
+  if (seems_isolated()) last_isolated_ = round.finished;
 }
 
 void Blindness::forget(const TargetId& target) {
   reaching_.erase(target);
   lost_meshes_.erase(target);
-  const auto lost = lost_hosts_.extract(target);
+  const auto lost = losses_.extract(target);
   if (!lost) return;
-  for (const auto& host : lost.mapped()) {
+  for (const auto& host : lost.mapped().hosts) {
     if (--losses_by_host_[host] == 0) losses_by_host_.erase(host);
   }
+}
+
+/// After a recent isolation, only a response since the start of a loss shows that the network still works.
+bool Blindness::seems_isolated_again(const Round& round) const {
+  const auto loss = losses_.find(round.target);
+  return loss != losses_.end() && last_reached_ < loss->second.since && last_isolated_ &&
+         seconds(round.finished - *last_isolated_) < kMaxCalm;
 }
 
 /// Whether the daemon is on the smaller side of a partition, before that is diagnosed.
@@ -87,8 +101,8 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
   const auto now = survey.round().finished;
   // A restarted daemon has yet to find the cause again.
   const bool may_continue = now < target.blind_until || now - target.watched_since < kRejoining;
-  bool is_blind =
-      (may_continue && is_in_doubt(target)) || seems_isolated() || seems_in_minority(survey.round());
+  const bool is_isolated = seems_isolated() || seems_isolated_again(survey.round());
+  bool is_blind = (may_continue && is_in_doubt(target)) || is_isolated || seems_in_minority(survey.round());
   for (const auto& cause : causes) {
     const auto* const affected = cause.find(id);
     if (affected == nullptr || is_outdated(cause, survey)) continue;
@@ -105,10 +119,12 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
     break;
   }
   // When a reported isolation returns, the other targets have yet to show it.
-  const auto lost = lost_hosts_.find(id);
-  if (!is_blind && (lost == lost_hosts_.end() || lost->second.size() < 2)) return nullptr;
+  const auto loss = losses_.find(id);
+  if (!is_blind && (loss == losses_.end() || loss->second.hosts.size() < 2)) return nullptr;
 
+  const bool is_new_loss = loss != losses_.end() && loss->second.since == survey.round().started;
   for (auto& problem : survey.found()) {
+    problem.awaits_diagnosis = is_isolated && is_new_loss;
     // A server that refuses the requests for one of its databases has responded.
     if (is_blind && problem.code->inferred && !problem.is_partial) problem.impact = Impact::blind;
   }

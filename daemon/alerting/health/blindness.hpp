@@ -17,19 +17,28 @@ class Blindness {
 
   /// The diagnosis of an isolated daemon can take longer than the wait of an outage.
   bool seems_isolated() const {
-    return reaching_.empty() && lost_hosts_.size() > 1 && losses_by_host_.size() > 1;
+    return reaching_.empty() && losses_.size() > 1 && losses_by_host_.size() > 1;
   }
   const std::string& own_host() const { return own_host_; }
 
  private:
+  /// The last round of a target that reached no other host.
+  struct Loss {
+    std::set<std::string> hosts;  ///< up to two
+    SteadyTime since;             ///< the start of the first such round in a row
+  };
+
+  bool seems_isolated_again(const Round& round) const;
   bool seems_in_minority(const Round& round) const;
   const Problem* find_blinding(const Subject& target, const std::shared_ptr<const Episodes>& of_causes);
 
   std::shared_ptr<const Episodes> searched_;
   const Problem* any_blinding_ = nullptr;  ///< in `searched_`
   std::string own_host_;
-  std::set<TargetId> reaching_;                           ///< their last round reached another host
-  std::map<TargetId, std::set<std::string>> lost_hosts_;  ///< up to two, of the targets that reached none
+  std::set<TargetId> reaching_;  ///< their last round reached another host
+  SteadyTime last_reached_;      ///< the start of the latest round that did
+  std::optional<SteadyTime> last_isolated_;
+  std::map<TargetId, Loss> losses_;
   std::map<std::string, std::size_t> losses_by_host_;
   std::map<TargetId, std::size_t> lost_meshes_;  ///< the sizes of those that have lost most of their peers
 };

@@ -77,8 +77,10 @@ void count_time(Episode& episode, double elapsed) {
   } else if (std::ranges::all_of(episode.problems, has_recovered)) {
     // A long blindness in the past must not make the next timeout a page.
     if (episode.calm > kMaxCalm) episode.blind = std::min(episode.blind, kWaitWhenBlind / 2);
-    episode.blind = std::max(0.0, episode.blind - (elapsed * kRecoveryRate));
-    episode.failing = std::max(0.0, episode.failing - (elapsed * kRecoveryRate));
+    // The two clocks add up, so a healthy second counts only once.
+    const double recovery = elapsed * kRecoveryRate;
+    episode.blind = std::max(0.0, episode.blind - std::max(0.0, recovery - episode.failing));
+    episode.failing = std::max(0.0, episode.failing - recovery);
     episode.calm += elapsed;
   }
   for (auto& problem : episode.problems) {
@@ -215,7 +217,8 @@ bool is_due_by_clock(const Episode& episode, const Problem& problem) {
       wait = std::max(wait, other.wait);
   }
   if (runs_blind_clock(problem))
-    return episode.longest_gap > 0 && episode.blind + episode.failing >= wait + kInterruptedMargin;
+    return !problem.awaits_diagnosis && episode.longest_gap > 0 &&
+           episode.blind + episode.failing >= wait + kInterruptedMargin;
   return runs_clock(problem) && episode.failing >= wait + kInterruptedMargin;
 }
 
