@@ -37,7 +37,9 @@ void OwnClaims::on_round(const Round& round, bool is_delivery_failing, SteadyTim
   target.is_blind = visibility_of(round).is_blind();
 
   // The other daemon's alerts end when it leaves, so it stays until this one has had time to raise them.
-  target.behind += is_relieved(round.target) ? elapsed : -elapsed;
+  const auto& standing = placement_->standings().at(round.target);
+  const bool falls_behind = target.is_blind && (standing.is_relieved || standing.may_be_relieved);
+  target.behind += falls_behind ? elapsed : -elapsed;
   target.behind = std::clamp(target.behind, Nanoseconds{}, kLongestCatchUp);
   placement_->set_impaired(round.target,
                            target.is_blind || target.behind > Nanoseconds{} || is_delivery_failing);

@@ -89,6 +89,7 @@ void Placement::find_relief(const TargetId& target, const Order& order, Walk& ou
     if (!looks_[peer]) out.wanted.push_back(peer);
     const auto* claim = claim_of(peer, target);
     if (claim != nullptr && works(*claim, order.interval) && !claim->is_impaired) out.is_relieved = true;
+    if (const auto& reply = looks_[peer]; reply && !reply->answered) out.may_be_relieved = true;
   }
 }
 
@@ -164,6 +165,7 @@ std::optional<Move> Placement::settle(const TargetId& target, const Walk& at) {
   standing.asker = name_of(at.asker ? at.asker : at.starter);
   if (standing.asker.empty()) standing.asker = name_of(at.impaired);
   standing.is_relieved = at.is_relieved;
+  standing.may_be_relieved = at.may_be_relieved;
   if (at.asker && standing.here) {
     standing.here = standing.is_impaired = false;
     return Move{.target = target, .taken = false, .other = standing.asker};

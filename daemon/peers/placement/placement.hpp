@@ -49,10 +49,11 @@ struct Standing {
   std::string asker = {};
   /// Peers that come before whoever asks it, and do not answer: cut off or gone. Each may ask it too.
   std::vector<std::string> silent = {};
-  std::string reason = {};   ///< of the first of them
-  std::uint64_t taken = 0;   ///< how often this daemon has taken it
-  bool is_impaired = false;  ///< as in this daemon's claim
-  bool is_relieved = false;  ///< this daemon is impaired, and a daemon that is not has joined it
+  std::string reason = {};       ///< of the first of them
+  std::uint64_t taken = 0;       ///< how often this daemon has taken it
+  bool is_impaired = false;      ///< as in this daemon's claim
+  bool is_relieved = false;      ///< this daemon is impaired, and a daemon that is not has joined it
+  bool may_be_relieved = false;  ///< this daemon is impaired, and cannot reach a daemon that would join it
   bool operator==(const Standing&) const = default;
 };
 using Standings = std::map<TargetId, Standing>;
@@ -117,6 +118,7 @@ class Placement {
     std::optional<PeerIndex> impaired;  ///< the first such daemon
     std::size_t candidates = 0;         ///< peers that are impaired or would take the target
     bool is_relieved = false;
+    bool may_be_relieved = false;
   };
   Walk walk(const TargetId& target, const Order& order) const;
   void note_peer(PeerIndex peer, const TargetId& target, const Order& order, Walk& out) const;
