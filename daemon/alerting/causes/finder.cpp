@@ -221,7 +221,7 @@ void Search::run_on(const TargetStates& targets, const PeerObservations& peers) 
     settling_.withhold_unsettled(findings, now_);
   }
 
-  incidents_.update(found, now_, wall_);
+  incidents_.update(found, targets, now_, wall_);
   sort_causes(found);
   changed_ = found != causes_;
   causes_ = std::move(found);

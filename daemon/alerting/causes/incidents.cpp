@@ -41,16 +41,22 @@ std::string subject_of(const Cause& cause) {
   return fmt::format("{} {} {} {}", is_network ? "network" : name(cause.kind), first, second, cause.member);
 }
 
-/// Whether a stopped server or a lost host keeps the daemon from reading the clock of `host`.
-bool hides_clock(const Cause& cause, const std::string& host) {
-  return (cause.kind == Kind::process_unresponsive || is_about_host_network(cause)) &&
-         (cause.host == host || std::ranges::binary_search(cause.hosts, host));
+/// Whether `host` has members, but none of them shows that its clock has been repaired.
+bool may_be_skewed(const std::string& host, const TargetStates& targets) {
+  bool has_member = false;
+  for (const auto& [id, target] : targets) {
+    for (const auto& member : target.members) {
+      if (member.host != host) continue;
+      if (member.up && member.clock.offset_seconds && !member.clock.pages) return false;
+      has_member = true;
+    }
+  }
+  return has_member;
 }
 
 /// Whether another fault keeps the daemon from naming this unreachable host or wrong clock.
-bool is_obscured(const Cause& lost, const Causes& causes) {
-  if (lost.kind == Kind::clock_skewed)
-    return std::ranges::any_of(causes, [&lost](const Cause& cause) { return hides_clock(cause, lost.host); });
+bool is_obscured(const Cause& lost, const Causes& causes, const TargetStates& targets) {
+  if (lost.kind == Kind::clock_skewed) return may_be_skewed(lost.host, targets);
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
                   (cause.kind == lost.kind && std::ranges::binary_search(cause.hosts, lost.host));
@@ -125,7 +131,7 @@ bool Incidents::is_intermittent(const Incident& incident, SteadyTime now) {
          std::max({kLeastCalm, 2 * incident.second_gap, incident.longest_gap * 5 / 4});
 }
 
-void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
+void Incidents::update(Causes& causes, const TargetStates& targets, SteadyTime now, WallTime wall) {
   std::set<std::string> present;
   for (auto& cause : causes) {
     const auto id = make_incident_id(std::min(cause.since, wall), subject_of(cause));
@@ -149,7 +155,7 @@ void Incidents::update(Causes& causes, SteadyTime now, WallTime wall) {
     // A daemon loses its witnesses up to a minute before it finds that it is cut off.
     const bool may_continue = !incident.is_present && incident.episodes < kEpisodesOfFlapping &&
                               now - incident.last_seen < kEvidenceReturns;
-    if (may_continue && incident.last && is_obscured(*incident.last, causes))
+    if (may_continue && incident.last && is_obscured(*incident.last, causes, targets))
       incident.last_seen = now + kEvidenceReturns;
     if (!incident.last || !is_intermittent(incident, now)) continue;
     has_intermittent_ = true;

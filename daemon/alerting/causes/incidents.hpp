@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/causes/target_state.hpp"
 
 namespace qw::causes {
 
@@ -28,7 +29,7 @@ std::string make_incident_id(WallTime began, std::string_view subject);
 class Incidents {
  public:
   /// Adds the incident to each cause, and adds the causes of faults that come and go.
-  void update(Causes& causes, SteadyTime now, WallTime wall);
+  void update(Causes& causes, const TargetStates& targets, SteadyTime now, WallTime wall);
   /// Continues an incident if its cause is found again.
   void restore(const PastEpisode& past, SteadyTime now, WallTime wall);
   /// The counterpart of restore(). Null if there is no incident.

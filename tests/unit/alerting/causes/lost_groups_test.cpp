@@ -155,7 +155,7 @@ TEST_F(LostGroups, ADeadHostIsNotIntermittentBecauseALargerFaultHidIt) {
     for (auto time = 0s; time < 25min; time += 5s) {
       current = time % 10min < 5min ? Causes{{.host = "h2"}} : between;
       if (time % 10min >= 4min && time % 10min < 5min && time < 20min) current.clear();
-      incidents.update(current, site_.now + time, WallTime(time));
+      incidents.update(current, {}, site_.now + time, WallTime(time));
     }
     return std::ranges::any_of(current, &Cause::intermittent);
   };

@@ -101,7 +101,7 @@ class RunWithIncidents {
 
   causes::Causes observe(causes::Causes all, int second) {
     for (auto& cause : all) cause.since = wall(second);
-    incidents_.update(all, steady(second), wall(second));
+    incidents_.update(all, {}, steady(second), wall(second));
     for (auto& event : watch_.on_causes(all, wall(second))) journal_.push_back(std::move(event));
     return all;
   }
