@@ -20,6 +20,8 @@ namespace {
 constexpr double kPagingLoss = 0.2;
 /// The other observations of a fault arrive within this time, and may locate it.
 constexpr Nanoseconds kLocatedWithin = std::chrono::seconds(15);
+/// By then a fault has been notified, and a new name for it would notify again.
+constexpr Nanoseconds kNotifiedWithin = std::chrono::seconds(60);
 constexpr std::size_t kHostsPerSide = 4, kPlacesInSummary = 3;
 
 using Ends = std::pair<std::string_view, std::string_view>;  ///< in order of name
@@ -141,6 +143,17 @@ bool is_mergeable(const Finding& finding) {
          });
 }
 
+/// Whether the finding has a path that has long been part of the `merged` cause, which may be null.
+bool continues_merged(const Finding& finding, const Cause* merged) {
+  if (merged == nullptr || finding.cause.kind != Kind::bad_path) return false;
+  return std::ranges::any_of(finding.failures, [merged](const Observation* seen) {
+    const auto [first, second] = std::minmax<std::string_view>({seen->observer, seen->host});
+    const Resource path{.type = Resource::Type::path, .first = first, .second = second};
+    return seen->at - seen->since >= kNotifiedWithin &&
+           std::ranges::binary_search(merged->suspects, describe(path));
+  });
+}
+
 std::optional<double> median_delay(std::vector<double> values) {
   if (values.empty()) return std::nullopt;
   std::ranges::sort(values);
@@ -177,15 +190,20 @@ void merge_degraded_paths(std::vector<Finding>& findings, std::span<const Observ
                           const std::set<const Observation*>& undecided, const Site& site,
                           const Causes& before) {
   Finding merged{.cause = {.kind = Kind::bad_path, .host = {}}, .failures = {}, .suspects = {}};
+  const auto found = std::ranges::find_if(before, has_several_paths);
+  const auto* const earlier = found == before.end() ? nullptr : &*found;
+  const auto is_part = [earlier](const Finding& finding) {
+    return is_mergeable(finding) || continues_merged(finding, earlier);
+  };
   std::set<const Observation*> explained;
   std::size_t parts = 0;
   bool has_link = false;
   for (const auto& finding : findings) {
     explained.insert(finding.failures.begin(), finding.failures.end());
-    if (!is_mergeable(finding)) continue;
+    if (!is_part(finding)) continue;
     absorb(merged, finding);
     parts += has_mixed_paths(finding) ? 2 : 1;
-    has_link = has_link || blames_link(finding);
+    has_link = has_link || (blames_link(finding) && !continues_merged(finding, earlier));
   }
 
   // Several sets of links may fit the observations equally well. None of them is then a finding.
@@ -197,13 +215,13 @@ void merge_degraded_paths(std::vector<Finding>& findings, std::span<const Observ
   }
   parts += degraded_paths_of(unlocated).size();
   // The paths of one fault recover one by one, and the last one is no new fault.
-  const bool continues = parts > 0 && !has_link && std::ranges::any_of(before, has_several_paths);
+  const bool continues = parts > 0 && !has_link && earlier != nullptr;
   if (parts < 2 && !continues) return;
 
   for (const auto* more : {&unlocated, &recent})
     merged.failures.insert(merged.failures.end(), more->begin(), more->end());
   name_merged_paths(merged, site);
-  std::erase_if(findings, is_mergeable);
+  std::erase_if(findings, is_part);
   findings.push_back(std::move(merged));
 }
 
