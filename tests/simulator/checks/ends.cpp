@@ -82,16 +82,19 @@ class LateEndCheck {
     const int calm = duties_.empty() ? kLongestCalm : duties_.front()->promise.ends_within;
     int limit = calm + (3 * audit_->longest_interval()) + 15;
     if (cluster_ && audit_->is_shared(*cluster_)) limit += kWarmUp + kDelivery;
-    for (int at = notice_->began, recovered = 0, responding = 0, warm_up = 0; at < end; ++at) {
+    for (int at = notice_->began, recovered = 0, responding = 0, warm_up = 0, warm_until = 0; at < end;
+         ++at) {
+      if (audit_->daemon(daemon_, at).has_changed) {
+        recovered = 0;
+        warm_until = at + kWarmUp + (duties_.empty() ? 0 : duties_.front()->promise.onset);
+        warm_up = warm_until - at;
+      }
       if (may_last(at)) {
         recovered = responding = 0;
+        warm_up = std::max(0, warm_until - at);
         continue;
       }
       const bool is_gone = !audit_->is_configured(*notice_, at);
-      if (audit_->daemon(daemon_, at).has_changed) {
-        recovered = 0;
-        warm_up = kWarmUp + (duties_.empty() ? 0 : duties_.front()->promise.onset);
-      }
       const bool delivers = audit_->delivers(daemon_, at);
       recovered = delivers && (is_gone || shows_recovery(at)) ? recovered + 1 : 0;
       if (recovered > limit + warm_up)
@@ -137,11 +140,18 @@ class LateEndCheck {
   bool responds(int at) const { return for_all_witnesses(at, &Sight::has_response); }
   bool shows_recovery(int at) const {
     // A cause that keeps recurring is reported through its gaps.
-    if (!cluster_) return false;
+    if (!cluster_ || has_growing_backlog(at)) return false;
     if (for_all_witnesses(at, &Sight::is_complete)) return true;
     return std::ranges::any_of(duties_, [&](const Duty* duty) {
       const auto [cluster, harm, part] = duty->concern;
       return is_of_consumer(harm) && audit_->sight(daemon_, cluster, at).decidable.has(harm, part);
+    });
+  }
+  /// docs/limits.md: a stalled consumer has recovered only when its backlog shrinks.
+  bool has_growing_backlog(int at) const {
+    return std::ranges::any_of(duties_, [&](const Duty* duty) {
+      const auto [cluster, harm, part] = duty->concern;
+      return harm == Harm::hung_consumer && audit_->is_harmed({cluster, Harm::consumer_lag, part}, at);
     });
   }
   bool is_deleted(int at) const {
@@ -163,6 +173,11 @@ void check_final_recovery(Audit& audit, const Notice& notice) {
   const bool has_period = !notice.is_page || notice.alert() == "DivergedWrites";
   int limit = scenario.repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
               (3 * audit.longest_interval()) + 30;
+  // docs/limits.md: a cause is held for twice its gap, which is longer if the diagnosis misses episodes.
+  const auto is_often_missed = [&audit](const Fault& fault) {
+    return fault.off > 0 && fault.on < 2 * audit.longest_interval();
+  };
+  if (!cluster_of(notice) && std::ranges::any_of(scenario.faults, is_often_missed)) limit += kPostponement;
   if (may_expire(audit, notice, limit)) limit += kLifetime;
   if (notice.ended > limit && limit + kDelivery < audit.run().length())
     audit.add(5, "outlasts all faults", notice, limit);

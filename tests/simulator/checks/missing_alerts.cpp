@@ -194,15 +194,19 @@ class DutyCheck {
 /// When the whole installation must have paged for what a daemon with one target pages for in this notice.
 int deadline_with_more_targets(const Audit& audit, const Notice& notice) {
   const int limit = notice.arrived + kPostponement + kDelivery;
-  // Clusters that vanish together look like the daemon's isolation. That has a wait of its own, of 60 s,
-  // which takes three minutes to add up if they fail for a third of the time.
   const auto is_all_unseen = [&](int at) {
     return std::ranges::all_of(audit.run().at(at).harms,
                                [](const auto& harms) { return harms.has(Harm::unseen); });
   };
-  return audit.scenario().clusters.size() > 1 && audit.count(notice.began, limit, is_all_unseen) >= 30
-             ? limit + 180
-             : limit;
+  if (audit.scenario().clusters.size() == 1 || audit.count(notice.began, limit, is_all_unseen) < 15)
+    return limit;
+  // Clusters that vanish together look like the daemon's isolation. That has a wait of its own, of 60 s. The
+  // margin is for separate failures, and for the part of each that falls between two probes.
+  constexpr double kWait = 60 + (2 * kIntermittentMargin), kRecoveryRate = 0.125;
+  int due = 0;
+  for (double clock = 0; due < audit.run().length() && clock < kWait; ++due)
+    clock = std::max(0.0, clock + (is_all_unseen(due) ? 1 : -kRecoveryRate));
+  return std::max(limit, due + kDelivery);
 }
 
 /// Property 4: what one daemon reports about the first cluster alone, the whole installation reports too.

@@ -112,6 +112,9 @@ class PageCheck {
   bool adds_to_wait(int at) const {
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
     if (has_reason(at)) return true;
+    // docs/signals.md: a paused daemon misses that nothing was written for a while.
+    if (is_about(Harm::replica_lag))
+      return has(Harm::outage) && audit_->scenario().has(FaultKind::daemon_paused, at, daemon_);
     // A server reports the age of a backlog, whatever the name of its target was.
     if (is_about(Harm::consumer_lag)) return audit_->is_harmed(duties_.front()->concern, at);
     if (is_about(Harm::outage) || is_about(Harm::database_full))
@@ -171,10 +174,14 @@ Index allowed_incidents(const Scenario& scenario, const Duty& duty, int from, in
   Index faults = 0;
   bool is_intermittent = false;
   for (const auto& fault : scenario.faults) {
-    if (!fault.overlaps(from, to)) continue;
+    // A split brain can begin with the repair of its fault.
+    if (!fault.overlaps(from - 1, to)) continue;
     // Without the observations of the others, each daemon knows only its own path to the host.
-    const bool is_of_host = fault.kind == FaultKind::link_loss || fault.kind == FaultKind::link_delay;
+    const bool is_of_host = fault.kind == FaultKind::link_loss || fault.kind == FaultKind::link_delay ||
+                            fault.kind == FaultKind::partitioned;
     faults += is_of_host && scenario.clusters[duty.concern.cluster].unshared ? scenario.daemons.size() : 1;
+    // A target that gets its first name back is new for a second time.
+    if (fault.kind == FaultKind::target_renamed && !fault.is_active(to)) ++faults;
     is_intermittent |= fault.off > 0;
   }
   // Without `causes.explain`, a wrong clock also pages as the cause on its host.
