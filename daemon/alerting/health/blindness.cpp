@@ -10,6 +10,8 @@ namespace {
 
 /// A member on an isolated daemon's host takes this long to rejoin its cluster.
 constexpr Nanoseconds kRejoining = std::chrono::seconds(45);
+/// The longest that an outage waits for a round of the targets that have a longer interval.
+constexpr Nanoseconds kWaitForOtherTargets = std::chrono::seconds(20);
 
 /// What the last round of a target shows about the daemon's own network.
 struct Reach {
@@ -86,6 +88,15 @@ bool Blindness::seems_isolated_again(const Round& round) const {
          seconds(round.finished - *last_isolated_) < kMaxCalm;
 }
 
+/// Whether the next rounds will show if this loss is the daemon's own.
+bool Blindness::awaits_other_targets(const Round& round, bool is_isolated) const {
+  const auto loss = losses_.find(round.target);
+  if (loss == losses_.end()) return false;
+  const auto since = loss->second.since;
+  if (since == round.started) return is_isolated;
+  return !reaching_.empty() && last_reached_ < since && round.finished - since < kWaitForOtherTargets;
+}
+
 /// Whether the daemon is on the smaller side of a partition, before that is diagnosed.
 bool Blindness::seems_in_minority(const Round& round) const {
   const auto is_large = [&round](const auto& mesh) {
@@ -118,16 +129,16 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
     target.blinded_by = with_team(labels_of_cause(cause), target);
     break;
   }
+  const bool is_undecided = awaits_other_targets(survey.round(), is_isolated);
+  for (auto& problem : survey.found()) {
+    // A server that refuses the requests for one of its databases has responded.
+    if (!problem.code->inferred || problem.is_partial) continue;
+    problem.awaits_diagnosis = is_undecided;
+    if (is_blind) problem.impact = Impact::blind;
+  }
   // When a reported isolation returns, the other targets have yet to show it.
   const auto loss = losses_.find(id);
   if (!is_blind && (loss == losses_.end() || loss->second.hosts.size() < 2)) return nullptr;
-
-  const bool is_new_loss = loss != losses_.end() && loss->second.since == survey.round().started;
-  for (auto& problem : survey.found()) {
-    problem.awaits_diagnosis = is_isolated && is_new_loss;
-    // A server that refuses the requests for one of its databases has responded.
-    if (is_blind && problem.code->inferred && !problem.is_partial) problem.impact = Impact::blind;
-  }
   return find_blinding(target, of_causes);
 }
 

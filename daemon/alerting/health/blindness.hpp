@@ -29,6 +29,7 @@ class Blindness {
   };
 
   bool seems_isolated_again(const Round& round) const;
+  bool awaits_other_targets(const Round& round, bool is_isolated) const;
   bool seems_in_minority(const Round& round) const;
   const Problem* find_blinding(const Subject& target, const std::shared_ptr<const Episodes>& of_causes);
 

@@ -217,8 +217,7 @@ bool is_due_by_clock(const Episode& episode, const Problem& problem) {
       wait = std::max(wait, other.wait);
   }
   if (runs_blind_clock(problem))
-    return !problem.awaits_diagnosis && episode.longest_gap > 0 &&
-           episode.blind + episode.failing >= wait + kInterruptedMargin;
+    return episode.longest_gap > 0 && episode.blind + episode.failing >= wait + kInterruptedMargin;
   return runs_clock(problem) && episode.failing >= wait + kInterruptedMargin;
 }
 
@@ -265,7 +264,8 @@ void choose_headline(Episode& episode, const Episodes& all, const Pointers& wide
     });
     const bool is_covered = cover != episode.problems.end();
     if (!is_reported(problem)) {
-      const bool is_due = problem.lasted >= problem.wait || is_due_by_clock(episode, problem);
+      const bool is_due =
+          !problem.awaits_diagnosis && (problem.lasted >= problem.wait || is_due_by_clock(episode, problem));
       const Covers covers{.headline = is_covered ? &*cover : nullptr, .wider = &wider, .blinding = blinding};
       const auto hidden_by = find_cover(problem, is_due, covers, policy);
       if (hidden_by) problem.hidden_by = *hidden_by;

@@ -141,7 +141,7 @@ struct Problem {
   std::set<std::string> witnesses;  ///< the members that a cause has affected, or the sides of a split
   double lasted = 0;              ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;      ///< it has come and gone before it was found
-  bool awaits_diagnosis = false;  ///< its round may be the first to show that the daemon is isolated again
+  bool awaits_diagnosis = false;  ///< the next rounds may show that the daemon is isolated
   bool spans_gaps = false;        ///< its finder keeps reporting it between two failures
   JournalEntry entry = {};
   std::string precision = {};          ///< "about" or "at least", if `value` is a lag or an offset
