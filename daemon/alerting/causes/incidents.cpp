@@ -41,22 +41,32 @@ std::string subject_of(const Cause& cause) {
   return fmt::format("{} {} {} {}", is_network ? "network" : name(cause.kind), first, second, cause.member);
 }
 
-/// Whether `host` has members, but none of them shows that its clock has been repaired.
-bool may_be_skewed(const std::string& host, const TargetStates& targets) {
+/// Whether the hosts of the cause have members, but none of them shows a repair.
+bool lacks_proof_of_repair(const Cause& lost, const TargetStates& targets, const auto& shows_repair) {
   bool has_member = false;
   for (const auto& [id, target] : targets) {
     for (const auto& member : target.members) {
-      if (member.host != host) continue;
-      if (member.up && member.clock.offset_seconds && !member.clock.pages) return false;
+      const auto& host = member.host;
+      if (host.empty() ||
+          (host != lost.host && host != lost.peer && !std::ranges::binary_search(lost.hosts, host)))
+        continue;
+      if (member.up && shows_repair(member, target)) return false;
       has_member = true;
     }
   }
   return has_member;
 }
 
-/// Whether another fault keeps the daemon from naming this unreachable host or wrong clock.
+/// Whether another fault keeps the daemon from naming this unreachable host, wrong clock or bad path.
 bool is_obscured(const Cause& lost, const Causes& causes, const TargetStates& targets) {
-  if (lost.kind == Kind::clock_skewed) return may_be_skewed(lost.host, targets);
+  const auto has_right_clock = [](const MemberState& member, const TargetState&) {
+    return member.clock.offset_seconds && !member.clock.pages;
+  };
+  const auto is_remote = [](const MemberState& member, const TargetState& target) {
+    return member.host != target.own_host;
+  };
+  if (lost.kind == Kind::clock_skewed) return lacks_proof_of_repair(lost, targets, has_right_clock);
+  if (lost.kind == Kind::bad_path) return lacks_proof_of_repair(lost, targets, is_remote);
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
                   (cause.kind == lost.kind && std::ranges::binary_search(cause.hosts, lost.host));
