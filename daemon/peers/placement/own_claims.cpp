@@ -38,7 +38,8 @@ void OwnClaims::on_round(const Round& round, bool is_delivery_failing, SteadyTim
 
   // The other daemon's alerts end when it leaves, so it stays until this one has had time to raise them.
   const auto& standing = placement_->standings().at(round.target);
-  const bool falls_behind = target.is_blind && (standing.is_relieved || standing.may_be_relieved);
+  const bool falls_behind = (target.is_blind && (standing.is_relieved || standing.may_be_relieved)) ||
+                            placement_->is_overdue(round.target, elapsed);
   target.behind += falls_behind ? elapsed : -elapsed;
   target.behind = std::clamp(target.behind, Nanoseconds{}, kLongestCatchUp);
   placement_->set_impaired(round.target,

@@ -182,6 +182,10 @@ bool Placement::asks(const TargetId& target) const {
   return found == standings_.end() || found->second.here;
 }
 
+bool Placement::is_overdue(const TargetId& target, Nanoseconds since_last_round) const {
+  return since_last_round > kMissedRounds * orders_.at(target).interval;
+}
+
 bool Placement::is_heir(const TargetId& target) const {
   const auto standing = standings_.find(target);
   const auto order = orders_.find(target);

@@ -98,6 +98,8 @@ class Placement {
 
   /// Whether this daemon asks the target; true for one that is not placed.
   bool asks(const TargetId& target) const;
+  /// Whether the peers take a placed target from a daemon whose last round is so old.
+  bool is_overdue(const TargetId& target, Nanoseconds since_last_round) const;
   const Standings& standings() const { return standings_; }
   /// Whether this daemon may be the next to ask the target, so that it should keep a copy of its alerts.
   bool is_heir(const TargetId& target) const;

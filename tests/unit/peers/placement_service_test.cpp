@@ -233,11 +233,13 @@ TEST_F(PlacementServiceTest, AnOwnerThatWasBlindKeepsItsReliefUntilItHasCaughtUp
   Round round;
   round.target = kShop;
   const auto is_impaired_after = [&](Nanoseconds time) {
-    clock.ahead += time;
-    service.on_round(round);
+    for (Nanoseconds passed{}; passed < time; passed += 1s) {
+      clock.ahead += 1s;
+      service.on_round(round);
+    }
     return service.placement().standings().at(kShop).is_impaired;
   };
-  EXPECT_TRUE(is_impaired_after(0s));
+  EXPECT_TRUE(is_impaired_after(1s));
   ASSERT_TRUE(turn([&] { return service.is_relieved(kShop); }));
   EXPECT_TRUE(is_impaired_after(1h));
 
@@ -245,6 +247,10 @@ TEST_F(PlacementServiceTest, AnOwnerThatWasBlindKeepsItsReliefUntilItHasCaughtUp
   EXPECT_TRUE(is_impaired_after(5min));
   EXPECT_FALSE(service.is_relieved(kShop)) << "it judges the cluster again";
   EXPECT_FALSE(is_impaired_after(1min));
+
+  clock.ahead += 1min;
+  EXPECT_TRUE(is_impaired_after(55s)) << "it has seen nothing of its pause";
+  EXPECT_FALSE(is_impaired_after(10s));
 }
 
 TEST(AlertsOfAPeer, AreKeptForAProblemThatStillWaits) {
