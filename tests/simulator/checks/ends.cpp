@@ -19,6 +19,8 @@ void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
   if (concern.harm == Harm::unseen || !cluster_of(notice) || !was_resolved(audit, notice)) return;
   const int end = notice.ended;
   const auto daemon = daemon_of(notice);
+  // Each side of a split brain measures its replicas against its own leader.
+  if (concern.harm == Harm::replica_lag && audit.is_harmed({concern.cluster, Harm::split_brain}, end)) return;
   // A warning may be folded before the alert of its cause fires.
   const bool may_fold =
       !duty.promise.is_page && !is_of_consumer(concern.harm) && audit.scenario().explains(end);
@@ -84,7 +86,7 @@ class LateEndCheck {
     if (cluster_ && audit_->is_shared(*cluster_)) limit += kWarmUp + kDelivery;
     for (int at = notice_->began, recovered = 0, responding = 0, warm_up = 0, warm_until = 0; at < end;
          ++at) {
-      if (audit_->daemon(daemon_, at).has_changed) {
+      if (has_new_signals(at)) {
         recovered = 0;
         warm_until = at + kWarmUp + (duties_.empty() ? 0 : duties_.front()->promise.onset);
         warm_up = warm_until - at;
@@ -110,6 +112,15 @@ class LateEndCheck {
   }
 
  private:
+  /// A shared target moves whenever one of the daemons starts or stops.
+  bool has_new_signals(int at) const {
+    const bool is_shared = cluster_ && audit_->is_shared(*cluster_);
+    for (Index number = 0; number < audit_->scenario().daemons.size(); ++number) {
+      if ((number == daemon_ || is_shared) && audit_->daemon(number, at).has_changed) return true;
+    }
+    return false;
+  }
+
   /// An outage keeps its first name, and a wider harm hides whether a narrower one has ended.
   bool may_last(int at) const {
     if (audit_->has_reason(*notice_, duties_, daemon_, at)) return true;
@@ -173,11 +184,14 @@ void check_final_recovery(Audit& audit, const Notice& notice) {
   const bool has_period = !notice.is_page || notice.alert() == "DivergedWrites";
   int limit = scenario.repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
               (3 * audit.longest_interval()) + 30;
-  // docs/limits.md: a cause is held for twice its gap, which is longer if the diagnosis misses episodes.
+  // docs/limits.md: a cause is held for twice its gap, which grows with a missed episode or a second fault.
   const auto is_often_missed = [&audit](const Fault& fault) {
     return fault.off > 0 && fault.on < 2 * audit.longest_interval();
   };
-  if (!cluster_of(notice) && std::ranges::any_of(scenario.faults, is_often_missed)) limit += kPostponement;
+  const auto intermittent =
+      std::ranges::count_if(scenario.faults, [](const Fault& fault) { return fault.off > 0; });
+  if (!cluster_of(notice) && (intermittent > 1 || std::ranges::any_of(scenario.faults, is_often_missed)))
+    limit += kPostponement;
   if (may_expire(audit, notice, limit)) limit += kLifetime;
   if (notice.ended > limit && limit + kDelivery < audit.run().length())
     audit.add(5, "outlasts all faults", notice, limit);

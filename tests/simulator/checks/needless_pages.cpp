@@ -112,9 +112,13 @@ class PageCheck {
   bool adds_to_wait(int at) const {
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
     if (has_reason(at)) return true;
-    // docs/signals.md: a paused daemon misses that nothing was written for a while.
+    // docs/signals.md: the lag of a disconnected replica also counts the time in which nothing was written.
+    const auto may_disconnect = [at](const Fault& fault) {
+      return (fault.kind <= FaultKind::partitioned || fault.kind == FaultKind::daemon_paused) &&
+             fault.is_active(at);
+    };
     if (is_about(Harm::replica_lag))
-      return has(Harm::outage) && audit_->scenario().has(FaultKind::daemon_paused, at, daemon_);
+      return has(Harm::outage) && std::ranges::any_of(audit_->scenario().faults, may_disconnect);
     // A server reports the age of a backlog, whatever the name of its target was.
     if (is_about(Harm::consumer_lag)) return audit_->is_harmed(duties_.front()->concern, at);
     if (is_about(Harm::outage) || is_about(Harm::database_full))
@@ -173,17 +177,22 @@ class PageCheck {
 Index allowed_incidents(const Scenario& scenario, const Duty& duty, int from, int to) {
   Index faults = 0;
   bool is_intermittent = false;
+  // A split brain can begin with the repair of its fault.
+  const auto overlaps = [from, to](const Fault& fault) { return fault.overlaps(from - 1, to); };
+  const bool has_several = std::ranges::count_if(scenario.faults, overlaps) > 1;
   for (const auto& fault : scenario.faults) {
-    // A split brain can begin with the repair of its fault.
-    if (!fault.overlaps(from - 1, to)) continue;
-    // Without the observations of the others, each daemon knows only its own path to the host.
-    const bool is_of_host = fault.kind == FaultKind::link_loss || fault.kind == FaultKind::link_delay ||
-                            fault.kind == FaultKind::partitioned;
-    faults += is_of_host && scenario.clusters[duty.concern.cluster].unshared ? scenario.daemons.size() : 1;
+    if (!overlaps(fault)) continue;
+    // Without the observations of the others, each daemon knows only its own paths. They then describe a
+    // host's link differently, and so they do faults that overlap.
+    const bool is_of_host = fault.kind == FaultKind::link_loss || fault.kind == FaultKind::link_delay;
+    const bool views_differ = is_of_host || (has_several && fault.is_of_network());
+    faults += views_differ && scenario.clusters[duty.concern.cluster].unshared ? scenario.daemons.size() : 1;
     // A target that gets its first name back is new for a second time.
     if (fault.kind == FaultKind::target_renamed && !fault.is_active(to)) ++faults;
     is_intermittent |= fault.off > 0;
   }
+  // docs/causes.md: the end of one network fault can change the diagnosis of another.
+  if (has_several && is_of_network(duty.concern.harm)) ++faults;
   // Without `causes.explain`, a wrong clock also pages as the cause on its host.
   return faults + (is_intermittent || duty.concern.harm == Harm::clock_skew ? 1 : 0);
 }
