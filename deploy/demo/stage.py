@@ -28,14 +28,19 @@ def own_lab(with_build: bool, packages: str = "demo") -> Iterator[None]:
     claim_directory()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, _stop)
+    is_built = False
     try:
         if with_build:
             build(packages)
         if not os.access(os.path.join(demo.BUILD, "quorumwatch"), os.X_OK):
             raise demo.Trouble(f"{demo.BUILD}/quorumwatch does not exist; run without --no-build")
+        is_built = True
         yield
     except _Stop:
         print("\ndemo: removing everything", flush=True)
+        # The caller's block has not begun, and a context manager cannot skip it.
+        if not is_built:
+            raise SystemExit(0) from None
     finally:
         signal.signal(signal.SIGINT, signal.SIG_IGN)
         signal.signal(signal.SIGTERM, signal.SIG_IGN)

@@ -26,8 +26,8 @@ ALERT_DELAY = 90
 
 
 class LoopbackDemo(unittest.TestCase):
-    def start(self, prefix, *options):
-        """Runs a copy of the demo, because the checkout may be private to root."""
+    def copy(self):
+        """The tests run a copy of the demo, because the checkout may be private to root."""
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-loopback demo-")))
         self.root.chmod(0o755)
         for directory in ("deploy", "dashboards/alerts", "tests/support/lab"):
@@ -35,6 +35,9 @@ class LoopbackDemo(unittest.TestCase):
         (self.root / "build/dev").mkdir(parents=True)
         (self.root / "build").chmod(0o1777)
         shutil.copy(DAEMON, self.root / "build/dev")
+
+    def start(self, prefix, *options):
+        self.copy()
         # The demo must ignore the settings for the user's own servers.
         self.prefix = [*prefix, "env", "-iC", str(self.root), "PATH=/usr/bin:/bin", "PGSERVICE=mine", "ETCD_NAME=mine"]
         self.log = self.root / "output"
@@ -151,6 +154,17 @@ class LoopbackDemo(unittest.TestCase):
         with self.leaving_nothing():
             self.demo.send_signal(signal.SIGINT)
             self.assertEqual(self.demo.wait(PATIENCE), 0)
+
+    def test_ctrl_c_during_the_installation_prints_no_traceback(self):
+        self.copy()
+        # Stands for a user who presses Ctrl-C while the packages are installed.
+        installer = self.root / "tests/packages"
+        installer.write_text('#!/bin/sh\nkill -INT "$PPID"\nexec sleep infinity\n')
+        installer.chmod(0o755)
+        command = [*AS_USER, "env", "-iC", str(self.root), "PATH=/usr/bin:/bin", "deploy/demo/run"]
+        stopped = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertIn("removing everything", stopped.stdout)
+        self.assertEqual((stopped.returncode, stopped.stderr), (0, ""))
 
     def test_the_status_page_on_a_chosen_address(self):
         with socket.create_server(("127.0.109.79", 0)) as unused:
