@@ -57,7 +57,7 @@ bool lacks_proof_of_repair(const Cause& lost, const TargetStates& targets, const
   return has_member;
 }
 
-/// Whether another fault keeps the daemon from naming this unreachable host, wrong clock or bad path.
+/// Whether another fault keeps the daemon from naming this one.
 bool is_obscured(const Cause& lost, const Causes& causes, const TargetStates& targets) {
   const auto has_right_clock = [](const MemberState& member, const TargetState&) {
     return member.clock.offset_seconds && !member.clock.pages;
@@ -66,6 +66,8 @@ bool is_obscured(const Cause& lost, const Causes& causes, const TargetStates& ta
     return member.host != target.own_host;
   };
   if (lost.kind == Kind::clock_skewed) return lacks_proof_of_repair(lost, targets, has_right_clock);
+  if (lost.kind == Kind::disk_fault)
+    return lacks_proof_of_repair(lost, targets, [](const auto&, const auto&) { return true; });
   if (lost.kind == Kind::bad_path) return lacks_proof_of_repair(lost, targets, is_remote);
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
