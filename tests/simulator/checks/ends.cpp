@@ -21,6 +21,9 @@ void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
   const auto daemon = daemon_of(notice);
   // Each side of a split brain measures its replicas against its own leader.
   if (concern.harm == Harm::replica_lag && audit.is_harmed({concern.cluster, Harm::split_brain}, end)) return;
+  // No replica can have a link to a leader that is down, and the outage has its own page.
+  if (notice.alert() == "ReplicationLinkDown" && audit.is_harmed({concern.cluster, Harm::outage}, end))
+    return;
   // A warning may be folded before the alert of its cause fires.
   const bool may_fold =
       !duty.promise.is_page && !is_of_consumer(concern.harm) && audit.scenario().explains(end);
@@ -112,11 +115,14 @@ class LateEndCheck {
   }
 
  private:
-  /// A shared target moves whenever one of the daemons starts or stops.
+  /// A shared target moves whenever one of the daemons starts, stops or loses its network.
   bool has_new_signals(int at) const {
     const bool is_shared = cluster_ && audit_->is_shared(*cluster_);
     for (Index number = 0; number < audit_->scenario().daemons.size(); ++number) {
-      if ((number == daemon_ || is_shared) && audit_->daemon(number, at).has_changed) return true;
+      const auto& daemon = audit_->daemon(number, at);
+      if (daemon.has_changed && (number == daemon_ || is_shared)) return true;
+      if (is_shared && at > 0 && daemon.is_isolated != audit_->daemon(number, at - 1).is_isolated)
+        return true;
     }
     return false;
   }
@@ -185,13 +191,10 @@ void check_final_recovery(Audit& audit, const Notice& notice) {
   int limit = scenario.repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
               (3 * audit.longest_interval()) + 30;
   // docs/limits.md: a cause is held for twice its gap, which grows with a missed episode or a second fault.
-  const auto is_often_missed = [&audit](const Fault& fault) {
-    return fault.off > 0 && fault.on < 2 * audit.longest_interval();
+  const auto may_lengthen_gap = [&](const Fault& fault) {
+    return fault.off > 0 && (fault.on < 2 * audit.longest_interval() || scenario.faults.size() > 1);
   };
-  const auto intermittent =
-      std::ranges::count_if(scenario.faults, [](const Fault& fault) { return fault.off > 0; });
-  if (!cluster_of(notice) && (intermittent > 1 || std::ranges::any_of(scenario.faults, is_often_missed)))
-    limit += kPostponement;
+  if (!cluster_of(notice) && std::ranges::any_of(scenario.faults, may_lengthen_gap)) limit += kPostponement;
   if (may_expire(audit, notice, limit)) limit += kLifetime;
   if (notice.ended > limit && limit + kDelivery < audit.run().length())
     audit.add(5, "outlasts all faults", notice, limit);
