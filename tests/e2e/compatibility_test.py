@@ -342,6 +342,18 @@ class Release050(SinceVerdict, unittest.TestCase):
     name, version = "0.5.0", "0.5.0"
 
 
+class Release060(SinceVerdict, unittest.TestCase):
+    name, version = "0.6.0", "0.6.0"
+    # A consumer that is still within its wait is stored as a problem, and has no pending alert.
+    alerts = SinceVerdict.alerts - {("QuorumwatchConsumerStalled", "up", "pending")}
+
+    def test_a_waiting_problem_continues_without_a_probe(self):
+        # Redis is not started, so only the stored state can know about the list.
+        self.site.start()
+        waiting = r'(?m)^quorumwatch_problem{code="consumer_stalled",.*topic="jobs".*} 1$'
+        self.site.wait_for(lambda: re.search(waiting, self.site.get("/metrics")), "the stored problem")
+
+
 class Fixtures(unittest.TestCase):
     releases = [
         value for value in globals().values() if isinstance(value, type) and issubclass(value, Release) and value.name
