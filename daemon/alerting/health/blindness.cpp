@@ -56,8 +56,7 @@ void Blindness::observe(const Survey& survey) {
   if (const auto& own = round.facts->traits.own_host; !own.empty())
     own_host_ = machine_of(round.tuning.get(), own);
 
-  const auto earlier = losses_.find(round.target);
-  const auto lost_since = earlier == losses_.end() ? round.started : earlier->second.since;
+  auto loss = continue_loss(round);
   forget(round.target);
   if (causes::has_lost_most_peers(round)) lost_meshes_[round.target] = causes::probed_mesh_size(round);
   auto reach = reach_in(survey, own_host_);
@@ -66,9 +65,19 @@ void Blindness::observe(const Survey& survey) {
     last_reached_ = std::max(last_reached_, round.started);
   }
   for (const auto& host : reach.lost_hosts) ++losses_by_host_[host];
-  if (!reach.lost_hosts.empty())
-    losses_[round.target] = {.hosts = std::move(reach.lost_hosts), .since = lost_since};
+  loss.hosts = std::move(reach.lost_hosts);
+  if (!loss.hosts.empty()) losses_[round.target] = std::move(loss);
   if (seems_isolated()) last_isolated_ = round.finished;
+}
+
+Blindness::Loss Blindness::continue_loss(const Round& round) const {
+  const auto found = losses_.find(round.target);
+  if (found == losses_.end()) return {.hosts = {}, .since = round.started, .rounds = 1};
+  const auto& earlier = found->second;
+  // Two rounds in a row may have met two isolations. A third failure is unlikely to be a coincidence.
+  const bool was_explained = earlier.rounds == 1 && last_isolated_ && earlier.since < *last_isolated_ &&
+                             *last_isolated_ < last_reached_;
+  return {.hosts = {}, .since = was_explained ? round.started : earlier.since, .rounds = earlier.rounds + 1};
 }
 
 void Blindness::forget(const TargetId& target) {

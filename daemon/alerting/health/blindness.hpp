@@ -26,8 +26,10 @@ class Blindness {
   struct Loss {
     std::set<std::string> hosts;  ///< up to two
     SteadyTime since;             ///< the start of the first such round in a row
+    unsigned rounds = 0;
   };
 
+  Loss continue_loss(const Round& round) const;
   bool seems_isolated_again(const Round& round) const;
   bool awaits_other_targets(const Round& round, bool is_isolated) const;
   bool seems_in_minority(const Round& round) const;
