@@ -1,6 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
+#include "daemon/app/commands/installed_paths.hpp"
 #include "tests/support/cpp/patience.hpp"
 #include "tests/unit/app/support.hpp"
 
@@ -198,8 +201,11 @@ TEST(App, BadUsageAndBadFilesEndWithTwoAndAllProblems) {
   Child usage({"rum"});
   EXPECT_EQ(usage.wait_exit(), 2);
   EXPECT_THAT(usage.output(), HasSubstr("did you mean 'run'?"));
-  Child check({"check"});
-  EXPECT_EQ(check.wait_exit(), 2);
+  // On a machine with the package, the command checks the installed file.
+  if (!std::filesystem::exists(InstalledPaths().config_file)) {
+    Child check({"check"});
+    EXPECT_EQ(check.wait_exit(), 2);
+  }
   Child missing({"check", "/nonexistent/q.yml"});
   EXPECT_EQ(missing.wait_exit(), 2);
 }
