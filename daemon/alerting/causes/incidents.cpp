@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -41,34 +42,45 @@ std::string subject_of(const Cause& cause) {
   return fmt::format("{} {} {} {}", is_network ? "network" : name(cause.kind), first, second, cause.member);
 }
 
-/// Whether the hosts of the cause have members, but none of them shows a repair.
-bool lacks_proof_of_repair(const Cause& lost, const TargetStates& targets, const auto& shows_repair) {
-  bool has_member = false;
+/// What the members on one host show about a repair of its disk, its clock and its paths.
+struct HostEvidence {
+  bool responds = false;
+  bool has_right_clock = false;
+  bool responds_over_network = false;
+};
+using EvidenceByHost = std::map<std::string_view, HostEvidence>;
+
+EvidenceByHost evidence_by_host(const TargetStates& targets) {
+  EvidenceByHost out;
   for (const auto& [id, target] : targets) {
     for (const auto& member : target.members) {
-      const auto& host = member.host;
-      if (host.empty() ||
-          (host != lost.host && host != lost.peer && !std::ranges::binary_search(lost.hosts, host)))
-        continue;
-      if (member.up && shows_repair(member, target)) return false;
-      has_member = true;
+      if (member.host.empty()) continue;
+      auto& host = out[member.host];
+      if (!member.up) continue;
+      host.responds = true;
+      host.has_right_clock |= member.clock.offset_seconds && !member.clock.pages;
+      host.responds_over_network |= member.host != target.own_host;
     }
   }
-  return has_member;
+  return out;
+}
+
+/// Whether the hosts of the cause have members, but none of them shows a repair.
+bool lacks_proof_of_repair(const Cause& lost, const EvidenceByHost& evidence, bool HostEvidence::* proof) {
+  std::vector<std::string_view> hosts{lost.host, lost.peer};
+  hosts.insert(hosts.end(), lost.hosts.begin(), lost.hosts.end());
+  std::erase_if(hosts, [&evidence](std::string_view host) { return !evidence.contains(host); });
+  return !hosts.empty() &&
+         std::ranges::none_of(hosts, [&](std::string_view host) { return evidence.at(host).*proof; });
 }
 
 /// Whether another fault keeps the daemon from naming this one.
-bool is_obscured(const Cause& lost, const Causes& causes, const TargetStates& targets) {
-  const auto has_right_clock = [](const MemberState& member, const TargetState&) {
-    return member.clock.offset_seconds && !member.clock.pages;
-  };
-  const auto is_remote = [](const MemberState& member, const TargetState& target) {
-    return member.host != target.own_host;
-  };
-  if (lost.kind == Kind::clock_skewed) return lacks_proof_of_repair(lost, targets, has_right_clock);
-  if (lost.kind == Kind::disk_fault)
-    return lacks_proof_of_repair(lost, targets, [](const auto&, const auto&) { return true; });
-  if (lost.kind == Kind::bad_path) return lacks_proof_of_repair(lost, targets, is_remote);
+bool is_obscured(const Cause& lost, const Causes& causes, const EvidenceByHost& evidence) {
+  if (lost.kind == Kind::clock_skewed)
+    return lacks_proof_of_repair(lost, evidence, &HostEvidence::has_right_clock);
+  if (lost.kind == Kind::disk_fault) return lacks_proof_of_repair(lost, evidence, &HostEvidence::responds);
+  if (lost.kind == Kind::bad_path)
+    return lacks_proof_of_repair(lost, evidence, &HostEvidence::responds_over_network);
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
                   (cause.kind == lost.kind && std::ranges::binary_search(cause.hosts, lost.host));
@@ -162,13 +174,16 @@ void Incidents::update(Causes& causes, const TargetStates& targets, SteadyTime n
   });
 
   has_intermittent_ = false;
+  std::optional<EvidenceByHost> evidence;
   for (auto& [subject, incident] : incidents_) {
     incident.is_present = present.contains(subject);
     // A daemon loses its witnesses up to a minute before it finds that it is cut off.
     const bool may_continue = !incident.is_present && incident.episodes < kEpisodesOfFlapping &&
                               now - incident.last_seen < kEvidenceReturns;
-    if (may_continue && incident.last && is_obscured(*incident.last, causes, targets))
-      incident.last_seen = now + kEvidenceReturns;
+    if (may_continue && incident.last) {
+      if (!evidence) evidence = evidence_by_host(targets);
+      if (is_obscured(*incident.last, causes, *evidence)) incident.last_seen = now + kEvidenceReturns;
+    }
     if (!incident.last || !is_intermittent(incident, now)) continue;
     has_intermittent_ = true;
     auto standing = as_intermittent(*incident.last);
