@@ -147,10 +147,7 @@ bool is_mergeable(const Finding& finding) {
 bool continues_merged(const Finding& finding, const Cause* merged) {
   if (merged == nullptr || finding.cause.kind != Kind::bad_path) return false;
   return std::ranges::any_of(finding.failures, [merged](const Observation* seen) {
-    const auto [first, second] = std::minmax<std::string_view>({seen->observer, seen->host});
-    const Resource path{.type = Resource::Type::path, .first = first, .second = second};
-    return seen->at - seen->since >= kNotifiedWithin &&
-           std::ranges::binary_search(merged->suspects, describe(path));
+    return seen->at - seen->since >= kNotifiedWithin && includes_path(merged, seen->observer, seen->host);
   });
 }
 
@@ -186,12 +183,22 @@ std::string describe_delay(std::span<const Observation* const> failures) {
   return before ? text + ", usually " + rounded_duration(*before, digits) : text;
 }
 
+const Cause* find_merged_paths(const Causes& causes) {
+  const auto found = std::ranges::find_if(causes, has_several_paths);
+  return found == causes.end() ? nullptr : &*found;
+}
+
+bool includes_path(const Cause* merged, std::string_view host, std::string_view other) {
+  const auto [first, second] = std::minmax(host, other);
+  const Resource path{.type = Resource::Type::path, .first = first, .second = second};
+  return merged != nullptr && std::ranges::binary_search(merged->suspects, describe(path));
+}
+
 void merge_degraded_paths(std::vector<Finding>& findings, std::span<const Observation* const> observations,
                           const std::set<const Observation*>& undecided, const Site& site,
                           const Causes& before) {
   Finding merged{.cause = {.kind = Kind::bad_path, .host = {}}, .failures = {}, .suspects = {}};
-  const auto found = std::ranges::find_if(before, has_several_paths);
-  const auto* const earlier = found == before.end() ? nullptr : &*found;
+  const auto* const earlier = find_merged_paths(before);
   const auto is_part = [earlier](const Finding& finding) {
     return is_mergeable(finding) || continues_merged(finding, earlier);
   };

@@ -24,6 +24,11 @@ inline bool has_several_paths(const Cause& cause) {
   return cause.kind == Kind::bad_path && !cause.hosts.empty();
 }
 
+/// The result of merge_degraded_paths() among the causes, or null.
+const Cause* find_merged_paths(const Causes& causes);
+/// Whether the path between the two hosts is a part of the `merged` cause, which may be null.
+bool includes_path(const Cause* merged, std::string_view host, std::string_view other);
+
 /// Makes one finding of all slow and lossy paths, if there are several. Daemons see different paths of a
 /// fault between sites, so the finding has no host of its own and is the same on all of them.
 /// `undecided` has the failures whose diagnosis waits for the next observations.

@@ -23,12 +23,9 @@ bool needs_responses(const Code& code) {
 
 /// Whether the problem is about one path that has become a part of a wider fault.
 bool is_merged_path(const Problem& problem, const causes::Causes& all) {
-  const auto merged = std::ranges::find_if(all, causes::has_several_paths);
   const auto peer = problem.labels.get("peer");
-  if (merged == all.end() || peer.empty()) return false;
-  const causes::Resource path{
-      .type = causes::Resource::Type::path, .first = problem.labels.get("host"), .second = peer};
-  return std::ranges::binary_search(merged->suspects, describe(path));
+  return !peer.empty() &&
+         causes::includes_path(causes::find_merged_paths(all), problem.labels.get("host"), peer);
 }
 
 }  // namespace
