@@ -9,12 +9,16 @@ namespace {
 /// Rounds may be late; who has ended none for so many intervals does not ask.
 constexpr int kMissedRounds = 3;
 
+bool has_missed_rounds(Nanoseconds elapsed, Nanoseconds interval) {
+  return elapsed > kMissedRounds * interval;
+}
+
 bool is_starting(const Claim& claim, Nanoseconds interval) {
-  return claim.rounds == 0 && claim.taken <= kMissedRounds * interval;
+  return claim.rounds == 0 && !has_missed_rounds(claim.taken, interval);
 }
 
 bool works(const Claim& claim, Nanoseconds interval) {
-  return claim.rounds > 0 && claim.last_round <= kMissedRounds * interval;
+  return claim.rounds > 0 && !has_missed_rounds(claim.last_round, interval);
 }
 
 }  // namespace
@@ -183,7 +187,7 @@ bool Placement::asks(const TargetId& target) const {
 }
 
 bool Placement::is_overdue(const TargetId& target, Nanoseconds since_last_round) const {
-  return since_last_round > kMissedRounds * orders_.at(target).interval;
+  return has_missed_rounds(since_last_round, orders_.at(target).interval);
 }
 
 bool Placement::is_heir(const TargetId& target) const {
