@@ -195,6 +195,11 @@ void Monitor::probe(Peers peers) {
   }
 }
 
+bool Monitor::probes_only_own_host(Index cluster) const {
+  const auto& probed = *clusters_[cluster];
+  return is_running() && probed.plan().hosts == std::vector{host()} && process_->placement.asks(probed.id());
+}
+
 bool Monitor::reaches(const Monitor& peer) const {
   return peer.is_running() && environment_->daemon_reaches(number_, peer.host()) &&
          environment_->daemon_reaches(peer.number_, host());

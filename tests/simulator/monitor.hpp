@@ -28,6 +28,8 @@ class Monitor {
   bool has_changed() const { return changed_at_ == environment_->now(); }
   /// Whether a probe round of the cluster has begun in the current second.
   bool has_probed(Index cluster) const { return probed_at_[cluster] == environment_->now(); }
+  /// Whether it has taken a cluster whose only server is on its own host, and thus shares that clock.
+  bool probes_only_own_host(Index cluster) const;
   const replay::RulePlayer& player() const { return player_; }
 
  private:

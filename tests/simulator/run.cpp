@@ -93,6 +93,11 @@ Moment step_all(const Environment& environment, Monitor::Clusters clusters, Moni
     };
     out.harms[i].set(Harm::unseen, std::ranges::any_of(out.daemons, &Moment::Daemon::is_running) &&
                                        std::ranges::none_of(out.daemons, sees));
+    // docs/concepts.md: no daemon measures the clock of a single server that its own host's daemon has taken.
+    const auto shares_clock = [i](const auto& monitor) { return monitor->probes_only_own_host(i); };
+    if (clusters[i]->plan().one_node && std::ranges::any_of(monitors, shares_clock)) {
+      for (auto& daemon : out.daemons) daemon.sights[i].decidable.reset(Harm::clock_skew);
+    }
   }
   return out;
 }

@@ -13,6 +13,8 @@ constexpr int kProcessing = 5;
 constexpr int kStartup = 50;
 /// For which a signal must have seen the healthy state to know what is usual.
 constexpr int kHistory = 30;
+/// The longest that an intermittent isolation of the daemon may add to the wait of a page.
+constexpr int kLongestIsolationWait = 300;
 
 /// Checks that one daemon fulfils one duty.
 class DutyCheck {
@@ -203,8 +205,10 @@ int deadline_with_more_targets(const Audit& audit, const Notice& notice) {
   // Clusters that vanish together look like the daemon's isolation. That has a wait of its own, of 60 s. The
   // margin is for separate failures, and for the part of each that falls between two probes.
   constexpr double kWait = 60 + (2 * kIntermittentMargin), kRecoveryRate = 0.125;
+  // An isolation that is too rare to page by itself must not postpone the cluster's page for ever.
+  const int latest = std::min(limit + kLongestIsolationWait, audit.run().length());
   int due = 0;
-  for (double clock = 0; due < audit.run().length() && clock < kWait; ++due)
+  for (double clock = 0; due < latest && clock < kWait; ++due)
     clock = std::max(0.0, clock + (is_all_unseen(due) ? 1 : -kRecoveryRate));
   return std::max(limit, due + kDelivery);
 }

@@ -97,14 +97,11 @@ void Cluster::reveal_members(Index daemon, Sight& sight) const {
   const auto limits = clock_limits(plan().system);
   const int own_offset = env().clock_offset(own_host(daemon));
   sight.has_wrong_clock = own_offset >= limits.critical;
-  // docs/concepts.md: the one daemon that probes a single server may share that server's clock.
-  const bool may_share_clock =
-      plan().one_node && size() == 1 && std::ranges::count(env().scenario().daemons, host(0)) > 0;
   unsigned wrong = 0, proven = 0;
   for (Index member = 0; member < size(); ++member) {
     const bool responds = responds_to(daemon, member);
     sight.decidable.set(Harm::member_down, sight.has_response && !responds, member);
-    const int offset = responds && own_offset == 0 && !may_share_clock ? env().clock_offset(host(member)) : 0;
+    const int offset = responds && own_offset == 0 ? env().clock_offset(host(member)) : 0;
     sight.decidable.set(Harm::clock_skew, offset > limits.critical + kClockMargin);
     wrong += offset > 0 ? 1U : 0U;
     proven += offset > limits.warning + kClockMargin ? 1U : 0U;
