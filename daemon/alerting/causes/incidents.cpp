@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -44,6 +45,7 @@ std::string subject_of(const Cause& cause) {
 
 /// What the members on one host show about a repair of its disk, its clock and its paths.
 struct HostEvidence {
+  bool is_own = false;
   bool responds = false;
   bool has_right_clock = false;
   bool responds_over_network = false;
@@ -56,6 +58,7 @@ EvidenceByHost evidence_by_host(const TargetStates& targets) {
     for (const auto& member : target.members) {
       if (member.host.empty()) continue;
       auto& host = out[member.host];
+      host.is_own |= member.host == target.own_host;
       if (!member.up) continue;
       host.responds = true;
       host.has_right_clock |= member.clock.offset_seconds && !member.clock.pages;
@@ -79,8 +82,13 @@ bool is_obscured(const Cause& lost, const Causes& causes, const EvidenceByHost& 
   if (lost.kind == Kind::clock_skewed)
     return lacks_proof_of_repair(lost, evidence, &HostEvidence::has_right_clock);
   if (lost.kind == Kind::disk_fault) return lacks_proof_of_repair(lost, evidence, &HostEvidence::responds);
-  if (lost.kind == Kind::bad_path)
+  if (lost.kind == Kind::bad_path) {
+    // Requests to the daemon's own host do not cross its link, but those to any other host do.
+    const auto found = evidence.find(lost.host);
+    if (lost.peer.empty() && found != evidence.end() && found->second.is_own)
+      return std::ranges::none_of(evidence | std::views::values, &HostEvidence::responds_over_network);
     return lacks_proof_of_repair(lost, evidence, &HostEvidence::responds_over_network);
+  }
   return lost.kind == Kind::host_unreachable && std::ranges::any_of(causes, [&lost](const Cause& cause) {
            return (cause.kind == Kind::monitor_isolated && cause.host.empty()) ||
                   (cause.kind == lost.kind && std::ranges::binary_search(cause.hosts, lost.host));

@@ -110,20 +110,18 @@ void read_clocks(TargetState& target, const Round& round) {
     if (reading.asked.sent >= round.started) continue;
     if (auto* member = target.find(reading.member)) member->probed = reading.asked.sent;
   }
-  bool skewed = false;
   for_each_member(target, round, metric::kClockState, [&](MemberState& member, const auto& labels, double) {
-    if (labels.has("state", "proved_skewed")) member.clock.skewed = skewed = true;
+    if (labels.has("state", "proved_skewed")) member.clock.skewed = true;
   });
   for_each_member(target, round, metric::kClockOutlier,
                   [](MemberState& member, const auto&, double) { member.clock.outlier = true; });
   for_each_member(target, round, metric::kCertificateRefusedSeconds,
                   [](MemberState& member, const auto&, double) { member.clock.rejects_certificate = true; });
-  if (skewed) {
-    for_each_member(target, round, metric::kClockOffsetSeconds,
-                    [](MemberState& member, const auto& labels, double value) {
-                      if (labels.has("source", "all")) member.clock.offset_seconds = value;
-                    });
-  }
+  // A small offset is evidence too: of a repair, and that the daemon's own clock is right.
+  for_each_sample(round, metric::kClockOffsetSeconds, [&target](const PackedLabels& labels, double value) {
+    if (!labels.has("source", "all")) return;
+    if (auto* member = target.find(labels.get("member"))) member->clock.offset_seconds = value;
+  });
   const auto& profile = clock_profile(round.facts->traits.clock_profile);
   bool pages = false;
   for (auto& member : target.members) {

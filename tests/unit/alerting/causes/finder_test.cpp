@@ -65,6 +65,7 @@ class Estate : public testing::Test {
   Round round_of(const std::string& name) {
     Round round;
     round.target = {.system = "toy", .name = name};
+    round.at = WallTime(now_.time_since_epoch());
     round.started = now_;
     round.finished = now_ + seconds(1);
     round.tuning = tuning_;
@@ -607,6 +608,22 @@ TEST_F(Estate, TheDaemonsOwnBadLinkExplainsTheLatencyOfMembersThatStillRespond) 
   EXPECT_THAT(of_b, Not(Contains(Symptom::reachability)));
 }
 
+TEST_F(Estate, TheDaemonsOwnLinkIsANewIncidentIfItFailsAgainAfterItsRepair) {
+  own_host_ = "a";
+  bool is_lossy = true;
+  more_ = [&](const std::string& member, Round& round, Samples& samples) {
+    if (is_lossy && (member == "b:2" || member == "c:2")) add_loss(member, round, samples);
+  };
+  run(3);
+  ASSERT_THAT(found(), ElementsAre("bad_path a"));
+  const auto first = finder_.causes()[0].incident;
+  is_lossy = false;
+  run(330);
+  is_lossy = true;
+  run(3);
+  EXPECT_NE(finder_.causes().at(0).incident, first);
+}
+
 void add_clock(Samples& samples, const std::string& member, double offset, bool outlier) {
   samples.add(kState, offset != 0 ? 1 : 0, {{"member", member}, {"state", "proved_skewed"}});
   samples.add(kOffset, offset, {{"member", member}, {"source", "all"}});
@@ -641,6 +658,22 @@ TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
   EXPECT_THAT(finder_.causes().at(0).summary,
               testing::MatchesRegex("The clock of host a is about 5m.* ahead."));
   EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
+}
+
+TEST_F(Estate, AClockThatFailsAgainAfterItsRepairIsANewIncident) {
+  double offset = 300;
+  more_ = [&](const std::string& member, Round&, Samples& samples) {
+    const bool is_wrong = member == "b:1" && offset != 0;
+    add_clock(samples, member, is_wrong ? offset : 0, is_wrong);
+  };
+  run(3);
+  const auto first = finder_.causes().at(0);
+  offset = 0;
+  run(300);
+  offset = 300;
+  run(3);
+  EXPECT_NE(finder_.causes().at(0).incident, first.incident);
+  EXPECT_GT(finder_.causes().at(0).since, first.since + std::chrono::minutes(15));
 }
 
 TEST_F(Estate, SymptomsStayFoldedForTwoMinutes) {
