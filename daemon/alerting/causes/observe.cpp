@@ -8,6 +8,7 @@
 
 #include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/member_links.hpp"
+#include "daemon/alerting/causes/own_clock.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::causes {
@@ -201,12 +202,8 @@ class TargetObserver {
       add(own, Step::write, file_system.outcome, file_system.streak).detail = file_system.detail;
     if (!confirms(target_->own_clock_wrong)) return;
     // Seen from a host whose clock is wrong, every other clock is off by the same amount.
-    const auto other = std::ranges::find_if(target_->members, [](const MemberState& member) {
-      return member.clock.skewed && !member.clock.outlier && member.clock.offset_seconds;
-    });
-    if (other != target_->members.end())
-      add(own, Step::clock, Outcome::skewed, target_->own_clock_wrong).value =
-          -other->clock.offset_seconds.value_or(0);
+    if (const auto others = offset_of_majority(*target_))
+      add(own, Step::clock, Outcome::skewed, target_->own_clock_wrong).value = -*others;
   }
 
   void add_reigns() {
@@ -280,12 +277,10 @@ Observations observe(std::span<const TargetState* const> targets, const Observat
     if (target->has_problem() || target->file_system.streak)
       TargetObserver(*target, from, out).add_failures();
   }
-  // Offsets are measured against the daemon's clock, so they blame no other host while that clock is wrong.
-  if (std::ranges::any_of(targets,
-                          [](const TargetState* target) { return target->own_clock_wrong.rounds > 0; }))
-    std::erase_if(out, [](const Observation& observation) {
-      return observation.step == Step::clock && !observation.member.empty();
-    });
+  // Offsets are measured against the daemon's clock, so they blame either its host or the members.
+  std::erase_if(out, [is_wrong = is_own_clock_wrong(targets, from.own)](const Observation& observation) {
+    return observation.step == Step::clock && observation.member.empty() != is_wrong;
+  });
   HostSet hosts;
   add_implicated_hosts(out, from.own, hosts);
   add_implicated_hosts(shared, from.own, hosts);

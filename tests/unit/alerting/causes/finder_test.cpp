@@ -660,6 +660,27 @@ TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
   EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
 }
 
+TEST_F(Estate, TheHostsOfAllTargetsVoteOnTheDaemonsOwnClock) {
+  own_host_ = "a";
+  // The hosts b and c follow the same wrong source, and are the majority of the cluster "one".
+  more_ = [](const std::string& member, Round& round, Samples& samples) {
+    const bool is_wrong = member.starts_with("b") || member.starts_with("c");
+    add_clock(samples, member, is_wrong ? 300 : 0, is_wrong != (round.target.name == "one"));
+    if (member == "a:1") samples.add(kOwnOutlier, 1);
+  };
+  clusters_["two"] = {"b:2", "d:2", "e:2"};
+  run(3);
+  EXPECT_THAT(found(), ElementsAre("clock_skewed b"));
+
+  clusters_["two"] = {"a:2", "b:2", "d:2"};
+  run(10);
+  EXPECT_THAT(found(), ElementsAre("clock_skewed a")) << "two hosts against two overrule nothing";
+
+  clusters_["two"] = {"d:2"};
+  run(10);
+  EXPECT_THAT(found(), ElementsAre("clock_skewed a")) << "a single server may share the daemon's clock";
+}
+
 TEST_F(Estate, AClockThatFailsAgainAfterItsRepairIsANewIncident) {
   double offset = 300;
   more_ = [&](const std::string& member, Round&, Samples& samples) {
