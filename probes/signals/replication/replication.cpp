@@ -422,8 +422,9 @@ std::optional<std::uint64_t> Replication::diverged(std::string_view member, std:
     return std::nullopt;
   const auto common = kept->forked_from->position;
   const auto& idle_from = std::ranges::find(state_->members, member, &Standpoint::member)->idle_from;
-  if (idle_from && *idle_from <= common) return 0;
-  const auto end = std::min(lost->position, lost->data_until.value_or(lost->position));
+  // The log of an idle leader keeps growing, for example with the greetings of Sentinels.
+  const auto end = std::min(
+      {lost->position, lost->data_until.value_or(lost->position), idle_from.value_or(lost->position)});
   return end > common ? end - common : 0;
 }
 

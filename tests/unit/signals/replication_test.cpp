@@ -366,6 +366,25 @@ TEST(Replication, TrafficOfTheSystemItselfBeyondTheForkIsNothingLost) {
   EXPECT_EQ(replication.diverged("old", "new"), 2);
 }
 
+TEST(Replication, TheLossStopsGrowingWhenClientsStopWriting) {
+  Replication replication;
+  const auto loss_at = [&replication](std::uint64_t position, ClientWrites writes) {
+    Facts facts = Look(0, 2)
+                      .stands("old", Role::leader, "x", position)
+                      .stands("new", Role::leader, "y", 900)
+                      .forked("x", 100)
+                      .facts();
+    facts.positions[0].writes = writes;
+    replication.begin();
+    replication.observe(facts);
+    return replication.diverged("old", "new");
+  };
+  EXPECT_EQ(loss_at(150, ClientWrites::some), 50);
+  EXPECT_EQ(loss_at(160, ClientWrites::none), 60);
+  EXPECT_EQ(loss_at(500, ClientWrites::none), 60);
+  EXPECT_EQ(loss_at(600, ClientWrites::possible), 500);
+}
+
 TEST(Replication, TakesUpAPositionThatWentBack) {
   Story story(redis());
   story.round({pair(0, 1'000'000, 1'000'000)});
