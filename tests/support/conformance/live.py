@@ -92,6 +92,8 @@ class Play:
     def routine(self):
         with self.column.load():
             self.watched.rounds(3)
+        # Redis does not show whether a write since the last probe came before or after a promotion.
+        self.watched.rounds(2)
         if "failover" not in self.column.skips:
             self.column.fail_over()
             self.column.settle()
