@@ -69,12 +69,6 @@ class Mariadb(_Mysql):
     setup, up = "a primary and 2 replicas", "mysql --tls"
     split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition", "routine")
     disk_options = "--durable"
-    known_gaps = {
-        "disk_full_checked": (
-            r"the page came 2\d s",
-            "The check's small row still fits when larger writes already fail, so the page can take up to 30 s.",
-        )
-    }
 
     def start_member(self, name):
         self.lab("start", name, *([] if name == self.names[0] else ["--flag=--read-only"]))
