@@ -273,6 +273,8 @@ class SentinelCluster : public PrimaryCluster {
     for (Index member = 0; member < size(); ++member) {
       const bool fails = probe_error(daemon, member, sentinel(member)).has_value();
       reaches_sentinel |= !fails;
+      // A Sentinel that has its quorum shows that only the daemon is cut off.
+      if (!fails && has_quorum(member)) out.decidable.reset(Harm::isolated_leader);
       out.is_complete &= !fails;
       out.is_obstructed |= fails && sentinel(member) == Process::running && env().is_online(host(member));
     }
