@@ -53,11 +53,12 @@ groups:
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
+      # The methods in both margin rules are the times between members. Any other method is the daemon's own response time.
       # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
       # election.
       - alert: QuorumwatchElectionMarginLow
         expr: >-
-          quorumwatch_election_timeout_margin_ratio < 1.5
+          quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1.5
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m
@@ -77,7 +78,7 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
         expr: >-
-          quorumwatch_heartbeat_margin_ratio < 1
+          quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m

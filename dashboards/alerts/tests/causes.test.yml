@@ -92,8 +92,9 @@ tests:
     input_series:
       - {series: 'quorumwatch_leader_elections_recent{system="etcd",target="a",window="1m"}', values: "12x40"}
       - {series: 'quorumwatch_cause_of_damage_info{system="etcd",target="a",cause="bad_path",host="h",reason="The network path to h is slow."}', values: "1x40"}
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="h:1"}', values: "0.2x40"}
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="g:1"}', values: "5x40"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="h:1",method="peer_probe"}', values: "0.2x40"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="g:1",method="peer_probe"}', values: "5x40"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="g:1",method="http"}', values: "0.1x40"}
     alert_rule_test:
       - alertname: QuorumwatchElectionStorm
         eval_time: 6m

@@ -53,6 +53,7 @@ tests:
     input_series:
       - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="broken",member="n2",method="mesh"}', values: "1.2x10"}
       - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="fine",member="n2",method="mesh"}', values: "20x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="far-from-daemon",member="n2",method="http"}', values: "0.2x10"}
       - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="unknown",member="n2",method="mesh"}', values: "1.2 stale"}
       - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n2",source="mesh"}', values: "0.083x10"}
       - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n3",source="mesh"}', values: "0.5x10"}
@@ -72,6 +73,7 @@ tests:
     input_series:
       - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="broken",member="n2",method="mesh"}', values: "0.5x10"}
       - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="fine",member="n2",method="mesh"}', values: "20x10"}
+      - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="far-from-daemon",member="n2",method="http"}', values: "0.2x10"}
       - {series: 'quorumwatch_heartbeat_margin_ratio{system="etcd",target="unknown",member="n2",method="mesh"}', values: "0.5 stale"}
     alert_rule_test:
       - alertname: QuorumwatchHeartbeatMarginLow

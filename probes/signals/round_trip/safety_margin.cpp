@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "probes/signals/round_trip/margin_metrics.hpp"
+
 namespace qw::signals {
 namespace {
 
@@ -11,32 +13,14 @@ using enum MetricType;
 constexpr MetricFamily kElectionTimeout{
     "quorumwatch_election_timeout_seconds", gauge,
     "Election timeout, as reported by the target or set in the configuration.", ""};
-constexpr MetricFamily kElectionMargin{
-    "quorumwatch_election_timeout_margin_ratio", gauge,
-    "Election timeout divided by 10 round trips from a voter to its leader or to the nearest majority, "
-    "whichever is further. Below 1, network latency alone can cause elections. Absent without "
-    "quorumwatch_member_rtt_seconds, whose source is the method.",
-    "member method"};
 constexpr MetricFamily kHeartbeat{
     "quorumwatch_heartbeat_interval_seconds", gauge,
     "The leader's heartbeat interval, as reported by the target or set in the configuration.", ""};
-constexpr MetricFamily kHeartbeatMargin{
-    "quorumwatch_heartbeat_margin_ratio", gauge,
-    "Heartbeat interval divided by the round-trip time from a voter to its leader or to the nearest "
-    "majority, whichever is further. Absent without quorumwatch_member_rtt_seconds, whose source is the "
-    "method.",
-    "member method"};
 constexpr const MetricFamily* kFamilies[] = {&kElectionTimeout, &kElectionMargin, &kHeartbeat,
                                              &kHeartbeatMargin};
 
-/// Recommended for raft by etcd's tuning guide.
-constexpr double kRoundTrips = 10;
 /// MongoDB reports whole milliseconds, so a time can be 0.
 constexpr Nanoseconds kShortestRoundTrip = std::chrono::microseconds(100);
-
-double ratio(Nanoseconds time_out, Nanoseconds round_trip) {
-  return seconds(time_out) / seconds(std::max(round_trip, kShortestRoundTrip));
-}
 
 using PairsByPeer = std::map<std::string_view, const MemberPair*>;
 
@@ -93,11 +77,8 @@ void SafetyMargin::report(std::span<const MemberPair> pairs, Samples& out) const
     const auto* const pair =
         voter == voters_.end() ? nullptr : limiting_pair(own_pairs, voter->second, voters_);
     if (pair == nullptr) continue;
-    const auto add = [&](const MetricFamily& family, double value) {
-      out.add(family, value, {{"member", voter->first}, {"method", pair->source}});
-    };
-    if (election_timeout_) add(kElectionMargin, ratio(*election_timeout_, pair->value) / kRoundTrips);
-    if (heartbeat_interval_) add(kHeartbeatMargin, ratio(*heartbeat_interval_, pair->value));
+    write_margins({.election = election_timeout_, .heartbeat = heartbeat_interval_}, voter->first,
+                  pair->source, std::max(pair->value, kShortestRoundTrip), out);
   }
 }
 
