@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "daemon/alerting/health/explanation.hpp"
+#include "daemon/alerting/health/levels.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/health/worsening.hpp"
 #include "daemon/core/base/prose.hpp"
@@ -20,7 +21,8 @@ constexpr MetricFamily kHealthFamily{
         "2 if the target has a confirmed problem with this impact, 1 if it has one that may still pass, and "
         "otherwise 0. impact is outage, data, blind or degraded. While the target cannot be probed, the "
         "series that would be 0 are absent. The built-in threshold alerts count if this daemon evaluates "
-        "them.",
+        "them. If an override lowers an alert to warning, its outage or data problem counts as degraded. At "
+        "info, the problem does not count.",
     .labels = "impact"};
 constexpr MetricFamily kProblemFamily{
     .name = metric::kProblem,
@@ -64,6 +66,14 @@ std::string current_text(const Episode& episode, const Problem& problem) {
   return text;
 }
 
+/// Only an explicit `warning` or `info` lowers a problem. A user's own severity or a template may page, and a
+/// disabled alert may have been replaced by a rule that reads quorumwatch_health.
+Severity severity_in_gauge(const Code& code, const Policy& policy) {
+  if (policy.is_left_to_rule(code)) return Severity::info;
+  const auto label = policy.severity_label(code);
+  return label == "warning" || label == "info" ? severity_of_label(label) : code.severity;
+}
+
 }  // namespace
 
 std::span<const MetricFamily* const> families() {
@@ -104,9 +114,8 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
           if (!worsened.empty()) of_alert.set(kWorsenedLabel, worsened);
           add(kProblemFamily, of_alert, is_reported ? 2 : 1);
         }
-        auto& level = levels.at(std::to_underlying(problem.impact));
-        if (!policy.is_left_to_rule(*problem.code))
-          level = std::max(level, problem.stage == Stage::waiting || problem.is_excused ? 1.0 : 2.0);
+        add_level(levels, problem.impact, severity_in_gauge(*problem.code, policy),
+                  /*is_confirmed=*/problem.stage != Stage::waiting && !problem.is_excused);
       }
       if ((problem.metric == metric::kProbeSuccess && !problem.code->alert.empty()) ||
           (problem.code->inferred && problem.impact == Impact::blind))
@@ -122,12 +131,17 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
     }
   }
 
+  // An unreachable target whose alert is only `info` keeps its `outage` series. Without any series, the rules
+  // would report a daemon that is too old to export quorumwatch_health.
+  const bool has_no_level = levels == Levels{};
   for (std::size_t impact = 0; labels && impact < levels.size(); ++impact) {
     auto of_health = *labels;
     of_health.set("system", target.system);
     of_health.set("target", target.name);
     of_health.set("impact", name(static_cast<Impact>(impact)));
-    if (is_visible || levels.at(impact) > 0) add(kHealthFamily, of_health, levels.at(impact));
+    if (is_visible || levels.at(impact) > 0 ||
+        (has_no_level && static_cast<Impact>(impact) == Impact::outage))
+      add(kHealthFamily, of_health, levels.at(impact));
   }
 
   if (!layout_ || !layout_->is_of(round->samples))

@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/levels.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -144,12 +145,10 @@ void add_levels(const AlertStates& states, std::map<TargetId, health::Levels>& i
   const auto impact_of_page = health::impact_of(states.rule().name, health::Severity::critical);
   for (const auto& entry : states.all()) {
     const auto& alert = *entry.alert;
-    const auto severity = health::severity_of_label(alert.labels.get("severity"));
-    if (alert.state == AlertState::inactive || alert.target.empty() || severity == health::Severity::info)
-      continue;
-    const auto impact = severity == health::Severity::critical ? impact_of_page : health::Impact::degraded;
-    auto& level = into[{alert.system, alert.target}].at(std::to_underlying(impact));
-    level = std::max(level, alert.state == AlertState::firing ? 2.0 : 1.0);
+    if (alert.state == AlertState::inactive || alert.target.empty()) continue;
+    health::add_level(into[{alert.system, alert.target}], impact_of_page,
+                      health::severity_of_label(alert.labels.get("severity")),
+                      /*is_confirmed=*/alert.state == AlertState::firing);
   }
 }
 

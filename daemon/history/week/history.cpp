@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -29,6 +30,20 @@ struct VerdictLevels {
 };
 using LevelsByTarget = std::map<std::pair<std::string_view, std::string_view>, VerdictLevels>;
 
+/// An override that lowers an alert also lowers quorumwatch_health, but the cluster still has the outage.
+void add_lowered_problems(const Round& verdict, LevelsByTarget& into) {
+  for (const auto& [series, value] : verdict.samples) {
+    if (series->family->name != metric::kProblem) continue;
+    const auto& labels = series->labels;
+    const auto* const code = health::find_code(labels.get("code"));
+    if (code == nullptr || code->is_measured()) continue;
+    auto& levels = into[{labels.get("system"), labels.get("target")}];
+    if (levels.blind > 0) continue;
+    if (code->impact == health::Impact::outage) levels.outage = std::max(levels.outage, value);
+    if (code->impact == health::Impact::data) levels.data = std::max(levels.data, value);
+  }
+}
+
 LevelsByTarget read_verdicts(const store::Snapshot& snapshot) {
   LevelsByTarget out;
   for (const auto& round : snapshot.derived) {
@@ -41,6 +56,7 @@ LevelsByTarget read_verdicts(const store::Snapshot& snapshot) {
       if (impact == "data") levels.data = value;
       if (impact == "blind") levels.blind = value;
     }
+    add_lowered_problems(*round, out);
   }
   return out;
 }

@@ -133,6 +133,18 @@ TEST_F(StatusHistory, AvailabilityFollowsTheVerdictWhileAllMembersRespond) {
   EXPECT_THAT(availability(), HasSubstr("failing for about 3m"));
 }
 
+TEST_F(StatusHistory, AnOutageWhoseAlertIsLoweredStillCounts) {
+  static constexpr MetricFamily kProblem{"quorumwatch_problem", MetricType::gauge, "x", "code"};
+  const auto report = [this](std::string_view code) {
+    verdicts = {RoundBuilder("redis", "sessions").add(kProblem, 2, {{"code", code}}).build()};
+    pass(2min, {round_of({})});
+  };
+  report("consumer_stopped");
+  EXPECT_THAT(availability(), HasSubstr("no failure seen"));
+  report("no_leader");
+  EXPECT_THAT(availability(), HasSubstr("failing for about 2m"));
+}
+
 TEST_F(StatusHistory, BlindnessIsAGapAndNotAnOutage) {
   pass(1min, {round_of({})});
   auto failed = std::make_shared<Round>(*round_of({}));
