@@ -223,14 +223,24 @@ struct IncidentIndex::Entry {
     }
   }
 
+  Period period_of(const Event& headline) const {
+    return occurrences.period_of(headline, part_of(headline))
+        .value_or(Period{.since = record.since, .ended = record.ended});
+  }
+
+  IncidentRecord present_state() const {
+    auto out = record;
+    out.describes_present = true;
+    out.headline_period = period_of(out.headline_event());
+    return out;
+  }
+
   /// Restores the order and the limits of the record after a change.
   const IncidentRecord* settle(WallTime at) {
     changed = std::max(changed, at);
     record.ended = is_open() ? std::nullopt : std::optional(changed);
     if (record.ended) record.ongoing.shrink_to_fit();
-    const auto& headline = record.headline_event();
-    record.headline_period = occurrences.period_of(headline, part_of(headline))
-                                 .value_or(Period{.since = record.since, .ended = record.ended});
+    record.headline_period = period_of(record.headline_event());
     sort_stably(record.causes, [](const AttachedCause& cause) {
       // A member often stays isolated for a while after the real cause was repaired.
       return std::pair(cause.diagnosis.what == "member_isolated",
@@ -475,7 +485,7 @@ OpenIncidents IncidentIndex::open() const {
   std::vector<IncidentRecord> out;
   for (const auto severity : {Severity::critical, Severity::warning}) {
     for (const auto& entry : entries_) {
-      if (entry->is_open() && entry->record.worst.severity == severity) out.push_back(entry->record);
+      if (entry->is_open() && entry->record.worst.severity == severity) out.push_back(entry->present_state());
     }
   }
   return std::make_shared<const std::vector<IncidentRecord>>(std::move(out));

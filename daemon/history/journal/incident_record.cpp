@@ -36,7 +36,7 @@ Severity IncidentRecord::current_severity() const {
 
 const Event& IncidentRecord::headline_event() const {
   const auto& of_all_time = alert && alert->severity >= worst.severity ? *alert : worst;
-  if (ongoing.empty() || is_among(ongoing, of_all_time)) return of_all_time;
+  if (!describes_present || ongoing.empty() || is_among(ongoing, of_all_time)) return of_all_time;
   const auto firing = std::ranges::find(ongoing, Kind::alert, &Event::kind);
   return firing != ongoing.end() && firing->severity >= ongoing.front().severity ? *firing : ongoing.front();
 }
@@ -76,7 +76,7 @@ std::vector<const AttachedCause*> IncidentRecord::headline_causes() const {
         attached.since - kSameFault > period.ended.value_or(WallTime::max()))
       continue;
     // Damage can outlast its cause. A warning that does so has another one.
-    if (!ended && attached.ended && headline_event().severity != Severity::critical &&
+    if (!period.ended && attached.ended && headline_event().severity != Severity::critical &&
         end < period.since + kSameFault)
       continue;
     // A diagnosis that replaced another is not a second fault.

@@ -49,12 +49,16 @@ struct IncidentRecord {
   std::set<std::string, std::less<>> merged_ids = {};    ///< of incidents that turned out to share its cause
   std::map<std::uint64_t, Severity> open_symptoms = {};  ///< all open problems and alerts, by symptom_hash()
   Period headline_period = {};                           ///< of the problem that the headline names
+  /// Whether the headline names the worst problem that is still open, instead of the worst of the whole
+  /// incident. Set by IncidentIndex::open(), for the views of the current state.
+  bool describes_present = false;
 
   /// Of the problems and alerts that are still open. A cause alone is a warning.
   Severity current_severity() const;
+  /// The severity that belongs to the headline.
+  Severity severity() const { return describes_present ? current_severity() : worst.severity; }
   bool has_paged() const { return alert && alert->severity == Severity::critical; }
   /// "postgres orders: no leader". Once the worst problem has an alert, it is the title of that notification.
-  /// An open incident is named after what is still open.
   std::string headline() const;
   const Event& headline_event() const;
   /// Whether related problems began well before the headline's period, or outlasted it.

@@ -59,14 +59,13 @@ void write_incident_causes(Html& html, const IncidentRecord& record) {
 
 void write_diagnosis(Html& html, const IncidentRecord& record, const View& view) {
   const auto now = view.wall;
-  const auto severity = record.ended ? record.worst.severity : record.current_severity();
-  const auto section = html.in("section", {{"id", "wrong"},
-                                           {"class", record.ended ? "ended" : journal::name(severity)},
-                                           {"aria-labelledby", "wrong-title"}});
+  const auto state = record.ended ? "ended" : journal::name(record.current_severity());
+  const auto section =
+      html.in("section", {{"id", "wrong"}, {"class", state}, {"aria-labelledby", "wrong-title"}});
   html.leaf("h2", {{"id", "wrong-title"}}, record.headline());
   {
     const auto line = html.in("p");
-    write_severity(html, severity);
+    write_severity(html, record.severity());
     html.text(" Began ");
     write_period(html, record.headline_period, now);
     html.text(fmt::format(". The incident {}.", describe_notification(record, view.conditions)));
@@ -315,7 +314,7 @@ void write_incident_row(Html& html, const IncidentRecord& record, const View& vi
   const auto row = html.in("tr");
   {
     const auto cell = html.in("th", {{"scope", "row"}});
-    write_severity(html, record.worst.severity);
+    write_severity(html, record.severity());
     html.leaf("p", {{"class", "soft"}}, describe_notification(record, view.conditions));
   }
   {

@@ -6,6 +6,7 @@
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/event_json.hpp"
+#include "daemon/history/journal/incident_index.hpp"
 #include "daemon/history/journal/journal_files.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "tests/support/cpp/source_dir.hpp"
@@ -104,13 +105,33 @@ TEST_F(IncidentsInJournal, ACauseChangesNeitherTheIdNorTheSeverityNorTheEnd) {
   ASSERT_EQ(latest().size(), 1U);
   const auto record = latest()[0];
   EXPECT_EQ(record.id, id);
-  EXPECT_EQ(record.headline(), "redis cache: member unreachable") << "what is still open";
+  EXPECT_EQ(record.headline(), "redis cache: no leader");
   EXPECT_EQ(record.summary(), "The server was down");
   EXPECT_EQ(record.worst.severity, Severity::critical);
   EXPECT_EQ(record.ended, std::nullopt);
   end(900, dead);
   EXPECT_EQ(latest()[0].headline(), "redis cache: no leader");
   EXPECT_EQ(latest()[0].ended, wall(900));
+}
+
+TEST_F(IncidentsInJournal, APastOutageKeepsItsNameAndPeriodWhileAMinorProblemRemains) {
+  begin(0, "member_silent", "a:1");
+  end(40, begin(10, "no_leader", "", Severity::critical));
+
+  const auto past = latest().at(0);
+  EXPECT_EQ(past.headline(), "redis cache: no leader");
+  EXPECT_EQ(past.severity(), Severity::critical);
+  EXPECT_EQ(past.headline_period.since, wall(10));
+  EXPECT_EQ(past.headline_period.ended, wall(40));
+  EXPECT_EQ(past.ended, std::nullopt);
+
+  IncidentIndex index;
+  for (const auto& event : events) index.take(event);
+  const auto present = index.open()->at(0);
+  EXPECT_EQ(present.headline(), "redis cache: member unreachable");
+  EXPECT_EQ(present.severity(), Severity::warning);
+  EXPECT_EQ(present.headline_period.since, wall(0));
+  EXPECT_EQ(present.headline_period.ended, std::nullopt);
 }
 
 TEST_F(IncidentsInJournal, TheAftermathOfAFaultIsNeitherItsCauseNorAnIncident) {
