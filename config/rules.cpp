@@ -64,8 +64,9 @@ void section(Fields& fields, RulesOptions& options) {
                  options.overrides[name.text] = std::move(change);
                });
   fields.optional("interval", &options.interval,
-                  "Evaluation interval for groups that set none. A group is also evaluated right after a "
-                  "probe round that changes a state it depends on.");
+                  "Evaluation interval for groups that set none. The groups that read a target's series "
+                  "are also evaluated right after a probe round that changes its verdict or its "
+                  "reachability. Other changes, such as an election, wait for the next interval.");
   fields.check("interval", options.interval >= std::chrono::milliseconds(100), "must be at least 100ms");
   fields.optional("query_offset", &options.query_offset, "Query offset for groups that set none.");
   fields.optional(
