@@ -46,7 +46,7 @@ void find_statuses(Survey& survey) {
         label(sample, "consumer_group").empty()) {
       auto& stall = survey.add(consumer_stalled, sample, "");
       stall.labels.set("status", "stalled");
-      stall.has_status_alert = true;
+      stall.implied_by = ConsumerStatus::stopped;
     }
   }
 }
@@ -82,9 +82,8 @@ void find_lag(Survey& survey) {
     const auto* const current = survey.find(metric::kConsumerStatus, consumer_of(sample));
     const auto status = current != nullptr ? label(current, "status") : "";
     if (is_default && keeps_its_pace(survey, sample, status)) continue;
-    constexpr std::string_view kWithAlert[] = {"stopped", "stalled", "poison", "unattended", "abandoned"};
-    survey.add(ProblemCode::consumer_lagging, sample, "").has_status_alert =
-        is_default && survey.round().target.system != "kafka" && std::ranges::count(kWithAlert, status) > 0;
+    auto& lag = survey.add(ProblemCode::consumer_lagging, sample, "");
+    if (is_default && survey.round().target.system != "kafka") lag.implied_by = consumer_status(status);
   }
 }
 

@@ -205,7 +205,7 @@ void remove_ended(Episode& episode) {
       episode.ended_page = std::make_shared<const Problem>(problem);
   }
   std::erase_if(episode.problems, has_ended);
-  if (was_reported && episode.problems.empty()) episode.failing = episode.blind = 0;
+  if (was_reported && episode.problems.empty()) episode.failing = episode.blind = episode.postponed = 0;
 }
 
 /// Whether the outage clock has run out for this problem, although it has not lasted without a break.
@@ -286,12 +286,11 @@ void excuse_problems(Episodes& episodes, const Step& step, const Policy& policy)
     for (auto& problem : episode.problems) {
       if (!problem.code->is_measured() || !is_observed(problem) || is_reported(problem)) continue;
       const auto excuse = step.excuse_for(problem, episodes);
-      if (!excuse) continue;
+      if (!excuse || (excuse->patience && episode.postponed >= *excuse->patience)) continue;
+      if (excuse->patience) episode.postponed += step.elapsed;
       problem.is_excused = true;
-      problem.hidden_by = *excuse;
-      // What is left when the cause has ended gets a whole wait to recover.
-      if (*excuse == HiddenBy::cause) problem.lasted = episode.failing = 0;
-      if (*excuse == HiddenBy::member) hasten_member_warning(problem, episodes, step.now, policy);
+      problem.hidden_by = excuse->by;
+      if (excuse->by == HiddenBy::member) hasten_member_warning(problem, episodes, step.now, policy);
     }
   }
 }

@@ -18,6 +18,7 @@ struct Episode {
   double blind = 0;        ///< the same for the time in which the daemon could not see the cluster
   double calm = 0;         ///< since all problems were shown to have ended
   double longest_gap = 0;  ///< between two failures
+  double postponed = 0;    ///< for which it has waited for the alert of a cause; not saved
   /// The last page that has ended. Its Alertmanager group outlives it. Not saved.
   std::shared_ptr<const Problem> ended_page = nullptr;
 };
@@ -37,6 +38,13 @@ bool is_repeatedly_blind(const Episode& episode);
 /// probes have confirmed it. Reports of lost data stay as they are.
 void expire(Episode& episode, const Policy& policy);
 
+/// Why a problem is hidden for now. Its clock is paused meanwhile.
+struct Excuse {
+  HiddenBy by = HiddenBy::cause;
+  /// If no alert covers the problem yet: for how many seconds in total its episode may wait for one.
+  std::optional<double> patience = std::nullopt;
+};
+
 /// One probe round of a target, or the causes at one time.
 struct Step {
   Problems observed;
@@ -45,7 +53,7 @@ struct Step {
   /// For a problem that is not observed.
   std::function<Evidence(const Problem&)> evidence_for;
   /// For an observed problem: the other fault that explains it, if any. May be null.
-  std::function<std::optional<HiddenBy>(const Problem&, const Episodes&)> excuse_for;
+  std::function<std::optional<Excuse>(const Problem&, const Episodes&)> excuse_for;
   /// The cause that keeps the daemon from seeing the target, if any.
   const Problem* blinding = nullptr;
 };

@@ -1,6 +1,7 @@
 #include "daemon/alerting/health/excuses.hpp"
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <utility>
 
@@ -11,20 +12,25 @@
 namespace qw::health {
 namespace {
 
-/// How long a warning waits for the alert of its cause, so that a cause never produces silence.
+/// How long a warning waits in total for the alert of its cause, or for the cluster to recover from it.
 constexpr double kWaitForCause = 330;
 /// How long heavy packet loss waits for the page about its link.
 constexpr double kWaitForLinkPage = 60;
 
-/// The problem of this code about the member of `other`, or null.
-auto* find_of_member(auto& episodes, ProblemCode code, const Problem& other, std::string_view scope = {}) {
+/// The problem of this code with these labels, or null.
+auto* find_beside(auto& episodes, ProblemCode code, const Problem& other, Labels labels) {
   Problem wanted;
   wanted.code = &code_of(code);
   wanted.target = other.target;
-  wanted.labels = {{"member", std::string(other.labels.get("member"))}, {"scope", std::string(scope)}};
+  wanted.labels = std::move(labels);
   const auto found = episodes.find(episode_key(wanted));
   return found == episodes.end() || found->second.problems.empty() ? nullptr
                                                                    : &found->second.problems.front();
+}
+
+auto* find_of_member(auto& episodes, ProblemCode code, const Problem& other, std::string_view scope = {}) {
+  return find_beside(episodes, code, other,
+                     {{"member", std::string(other.labels.get("member"))}, {"scope", std::string(scope)}});
 }
 
 bool is_sent_for(const Problem* reported, const Code& other, const Policy& policy) {
@@ -47,44 +53,61 @@ bool has_alert_of_cause(const Sample* symptom, const Code& code, const Diagnosis
                              [&](const Problem& cause) { return is_sent_for(&cause, code, policy); });
 }
 
-/// The wait of a link's page starts again when further paths change the diagnosis.
 bool awaits_page_of_link(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
                          const Policy& policy) {
-  return code.id == ProblemCode::heavy_packet_loss && symptom->value < kWaitForLinkPage &&
-         std::ranges::any_of(
-             problems_of_cause(symptom, diagnosis),
-             [&](const Problem& cause) {
-               return cause.code->id == ProblemCode::link_failing && cause.presence == Presence::observed &&
-                      cause.wait_reason != WaitReason::overridden && policy.covers(cause, code);
-             });
+  return code.id == ProblemCode::heavy_packet_loss &&
+         std::ranges::any_of(problems_of_cause(symptom, diagnosis), [&](const Problem& cause) {
+           return cause.code->id == ProblemCode::link_failing && cause.presence == Presence::observed &&
+                  cause.wait_reason != WaitReason::overridden && policy.covers(cause, code);
+         });
 }
 
-/// A symptom outlasts its cause by 2 minutes, in which the cluster recovers.
-bool has_cause_ended(const Sample* symptom, const TargetId& target, const causes::Causes& all) {
-  return std::ranges::none_of(all, [&](const causes::Cause& cause) {
-    return cause.find(target) != nullptr && labels_of_cause(cause).get("cause") == label(symptom, "cause");
-  });
-}
-
-bool is_explained_by(const Sample* symptom, const Problem& problem, const Episodes& own,
-                     const Diagnosis& diagnosis, const Policy& policy) {
-  if (has_alert_of_cause(symptom, *problem.code, diagnosis, policy) ||
-      awaits_page_of_link(symptom, *problem.code, diagnosis, policy))
-    return true;
-  // Only a page hides a page, except for the lag and the lost packets of a member that is down.
+bool is_member_down(const Sample* symptom, const Diagnosis& diagnosis) {
   const auto cause = label(symptom, "cause");
-  const bool is_process = cause == name(causes::Kind::process_unresponsive);
-  const bool is_down =
-      (is_process || cause == name(causes::Kind::host_unreachable)) && !label(symptom, "member").empty();
-  if (problem.severity == Severity::critical && !is_down) return false;
+  return (cause == name(causes::Kind::process_unresponsive) ||
+          cause == name(causes::Kind::host_unreachable)) &&
+         diagnosis.survey->coverage().unreachable.contains(label(symptom, "member"));
+}
 
+/// A single process has no alert of its own, but the warning about its member.
+bool has_warning_of_cause(const Sample* symptom, const Episodes& own, const Diagnosis& diagnosis,
+                          const Policy& policy) {
   const auto& warning = code_of(ProblemCode::member_unanswered);
-  const auto reports_process = [&](const Problem& other) {
-    return other.code == &warning && is_sent_for(&other, warning, policy);
-  };
-  return symptom->value < kWaitForCause || has_cause_ended(symptom, problem.target, *diagnosis.causes) ||
-         (is_process ? find_problem(own, reports_process) != nullptr
-                     : has_alert_of_cause(symptom, warning, diagnosis, policy));
+  if (label(symptom, "cause") != name(causes::Kind::process_unresponsive))
+    return has_alert_of_cause(symptom, warning, diagnosis, policy);
+  return find_problem(own, [&](const Problem& other) {
+           return other.code == &warning && is_sent_for(&other, warning, policy);
+         }) != nullptr;
+}
+
+std::optional<Excuse> excuse_by_cause(const Sample* symptom, const Problem& problem, const Episodes& own,
+                                      const Diagnosis& diagnosis, const Policy& policy) {
+  if (has_alert_of_cause(symptom, *problem.code, diagnosis, policy)) return Excuse{};
+  if (problem.severity == Severity::critical && !is_member_down(symptom, diagnosis)) {
+    if (!awaits_page_of_link(symptom, *problem.code, diagnosis, policy)) return std::nullopt;
+    return Excuse{.patience = kWaitForLinkPage};
+  }
+  if (has_warning_of_cause(symptom, own, diagnosis, policy)) return Excuse{};
+  return Excuse{.patience = kWaitForCause};
+}
+
+bool has_alert_of_status(const Problem& problem, const Episodes& own, const Policy& policy) {
+  using enum ProblemCode;
+  if (problem.implied_by == ConsumerStatus::stopped || problem.implied_by == ConsumerStatus::stalled) {
+    return std::ranges::any_of(
+        std::array{consumer_stopped, consumer_hung, consumer_inactive, consumer_stalled},
+        [&](ProblemCode code) {
+          return code != problem.code->id &&
+                 is_sent_for(find_beside(own, code, problem, problem.labels), *problem.code, policy);
+        });
+  }
+  constexpr std::pair<ConsumerStatus, std::string_view> kRules[] = {
+      {ConsumerStatus::poison, "QuorumwatchConsumerPoisoned"},
+      {ConsumerStatus::unattended, "QuorumwatchQueueUnattended"},
+      {ConsumerStatus::abandoned, "QuorumwatchMessagesAbandoned"}};
+  return std::ranges::any_of(kRules, [&](const auto& rule) {
+    return problem.implied_by == rule.first && policy.covers(rule.second, problem.labels, *problem.code);
+  });
 }
 
 bool is_lag_of_unreachable_member(const Problem& lag, const Episodes& own, const Policy& policy) {
@@ -130,19 +153,23 @@ const std::vector<const Sample*>& Symptoms::of(const Problem& problem) {
   return found == index_->end() ? kNone : found->second;
 }
 
-std::optional<HiddenBy> find_excuse(const Problem& problem, const Episodes& own, const Diagnosis& diagnosis,
-                                    const Policy& policy) {
+std::optional<Excuse> find_excuse(const Problem& problem, const Episodes& own, const Diagnosis& diagnosis,
+                                  const Policy& policy) {
   const bool is_lag = problem.code->metric == metric::kReplicationLagSeconds;
+  std::optional<Excuse> out;
   if (policy.explain) {
-    if (problem.has_status_alert) return HiddenBy::status;
+    if (has_alert_of_status(problem, own, policy)) return Excuse{.by = HiddenBy::status};
+    if (is_lag && is_lag_of_isolated_member(problem, own, diagnosis, policy)) return Excuse{};
     for (const auto* symptom : diagnosis.symptoms->of(problem)) {
-      if (is_explained_by(symptom, problem, own, diagnosis, policy)) return HiddenBy::cause;
+      const auto excuse = excuse_by_cause(symptom, problem, own, diagnosis, policy);
+      if (excuse && !excuse->patience) return excuse;
+      if (excuse) out = excuse;
     }
   }
-  if (is_lag && is_lag_of_unreachable_member(problem, own, policy)) return HiddenBy::member;
-  if (is_lag && policy.explain && is_lag_of_isolated_member(problem, own, diagnosis, policy))
-    return HiddenBy::cause;
-  return std::nullopt;
+  // The member's warning is hastened only if no cause will report it.
+  if (is_lag && is_lag_of_unreachable_member(problem, own, policy))
+    return Excuse{.by = out ? HiddenBy::cause : HiddenBy::member};
+  return out;
 }
 
 void hasten_member_warning(const Problem& lag, Episodes& own, WallTime now, const Policy& policy) {

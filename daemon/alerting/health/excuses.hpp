@@ -6,10 +6,12 @@
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/health/episode.hpp"
+#include "daemon/alerting/health/survey.hpp"
 #include "daemon/alerting/health/waits.hpp"
 
 /// Which other fault explains a problem of lag, consumers, clocks or packet loss. Its wait is paused for as
-/// long as that lasts, so a replica that returns has time to catch up.
+/// long as that lasts, but never reset. Only an alert that is sent, or a member that is down, hides a problem
+/// for more than a bounded time.
 namespace qw::health {
 
 /// The series of the causes, as quorumwatch_cause_symptom_seconds relates them to members and targets.
@@ -30,11 +32,12 @@ struct Diagnosis {
   Symptoms* symptoms;
   const causes::Causes* causes;
   const Episodes* episodes;  ///< of the causes
+  Survey* survey;            ///< of the problem's round
 };
 
 /// `own` are the episodes of the problem's target.
-std::optional<HiddenBy> find_excuse(const Problem& problem, const Episodes& own, const Diagnosis& diagnosis,
-                                    const Policy& policy);
+std::optional<Excuse> find_excuse(const Problem& problem, const Episodes& own, const Diagnosis& diagnosis,
+                                  const Policy& policy);
 
 /// In seconds: the `for` of the warning's rule, which begins at the evaluation after a probe round.
 inline constexpr double kLeadOfMemberWarning = kHoldOfWarnings + 5;

@@ -32,16 +32,27 @@ std::optional<double> Policy::wait_of(const Code& code) const {
 bool Policy::covers(const Problem& problem, const Code& other) const {
   const auto alert = alerts.find(problem.code);
   if (!alerts.empty() && (alert == alerts.end() || !alert->second.is_prompt)) return false;
+  return is_delivered(problem.code->alert, severity_label(*problem.code), problem.labels, other);
+}
 
+bool Policy::covers(std::string_view alert, const Labels& labels, const Code& other) const {
+  if (alerts.empty()) return is_delivered(alert, "warning", labels, other);
+  const auto loaded = plain_alerts.find(alert);
+  return loaded != plain_alerts.end() && loaded->second.is_prompt &&
+         is_delivered(alert, loaded->second.severity, labels, other);
+}
+
+bool Policy::is_delivered(std::string_view alert, std::string_view severity, const Labels& of_alert,
+                          const Code& other) const {
   // The order of a user's own severities is unknown.
-  const auto own = severity_label(*problem.code);
   const auto others = severity_label(other);
-  if (own != others && (own != "critical" || (others != "warning" && others != "info"))) return false;
+  if (severity != others && (severity != "critical" || (others != "warning" && others != "info")))
+    return false;
   if (!is_dropped) return true;
 
-  auto labels = problem.labels;
-  labels.set("alertname", problem.code->alert);
-  labels.set("severity", own);
+  auto labels = of_alert;
+  labels.set("alertname", alert);
+  labels.set("severity", severity);
   return !is_dropped(labels);
 }
 

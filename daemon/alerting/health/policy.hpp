@@ -21,6 +21,8 @@ struct Policy {
   std::map<const Code*, Alert> alerts;
   /// The highest severity of each loaded alert, including those that compare a threshold.
   std::map<std::string, Severity, std::less<>> severities;
+  /// The loaded alerts that have no problem code. `is_prompt` means a `for` of at most 5 minutes.
+  std::map<std::string, Alert, std::less<>> plain_alerts;
   bool explain = false;           ///< `causes.explain`
   bool keep_without_data = true;  ///< `rules.no_data`
   /// Whether `alerting.relabel` drops an alert with these labels. May be null.
@@ -43,6 +45,12 @@ struct Policy {
   std::optional<double> wait_of(const Code& code) const;
   /// Whether the alert of `problem` is sent, and is at least as urgent as the alert of `other`.
   bool covers(const Problem& problem, const Code& other) const;
+  /// The same for an alert without a problem code, whose condition holds for these labels.
+  bool covers(std::string_view alert, const Labels& labels, const Code& other) const;
+
+ private:
+  bool is_delivered(std::string_view alert, std::string_view severity, const Labels& of_alert,
+                    const Code& other) const;
 };
 
 }  // namespace qw::health

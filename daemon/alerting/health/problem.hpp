@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/problem_code.hpp"
 #include "daemon/core/model/round.hpp"
 
@@ -144,9 +145,10 @@ struct Problem {
   bool awaits_diagnosis = false;  ///< the next rounds may show that the daemon is isolated
   bool spans_gaps = false;        ///< its finder keeps reporting it between two failures
   JournalEntry entry = {};
-  std::string precision = {};          ///< "about" or "at least", if `value` is a lag or an offset
-  std::string_view symptom = {};       ///< its kind, if a cause can explain it
-  bool has_status_alert = false;       ///< the alert about the consumer's status says the same
+  std::string precision = {};     ///< "about" or "at least", if `value` is a lag or an offset
+  std::string_view symptom = {};  ///< its kind, if a cause can explain it
+  /// The alert about this status of the consumer says the same, if it is sent.
+  std::optional<ConsumerStatus> implied_by = {};
   std::optional<double> backlog = {};  ///< the messages of a stalled consumer
   /// The harm has built up within this many seconds, so an earlier occurrence has left nothing behind.
   std::optional<double> built_up_in = {};

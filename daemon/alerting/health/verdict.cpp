@@ -212,8 +212,10 @@ bool Verdict::on_round(const Round& round) {
   step.evidence_for = [&](const Problem& problem) {
     return is_relieved && problem.code->inferred ? Evidence::ended : evidence_for(problem, survey, target);
   };
-  const Diagnosis diagnosis{
-      .symptoms = &self.symptoms, .causes = &self.causes, .episodes = self.of_causes().episodes.get()};
+  const Diagnosis diagnosis{.symptoms = &self.symptoms,
+                            .causes = &self.causes,
+                            .episodes = self.of_causes().episodes.get(),
+                            .survey = &survey};
   step.excuse_for = [&](const Problem& problem, const Episodes& own) {
     return find_excuse(problem, own, diagnosis, self.policy);
   };

@@ -16,6 +16,7 @@ namespace qw::rules {
 namespace {
 
 constexpr std::string_view kProblemsRule = "quorumwatch problems";
+constexpr Millis kLongestPromptHold = 300'000;
 /// Later times would overflow a WallTime.
 constexpr Millis kLatestStart = 1LL << 43;
 
@@ -188,6 +189,7 @@ void update_policy(RuleEngine& engine, const GroupSettings& settings) {
   policy.explain = settings.explain;
   policy.keep_without_data = settings.keep_without_data;
   policy.severities.clear();
+  policy.plain_alerts.clear();
   for (std::size_t i = 0; i < engine.size(); ++i) {
     for (const auto& rule : engine.group(i).group().rules) {
       const auto label = std::ranges::find(rule->labels, "severity", &NamedTemplate::name);
@@ -197,6 +199,9 @@ void update_policy(RuleEngine& engine, const GroupSettings& settings) {
       auto& highest = policy.severities[rule->name];
       highest = std::max(highest,
                          text.contains("{{") ? health::Severity::critical : health::severity_of_label(text));
+      if (codes_of(*rule).empty())
+        policy.plain_alerts[rule->name] = {.severity = std::string(text),
+                                           .is_prompt = rule->hold <= kLongestPromptHold};
     }
   }
   policy.alerts.clear();
