@@ -146,7 +146,8 @@ std::optional<QueueUse> purpose_field(Fields& fields) {
   fields.optional(
       "purpose", choice,
       "Overrides the inferred purpose of a queue, and `parked`. Only a `work` queue needs a consumer. "
-      "A `dead_letters` queue raises an alert when it keeps growing. Does not apply to Kafka.");
+      "A `dead_letters` queue raises an alert when it keeps growing. `work` also declares that the consumer "
+      "is expected to run, so that it pages a minute after it stops. For Kafka, only `work` has an effect.");
   for (const auto use : kPurposes) {
     if (given == purpose_name(use)) return use;
   }
@@ -170,7 +171,8 @@ ConsumerTuning consumer_fields(Fields& fields) {
 
   fields.optional("consumer_window", &out.window,
                   "Overrides the target's `consumer_window`. The consumer does not count as stopped, stalled "
-                  "or slow until its backlog is this old. Set it for scheduled jobs.");
+                  "or slow until its backlog is this old. Set it for scheduled jobs. It also declares that "
+                  "the consumer is expected to run, so that it pages.");
   fields.check("consumer_window",
                !out.window || (out.window > Nanoseconds{} && out.window <= std::chrono::days(7)),
                "must be greater than 0 and at most 7d");

@@ -377,6 +377,7 @@ void Target::finish(Round& round) {
   if (judged) judgement_.add_readings(round.facts->readings);
   add_readings(round.facts->readings, samples_);
   if (round.success) judgement_.add_gaps(round.facts->warnings);
+  if (round.success && !round.facts->traits.listing_deferred) round.consumers = judgement_.consumers();
   gaps_.report(round.facts->warnings, round.finished, samples_);
   fault_texts_.report(*round.facts, round.success, samples_);
   samples_.add(kWarnings, static_cast<double>(round.facts->warnings.size()));

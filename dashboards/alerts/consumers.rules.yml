@@ -14,7 +14,7 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
           unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      # quorumwatch_consumer_status is "stopped". `consumer_window` sets the period of that status.
+      # A consumer that is expected to run has stopped (docs/concepts.md#when-a-consumer-pages).
       - alert: QuorumwatchConsumerStopped
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
         labels: {severity: critical}
@@ -28,6 +28,21 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
+      # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
+      - alert: QuorumwatchConsumerStopped
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_inactive"}) == 2
+        labels: {severity: warning}
+        annotations:
+          summary: Consumer group has a backlog and no active members.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
@@ -62,12 +77,12 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
-      # quorumwatch_consumer_pause_seconds exceeds 5 minutes, `consumer_window` and three usual gaps between commits.
+      # A consumer that is expected to run has made no progress on a partition for 15 minutes, or for its longer `consumer_window`.
       - alert: QuorumwatchConsumerStalled
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_hung"}) == 2
         labels: {severity: critical}
         annotations:
-          summary: Consumer group hangs, and its backlog grows.
+          summary: Consumer group has a backlog and has made no progress for a long time.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
@@ -157,10 +172,27 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
-      - alert: QuorumwatchMessagesLost
-        expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
-        labels: {severity: critical}
+      # The same for a consumer that has not been seen in regular use, such as a leftover group.
+      - alert: QuorumwatchRetentionOvertakes
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="retention_near"}) == 2
+        labels: {severity: warning}
         annotations:
+          summary: Retention is about to delete unconsumed messages.
+          description: >-
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+            Time left: {{ .Value | humanizeDuration }}.{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
+      - alert: QuorumwatchMessagesLost
+        expr: >-
+          max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
+          unless on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
+        labels: {severity: critical}
+        annotations: &messages_lost
           summary: Messages were deleted before they were consumed.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
@@ -178,6 +210,13 @@ groups:
             {{- else }}Raise the limits of {{ $labels.topic }}{{ end }},
             if there is enough space, to stop the loss. Then tell the owner of the data.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
+      # The same for a consumer that has not been seen in regular use, such as a leftover group.
+      - alert: QuorumwatchMessagesLost
+        expr: >-
+          max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
+          and on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
+        labels: {severity: warning}
+        annotations: *messages_lost
       - record: quorumwatch:scraped:topic_truncated
         expr: >-
           quorumwatch_consumer_status{status="truncated"} == 1 or quorumwatch:scraped:topic_truncated

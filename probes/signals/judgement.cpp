@@ -1,5 +1,6 @@
 #include "probes/signals/judgement.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -102,6 +103,14 @@ void Judgement::add_gaps(std::vector<Warning>& into) const {
   round_trips_.add_gaps(into);
   clocks_.add_gaps(into);
   into.insert(into.end(), names_.hints().begin(), names_.hints().end());
+}
+
+std::vector<ConsumerActivity> Judgement::consumers() const {
+  std::vector<ConsumerActivity> out;
+  consumer_lag_.add_activity(out);
+  backlogs_.add_activity(out);
+  std::ranges::sort(out, {}, &ConsumerActivity::key);
+  return out;
 }
 
 std::span<const MetricFamily* const> signal_families() {

@@ -57,6 +57,8 @@ class Judgement {
   void add_readings(std::vector<Reading>& into) const;
   /// Appends a warning for each size limit that kept facts from being judged or exported. After report().
   void add_gaps(std::vector<Warning>& into) const;
+  /// Of the consumers that this round has listed, sorted by key. After report().
+  std::vector<ConsumerActivity> consumers() const;
 
  private:
   ClusterViews views_;

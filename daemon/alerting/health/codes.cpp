@@ -137,11 +137,13 @@ std::span<const Code> codes() {
      .wait = 300, .calm = 15, .needs_history = true, .what = "slot_holds_log",
      .metric = metric::kPostgresSlotRetainedBytes},
 
-    // Consumers. A status already covers the `consumer_window`, and a hung consumer its whole pause.
+    // Consumers. A status already covers the `consumer_window`. consumer_pages.cpp has the times of the pages.
     {QW_CODE(consumer_stopped), .alert = "QuorumwatchConsumerStopped", .impact = outage, .severity = critical,
      .wait = 60, .calm = 15, .needs_history = true, .what = "stopped", .metric = metric::kConsumerStatus},
     {QW_CODE(consumer_hung), .alert = "QuorumwatchConsumerStalled", .impact = outage, .severity = critical,
      .wait = 0, .calm = 15, .needs_history = true, .what = "stalled", .metric = metric::kConsumerStatus},
+    {QW_CODE(consumer_inactive), .alert = "QuorumwatchConsumerStopped",
+     .wait = 60, .calm = 15, .needs_history = true, .what = "stopped", .metric = metric::kConsumerStatus},
     {QW_CODE(consumer_stalled), .alert = "QuorumwatchConsumerStalled",
      .wait = 120, .calm = 15, .needs_history = true, .what = "stalled", .metric = metric::kConsumerStatus},
     {QW_CODE(consumer_blocked), .alert = "QuorumwatchConsumerBlocked",
@@ -153,6 +155,9 @@ std::span<const Code> codes() {
     {QW_CODE(consumer_lagging), .alert = "QuorumwatchConsumerLagging",
      .wait = 300, .calm = 15, .what = "consumer_lag", .metric = metric::kConsumerLagSeconds},
     {QW_CODE(retention_overtakes), .alert = "QuorumwatchRetentionOvertakes", .impact = data, .severity = critical,
+     .wait = 60, .calm = 15, .needs_history = true, .what = "retention",
+     .metric = metric::kConsumerRetentionSeconds},
+    {QW_CODE(retention_near), .alert = "QuorumwatchRetentionOvertakes",
      .wait = 60, .calm = 15, .needs_history = true, .what = "retention",
      .metric = metric::kConsumerRetentionSeconds},
 

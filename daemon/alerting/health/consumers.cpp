@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "daemon/alerting/health/consumer_pages.hpp"
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
@@ -15,11 +16,6 @@
 
 namespace qw::health {
 namespace {
-
-Labels consumer_of(const Sample* sample) {
-  return {{"consumer_group", std::string(label(sample, "consumer_group"))},
-          {"topic", std::string(label(sample, "topic"))}};
-}
 
 /// Matching every consumer against the configured patterns would cost more than the rest of the round.
 double lowest_lag_threshold(const Tuning* tuning) {
@@ -37,7 +33,6 @@ void find_statuses(Survey& survey) {
   for (const auto* sample : survey.select(metric::kConsumerStatus, is_positive)) {
     const auto status = label(sample, "status");
     if (status == "ok" || is_status_remembered(survey, consumer_of(sample))) continue;
-    if (status == "stopped") survey.add(consumer_stopped, sample, "");
     if (status == "stalled") survey.add(consumer_stalled, sample, "");
     if (status == "blocked") survey.add(consumer_blocked, sample, "");
     if (status == "slow") survey.add(consumer_slow, sample, "");
@@ -113,7 +108,12 @@ void set_lag(Problem& problem, const ConsumerRow& row) {
 }
 
 std::string step_for_status(const Problem& problem, const ConsumerRow& row) {
-  if (problem.code->id == ProblemCode::consumer_stopped)
+  if (problem.code->id == ProblemCode::consumer_inactive)
+    return fmt::format(
+        "Check whether the consumers of {} should be running. If they should, start them, and do not purge "
+        "the backlog. If they are no longer used, exclude them from the target.",
+        name_consumers(row));
+  if (problem.code->id == ProblemCode::consumer_stopped && row.status != ConsumerStatus::stalled)
     return fmt::format("Check why the consumers of {} stopped, and start them. Do not purge the backlog.",
                        name_consumers(row));
   if (problem.code->id == ProblemCode::consumer_blocked)
@@ -131,9 +131,23 @@ std::string describe_backlog_size(const ConsumerRow& row) {
                      std::floor(row.messages.value_or(0) / unit) * unit);
 }
 
+/// A page does not depend on the status, which may be too hopeful to describe it.
+std::string describe_waiting_backlog(const Problem& problem, const ConsumerRow& row,
+                                     const StalledOwners& owners) {
+  using enum ConsumerStatus;
+  if (problem.code->severity != Severity::critical || row.status <= blocked)
+    return describe_backlog(row, owners);
+  if (row.status == slow && !row.seconds)
+    return "the backlog grows and never falls. Only its size is known, so the consumers have either stopped "
+           "or are slower than the producers.";
+  return row.status == rebalancing ? "messages are pending, and the group keeps rebalancing."
+                                   : "messages are pending.";
+}
+
 void describe_status(Problem& problem, const ConsumerRow& row, const StalledOwners& stalled) {
-  problem.text.insert(0, fmt::format("{}: {}{}", name_subject(row), describe_backlog(row, stalled),
-                                     describe_backlog_size(row)));
+  problem.text.insert(
+      0, fmt::format("{}: {}{}", name_subject(row), describe_waiting_backlog(problem, row, stalled),
+                     describe_backlog_size(row)));
   problem.first_step = step_for_status(problem, row);
   set_lag(problem, row);
   if (problem.precision == "about") problem.built_up_in = row.seconds;
@@ -190,24 +204,6 @@ std::string describe_claimed_age(Survey& survey, const Problem& problem) {
                      text.substr(0, 10), text.substr(11, 5));
 }
 
-/// A pause includes the time for which the consumer was stopped, so a stall must first last for its warning.
-void drop_new_stalls(std::set<const Sample*>& statuses, Survey& survey, const Episodes& known) {
-  if (statuses.empty()) return;
-  std::set<const Sample*> lasting;
-  std::size_t stalls = 0;
-  for (const auto& [key, episode] : known) {
-    for (const auto& problem : episode.problems) {
-      if (problem.code->id != ProblemCode::consumer_stalled) continue;
-      ++stalls;
-      if (problem.stage != Stage::waiting)
-        lasting.insert(survey.find(metric::kConsumerStatus, problem.labels));
-    }
-  }
-  // Beyond the cap, a stall has no warning to wait for.
-  if (stalls < kMaxProblemsOfCode)
-    std::erase_if(statuses, [&lasting](const Sample* status) { return !lasting.contains(status); });
-}
-
 bool is_of_consumer(const Problem& problem) {
   return problem.code->metric.starts_with(metric::kConsumerPrefix);
 }
@@ -244,6 +240,11 @@ std::string describe_backlog(const ConsumerRow& row, const StalledOwners& stalle
   return fmt::format("{}{}{}.", describe_without_counts(row), owners.empty() ? "" : "; stalled ", owners);
 }
 
+Labels consumer_of(const Sample* sample) {
+  return {{"consumer_group", std::string(label(sample, "consumer_group"))},
+          {"topic", std::string(label(sample, "topic"))}};
+}
+
 bool is_status_remembered(Survey& survey, const Labels& consumer) {
   // Such a queue has its purpose, but none of its numbers.
   return survey.find(metric::kConsumerPurpose, consumer) != nullptr &&
@@ -254,28 +255,6 @@ void find_consumer_problems(Survey& survey) {
   find_statuses(survey);
   find_lag(survey);
   find_retention(survey);
-}
-
-void find_hung_consumers(Survey& survey, const Episodes& known) {
-  std::set<const Sample*> statuses;
-  for (const auto* pause : survey.select(metric::kConsumerPauseSeconds)) {
-    const auto* const limit = survey.find(metric::kConsumerPauseLimitSeconds, consumer_of(pause));
-    if (limit != nullptr && pause->value > limit->value)
-      statuses.insert(survey.find(metric::kConsumerStatus, consumer_of(pause)));
-  }
-  drop_new_stalls(statuses, survey, known);
-  for (const auto& [key, episode] : known) {
-    for (const auto& page : episode.problems) {
-      if (page.code->id == ProblemCode::consumer_hung && page.stage == Stage::reported &&
-          page.presence != Presence::recovered)
-        statuses.insert(survey.find(metric::kConsumerStatus, page.labels));
-    }
-  }
-  for (const auto* status : statuses) {
-    if (status != nullptr && label(status, "status") == "stalled" &&
-        !is_status_remembered(survey, consumer_of(status)))
-      survey.add(ProblemCode::consumer_hung, status, "");
-  }
 }
 
 void describe_consumer_problems(Survey& survey) {
@@ -300,7 +279,7 @@ void describe_consumer_problems(Survey& survey) {
     } else {
       describe_retention(problem, row);
     }
-    problem.text += describe_claimed_age(survey, problem);
+    problem.text += describe_claimed_age(survey, problem) + suggest_declaration(survey, problem);
   }
 }
 

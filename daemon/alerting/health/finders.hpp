@@ -38,10 +38,10 @@ Thresholds thresholds_of(const Survey& survey, const auto& labels) {
   const auto& tuning = survey.round().tuning;
   return tuning ? tuning->thresholds_of(labels.get("consumer_group"), labels.get("topic")) : Thresholds();
 }
+/// The labels that name the consumer of a sample.
+Labels consumer_of(const Sample* sample);
 /// A queue that the latest listing lacks keeps its last status for a while, which is no observation.
 bool is_status_remembered(Survey& survey, const Labels& consumer);
-/// A new probe does not know the consumer's pace, so a page in `known` continues while the stall does.
-void find_hung_consumers(Survey& survey, const Episodes& known);
 /// Call it after cap_problems().
 void describe_consumer_problems(Survey& survey);
 void find_clock_problems(Survey& survey);

@@ -45,6 +45,14 @@ constexpr MetricFamily kProblemInfoFamily{
         "operation alarm kind "
         "reason part cause host peer slot state method direction"};
 
+constexpr MetricFamily kConsumerInUseFamily{
+    .name = metric::kConsumerInUse,
+    .type = MetricType::gauge,
+    .help =
+        "1 if the consumer is expected to run, or has made progress in two different hours. Otherwise 0, and "
+        "its lost messages only raise a warning. Present only if the consumer has lost messages.",
+    .labels = "consumer_group topic"};
+
 constexpr std::size_t kMaxProblemText = 2000;
 
 std::string current_text(const Episode& episode, const Problem& problem) {
@@ -77,7 +85,8 @@ Severity severity_in_gauge(const Code& code, const Policy& policy) {
 }  // namespace
 
 std::span<const MetricFamily* const> families() {
-  static constexpr const MetricFamily* kFamilies[] = {&kHealthFamily, &kProblemFamily, &kProblemInfoFamily};
+  static constexpr const MetricFamily* kFamilies[] = {&kHealthFamily, &kProblemFamily, &kProblemInfoFamily,
+                                                      &kConsumerInUseFamily};
   return kFamilies;
 }
 
@@ -143,6 +152,9 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
         (has_no_level && static_cast<Impact>(impact) == Impact::outage))
       add(kHealthFamily, of_health, levels.at(impact));
   }
+
+  for (const auto& [of_consumer, is_in_use] : consumers_)
+    add(kConsumerInUseFamily, of_consumer, is_in_use ? 1 : 0);
 
   if (!layout_ || !layout_->is_of(round->samples))
     layout_ = std::make_shared<const PageLayout>(round->samples);

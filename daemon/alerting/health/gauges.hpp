@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/alerting/health/consumer_pages.hpp"
 #include "daemon/alerting/health/episode.hpp"
 
 namespace qw::health {
@@ -19,8 +20,14 @@ class Gauges {
 
   /// What the alerts without a problem code add to quorumwatch_health.
   void set_alert_levels(const Levels& levels) { of_alerts_ = levels; }
+  /// For quorumwatch_consumer_in_use. Returns whether the values have changed.
+  bool set_consumers(ConsumersInUse consumers) {
+    consumers_.swap(consumers);
+    return consumers_ != consumers;
+  }
 
  private:
+  ConsumersInUse consumers_;
   Levels of_alerts_{};
   std::map<std::pair<std::string_view, Labels>, SeriesPtr> series_;  ///< of the previous call
   PageLayoutPtr layout_;

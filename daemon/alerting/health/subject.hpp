@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "daemon/alerting/health/consumer_history.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/gauges.hpp"
 #include "daemon/core/model/clock_profiles.hpp"
@@ -31,6 +32,8 @@ struct Subject {
   Labels blinded_by;  ///< the labels of that cause's alert
   Memory memory;
   Members members;
+  ConsumerHistories consumers;
+  double since_listing = 0;  ///< seconds in which the cluster has responded since it listed the consumers
   Gauges gauges;
 };
 

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "daemon/alerting/health/cause_survey.hpp"
+#include "daemon/alerting/health/consumer_pages.hpp"
 #include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/presence.hpp"
@@ -39,6 +40,14 @@ std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes
 /// Returns the seconds since the previous call.
 double advance_time(Subject& subject, SteadyTime at) {
   return std::max(0.0, seconds(at - std::exchange(subject.updated, at).value_or(at)));
+}
+
+void follow_listing(Subject& target, const Round& round, double elapsed) {
+  if (!round.success) return;
+  target.since_listing += elapsed;
+  if (round.facts->traits.listing_deferred) return;
+  target.consumers =
+      follow_consumers(target.consumers, round.consumers, std::exchange(target.since_listing, 0));
 }
 
 void add_members(Episodes& episodes, const Survey& survey) {
@@ -168,6 +177,19 @@ std::map<TargetId, LagBounds>& Verdict::lag_bounds() {
   return impl_->lag_bounds;
 }
 
+std::map<TargetId, ConsumerHistories> Verdict::consumers() const {
+  std::map<TargetId, ConsumerHistories> out;
+  for (const auto& [id, subject] : impl_->subjects) {
+    if (subject.consumers) out.emplace_hint(out.end(), id, subject.consumers);
+  }
+  return out;
+}
+
+void Verdict::restore_consumers(const TargetId& target, std::vector<ConsumerHistory> saved) {
+  auto& known = impl_->subjects[target].consumers;
+  known = merge_histories(known, std::move(saved));
+}
+
 RoundPtr Verdict::continue_lag(const RoundPtr& round) {
   const auto previous = impl_->subjects[round->target].updated.value_or(round->finished);
   const auto bounds = impl_->lag_bounds.try_emplace(round->target).first;
@@ -187,12 +209,19 @@ bool Verdict::on_round(const Round& round) {
   if (std::exchange(target.labels, labels) != labels || self.now - target.published >= kRenewGauges)
     self.unpublished.insert(round.target);
 
+  Step step;
+  step.elapsed = advance_time(target, round.finished);
+  follow_listing(target, round, step.elapsed);
+
   Survey survey(round);
   // The other daemon judges the cluster, and this one only warns that it cannot reach the members.
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
-  find_hung_consumers(survey, *target.episodes);
+  find_consumer_pages(survey, target.consumers, *target.episodes, self.policy);
+  demote_unused_consumers(survey, target.consumers, *target.episodes);
+  if (target.gauges.set_consumers(find_consumers_in_use(survey, target.consumers)))
+    self.unpublished.insert(round.target);
   cap_problems(survey.found(), *target.episodes, self.policy);
   describe_consumer_problems(survey);
   if (round.success) target.clock = &clock_profile(round.facts->traits.clock_profile);
@@ -201,8 +230,6 @@ bool Verdict::on_round(const Round& round) {
 
   if (!round.success) target.last_failed = round.finished;
   target.responding_rounds = round.success ? target.responding_rounds + 1 : 0;
-  Step step;
-  step.elapsed = advance_time(target, round.finished);
   step.blinding = self.blindness.judge(survey, target, self.causes, self.of_causes().episodes);
   set_waits(survey.found(), {.survey = &survey, .interval = step.elapsed}, self.policy);
   std::erase_if(survey.found(), [&](const Problem& problem) {

@@ -49,6 +49,8 @@ class Verdict {
   void restore(std::vector<Episode> episodes);
   /// The rest of the state to save and to restore.
   std::map<TargetId, LagBounds>& lag_bounds();
+  std::map<TargetId, ConsumerHistories> consumers() const;
+  void restore_consumers(const TargetId& target, std::vector<ConsumerHistory> saved);
 
  private:
   struct Impl;

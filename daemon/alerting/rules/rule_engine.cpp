@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_episodes.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
@@ -167,12 +168,14 @@ AlertView RuleEngine::view() const {
       if (states && !states->all().empty()) out.rules_.push_back({group, states});
     }
   }
+  auto consumers = verdict_->consumers();
   if (auto problems = verdict_->state();
-      !problems.empty() || !verdict_->lag_bounds().empty() || cause_episodes_) {
+      !problems.empty() || !consumers.empty() || !verdict_->lag_bounds().empty() || cause_episodes_) {
     out.pack_problems_ = [state = std::move(problems), lag = verdict_->lag_bounds(),
-                          episodes = cause_episodes_](Millis now) {
+                          histories = std::move(consumers), episodes = cause_episodes_](Millis now) {
       auto packed = pack_problems(state, now);
       pack_lag(lag, now, packed);
+      pack_consumers(histories, now, packed);
       if (episodes) pack_episodes(*episodes, now, packed);
       return packed;
     };
@@ -343,6 +346,9 @@ std::uint64_t RuleEngine::transitions() const {
 
 std::optional<Millis> RuleEngine::shortest_pending_hold() const {
   std::optional<Millis> shortest;
+  // The time towards a consumer's page passes before there is a problem.
+  if (!verdict_->consumers().empty())
+    shortest = std::chrono::floor<std::chrono::milliseconds>(kLongestConsumerPause).count();
   for (const auto& episodes : verdict_->state()) {
     for (const auto& [key, episode] : *episodes) {
       for (const auto& problem : episode.problems) {

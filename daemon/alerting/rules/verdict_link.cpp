@@ -8,6 +8,7 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/levels.hpp"
+#include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -254,6 +255,7 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
       packed_codes.insert(alert.labels.get("alertname"));
     }
     unpack_lag(*packed, engine.verdict().lag_bounds());
+    unpack_consumers(*packed, engine.verdict());
   }
   // Up to 0.5.0, lag, consumers, clocks and packet loss had alerts, but no problems.
   const auto stands_for_problem = [&](const health::Code& code) {

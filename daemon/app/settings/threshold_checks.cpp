@@ -74,7 +74,7 @@ void check_consumers(const Setting& consumers, const Tuning& tuning, std::string
                      entry.thresholds.over(tuning.thresholds, ThresholdLevel::consumer), system, rules);
     if (system != "kafka") continue;
     const std::string only_queues = "has no effect on Kafka, because it applies only to queues; remove it";
-    written["purpose"].warn(only_queues);
+    if (entry.purpose != QueueUse::work) written["purpose"].warn(only_queues);
     if (entry.holds_messages) written["holds_messages"].warn(only_queues);
   }
 }

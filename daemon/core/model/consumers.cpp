@@ -73,6 +73,9 @@ std::string describe_queue(const ConsumerRow& row) {
   if (row.status == ConsumerStatus::parked && row.purpose_inferred)
     return "the queue's name or settings suggest that it needs no consumer";
   if (row.status != ConsumerStatus::stalled) return "";
+  // Only a count is known, and a steady backlog looks the same.
+  if (held == 0 && !row.seconds)
+    return waiting(row) + ", and their number does not change; the service does not report any progress";
   if (held == 0) return waiting(row) + ", and consumers are not receiving any";
   return fmt::format("{}, including {:.0f} delivered but not acknowledged{}", waiting(row), held,
                      scheduling_hint(row));

@@ -43,6 +43,7 @@ inline constexpr std::string_view kConsumerBeyondEndMessages = "quorumwatch_cons
 inline constexpr std::string_view kConsumerCatchUpSeconds = "quorumwatch_consumer_catch_up_seconds";
 inline constexpr std::string_view kConsumerDroppedMessagesTotal =
     "quorumwatch_consumer_dropped_messages_total";
+inline constexpr std::string_view kConsumerInUse = "quorumwatch_consumer_in_use";
 inline constexpr std::string_view kConsumerLagBlockedMessages = "quorumwatch_consumer_lag_blocked_messages";
 inline constexpr std::string_view kConsumerLagErrorSeconds = "quorumwatch_consumer_lag_error_seconds";
 inline constexpr std::string_view kConsumerLagMessages = "quorumwatch_consumer_lag_messages";

@@ -89,6 +89,8 @@ struct Backlog {
   std::optional<Nanoseconds> retried_for = std::nullopt;
   /// The system itself reports that `message` keeps failing, without a count.
   bool keeps_failing = false;
+  /// A wildcard of an `application` target found the queue, so the user may not know that it exists.
+  bool is_discovered = false;
 
   // History that outlasts a restart of the daemon. QueueMemory (probes/common/listings/queue_memory.hpp) sets
   // it.

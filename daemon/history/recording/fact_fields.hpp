@@ -545,6 +545,7 @@ void fields(auto& io, Is<Backlog> auto& x) {
   io("had_consumer", x.had_consumer);
   io("has_grown", x.has_grown);
   io("unmoved", x.unmoved);
+  io("discovered", x.is_discovered);
 }
 
 void fields(auto& io, Is<TransactionRange> auto& x) {

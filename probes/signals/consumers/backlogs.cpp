@@ -7,6 +7,7 @@
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/signals/consumers/consumer_metrics.hpp"
+#include "probes/signals/consumers/pause_samples.hpp"
 
 namespace qw::signals {
 namespace {
@@ -77,10 +78,8 @@ class QueueWriter {
         {"method", age.error ? method : "at_least"});
     if (queue_.allowed_pause() > Nanoseconds{})
       add(consumer_metrics::kAllowedPause, seconds(queue_.allowed_pause()));
-    if (const auto pause = queue_.pause()) {
-      add(consumer_metrics::kPause, seconds(pause->length));
-      add(consumer_metrics::kPauseLimit, seconds(pause->limit));
-    }
+    write_pause(queue_.activity(), queue_.status(),
+                [this](const MetricFamily& family, double value) { add(family, value); });
     const auto pace = queue_.pace();
     // Reserves two series for the rates, which first appear in the second poll.
     if (!pace && queue_.last().done && queue_.last().counted) written_ += 2;
@@ -205,6 +204,14 @@ void Backlogs::report(SteadyTime now, Samples& out) {
     --unexported_;
   }
   out.add(consumer_metrics::kLeftOut, static_cast<double>(unevaluated_ + unexported_), {{"what", "topic"}});
+}
+
+void Backlogs::add_activity(std::vector<ConsumerActivity>& into) const {
+  for (const auto& queue : queues_) {
+    if (!queue.listed || !queue.progress.may_need_consumer()) continue;
+    const auto [topic, group] = queue.key();
+    into.emplace_back(queue.progress.activity()).key = consumer_key(group, topic);
+  }
 }
 
 void Backlogs::add_gaps(std::vector<Warning>& into) const {

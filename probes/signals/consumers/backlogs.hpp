@@ -18,6 +18,8 @@ class Backlogs {
   void report(SteadyTime now, Samples& out);
   /// As Judgement::add_gaps().
   void add_gaps(std::vector<Warning>& into) const;
+  /// As Judgement::consumers(), in any order.
+  void add_activity(std::vector<ConsumerActivity>& into) const;
 
  private:
   using Key = std::pair<std::string_view, std::string_view>;  ///< topic and group

@@ -66,16 +66,30 @@ bool in_vain(ConsumerStatus status) {
   return status == lossy || status == stopped || status == stalled || status == slow;
 }
 
-void update_pause(const Group& group, Consumer& consumer, ConsumerWindow window) {
+void update_activity(const Group& group, Consumer& consumer, ConsumerWindow window) {
+  ConsumerActivity activity{.key = consumer_key(group.name, consumer.topic),
+                            .has_members = std::nullopt,
+                            .window = window.length,
+                            .positions = {}};
+  if (group.members_known()) activity.has_members = !group.has_no_members();
   std::uint64_t backlog = 0;
-  bool are_all_stalled = consumer.status == ConsumerStatus::stalled;
+  const Place* longest = nullptr;
   for (const auto& place : consumer.places) {
     backlog += place.lag;
-    are_all_stalled = are_all_stalled && (place.status == ConsumerStatus::stalled || place.lag == 0 ||
-                                          perhaps_nothing_waits(group, consumer, place));
+    if (place.lag == 0 || consumer.unsubscribed || perhaps_nothing_waits(group, consumer, place)) continue;
+    activity.positions.push_back(mix_hash(place.committed, static_cast<std::uint64_t>(place.partition)));
+    if (longest != nullptr && longest->moved <= place.moved) continue;
+    longest = &place;
+    activity.pause = group.asked.received - place.moved;
+    std::swap(activity.positions.front(), activity.positions.back());
   }
-  consumer.pace.observe(group.asked.received, std::exchange(consumer.has_committed, false), backlog);
-  consumer.pause = are_all_stalled ? consumer.pace.pause(window.length) : std::nullopt;
+  // No consumer can read a partition without a leader.
+  if (longest != nullptr && longest->status == ConsumerStatus::leaderless) return;
+
+  activity.has_progressed = std::exchange(consumer.has_committed, false);
+  activity.has_shrunk = backlog < consumer.backlog;
+  consumer.backlog = backlog;
+  consumer.activity = std::move(activity);
 }
 
 }  // namespace
@@ -101,6 +115,7 @@ bool perhaps_nothing_waits(const Group& group, const Consumer& consumer, const P
 
 void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow window, std::uint32_t round) {
   using enum ConsumerStatus;
+  consumer.activity.reset();
   if (consumer.is_forgotten()) {
     consumer.status = forgotten;
     return;
@@ -129,7 +144,7 @@ void evaluate_consumer(const Group& group, Consumer& consumer, ConsumerWindow wi
   consumer.status = evaluated ? worst : uncommitted;
   if (recreated_now && consumer.status >= uncommitted && consumer.status != unsubscribed)
     consumer.status = recreated;
-  update_pause(group, consumer, window);
+  update_activity(group, consumer, window);
 }
 
 }  // namespace qw::signals

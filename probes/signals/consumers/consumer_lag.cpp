@@ -378,6 +378,15 @@ void ConsumerLag::add_gaps(std::vector<Warning>& into) const {
                            "'series_limit', or exclude groups or topics"));
 }
 
+void ConsumerLag::add_activity(std::vector<ConsumerActivity>& into) const {
+  for (const auto& [name, group] : state_->groups) {
+    if (group->round != state_->round) continue;
+    for (const auto& consumer : group->consumers) {
+      if (consumer.activity) into.push_back(*consumer.activity);
+    }
+  }
+}
+
 std::span<const MetricFamily* const> ConsumerLag::families() {
   static const auto all = [] {
     std::vector<const MetricFamily*> families;

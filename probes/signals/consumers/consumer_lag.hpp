@@ -3,6 +3,7 @@
 #include <span>
 #include <vector>
 
+#include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
@@ -29,6 +30,8 @@ class ConsumerLag {
   void report(SteadyTime now, Samples& out);
   /// As Judgement::add_gaps().
   void add_gaps(std::vector<Warning>& into) const;
+  /// As Judgement::consumers(), in any order.
+  void add_activity(std::vector<ConsumerActivity>& into) const;
 
   static std::span<const MetricFamily* const> families();
 

@@ -130,17 +130,16 @@ inline constexpr MetricFamily kPause{
     .name = metric::kConsumerPauseSeconds,
     .type = gauge,
     .help =
-        "Time without progress of a consumer that is stalled on every partition with a backlog. "
-        "Present only "
-        "while that backlog grows, and once the daemon has seen four of its commits.",
+        "Longest time for which the backlog of a partition or queue has waited without progress, since the "
+        "daemon began to probe the target. Present while the consumer is stalled, or if the time exceeds "
+        "consumer_window.",
     .labels = "consumer_group topic"};
 inline constexpr MetricFamily kPauseLimit{
     .name = metric::kConsumerPauseLimitSeconds,
     .type = gauge,
     .help =
-        "The pause beyond which a stalled consumer pages: the longest of 5 minutes, consumer_window and "
-        "three of "
-        "its usual gaps between commits. Present with quorumwatch_consumer_pause_seconds.",
+        "The pause after which a consumer that is expected to run pages: 15 minutes, or consumer_window if "
+        "that is longer. Present with quorumwatch_consumer_pause_seconds.",
     .labels = "consumer_group topic"};
 inline constexpr const MetricFamily* kFamilies[] = {
     &kMessages,        &kSeconds,      &kError,       &kOldestTimestamp,   &kBlocked,

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "probes/signals/common/rhythm.hpp"
-#include "probes/signals/consumers/commit_pace.hpp"
 #include "probes/signals/consumers/commit_waits.hpp"
 #include "probes/signals/consumers/offset_search.hpp"
 #include "probes/signals/consumers/partition_logs.hpp"
@@ -68,10 +68,10 @@ struct Consumer {
   Nanoseconds longest_gap{};
   Nanoseconds allowed_pause{};  ///< the longest that the rhythm of any partition allows
   std::uint16_t moves = 0;
-  CommitWaits waits = {};  ///< of somebody who is no member
-  CommitPace pace = {};
-  bool has_committed = false;                   ///< since `pace` was last updated
-  std::optional<CommitPace::Pause> pause = {};  ///< only while every partition with a backlog is stalled
+  CommitWaits waits = {};      ///< of somebody who is no member
+  bool has_committed = false;  ///< since `activity` was last updated
+  std::uint64_t backlog = 0;   ///< of all partitions at that time
+  std::optional<ConsumerActivity> activity = std::nullopt;
   // Sums over all partitions, half a window ago and up to a window ago.
   struct Sums {
     SteadyTime at{};

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <unordered_set>
 #include "probes/signals/consumers/consumer_metrics.hpp"
+#include "probes/signals/consumers/pause_samples.hpp"
 
 namespace qw::signals {
 namespace {
@@ -52,10 +53,9 @@ class Writer {
     write_extent(*report.consumer);
     if (report.consumer->allowed_pause > Nanoseconds{})
       add(consumer_metrics::kAllowedPause, seconds(report.consumer->allowed_pause));
-    if (const auto& pause = report.consumer->pause) {
-      add(consumer_metrics::kPause, seconds(pause->length));
-      add(consumer_metrics::kPauseLimit, seconds(pause->limit));
-    }
+    if (const auto& activity = report.consumer->activity)
+      write_pause(*activity, report.consumer->status,
+                  [this](const MetricFamily& family, double value) { add(family, value); });
     const auto& sum = report.sum;
     add(consumer_metrics::kUnknown, static_cast<double>(sum.unknown));
     add(consumer_metrics::kMessages, sum.messages);

@@ -22,6 +22,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
 
   const auto before = std::exchange(last_, QueueReading(backlog));
   const auto at = last_.asked.received;
+  oldest_.observe(last_.oldest, last_.asked);
   if (arrivals_.last() != nullptr) {
     follow(before, backlog, window);
   } else {
@@ -49,7 +50,8 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
   status_ = evaluate(backlog, window);
   window_ = window.length;
-  commits_.observe(at, moved_at_ == at, due());
+  has_shrunk_ = depth() < before.depth();
+  is_discovered_ = backlog.is_discovered;
 }
 
 /// The history starts again when the queue is back, because its consumers need time to reconnect.
@@ -60,7 +62,6 @@ void QueueProgress::suspend(const Backlog& backlog) {
   const auto before = std::exchange(last_, QueueReading(backlog));
   last_.lost = before.lost;
   arrivals_ = {};
-  commits_.observe(last_.asked.received, /*has_committed=*/false, 0);
   failures_ = {};
 }
 
@@ -98,14 +99,14 @@ bool QueueProgress::has_moved(const QueueReading& before, const Backlog& backlog
     const bool removed = backlog.evicts || rise_of(before.lost, last_.lost) > 0;
     return !removed && last_.consumers != 0U && (floor_moved || (frozen_since_ && depth() < low_water_));
   }
-  // An oldest message that is younger than the time between two polls explains is another one.
-  constexpr Nanoseconds kCoarsestClock = std::chrono::seconds(1);
-  const auto between = last_.asked.sent - before.asked.received;
-  const bool another =
-      before.oldest && last_.oldest &&
-      (*last_.oldest + kCoarsestClock < *before.oldest + between || last_.oldest < before.oldest);
   const bool fell = depth() < before.depth() || (last_.waiting < before.waiting && !last_.done);
-  return another || floor_moved || fell || (step.added > 0 && has_throughput(window));
+  return oldest_.was_replaced() || floor_moved || fell || (step.added > 0 && has_throughput(window));
+}
+
+Nanoseconds QueueProgress::frozen() const {
+  const bool rests_on_age = last_.oldest && !last_.done && !last_.floor && last_.consumers != 0U;
+  const auto until = rests_on_age ? oldest_.updated() : now();
+  return std::max(Nanoseconds{}, until - frozen_since_.value_or(until));
 }
 
 /// Whether clearly more was added than the depth grew. The two are sampled at different times, so this takes
@@ -161,10 +162,9 @@ ConsumerStatus QueueProgress::evaluate_waiting(const Backlog& backlog, Nanosecon
   // Without a counter, a consumer that holds messages may be finishing as many as arrive.
   const bool invisible =
       !last_.done && !last_.oldest && !last_.floor && !no_consumers && last_.unacknowledged.value_or(0) > 0;
-  if (invisible && frozen() >= window) {
-    if (last_.waiting == 0) return unknown;
-    return grows && !last_.added ? slow : stalled;
-  }
+  if (invisible && frozen() >= window && last_.waiting == 0) return unknown;
+  if (has_only_depth() && !no_consumers && depth() > low_water_ && frozen() >= window) return slow;
+  if (invisible && frozen() >= window) return stalled;
 
   // A plain list shows no consumers, so dead ones cannot be told from stuck ones. The extra half window is a
   // margin for a job that only just exceeds its window.
@@ -199,12 +199,37 @@ QueueProgress::Age QueueProgress::age() const {
   if (last_.oldest && !scheduled_) {
     return {*last_.oldest, last_.oldest_exact ? std::optional(now() - last_.asked.sent) : std::nullopt};
   }
+  if (has_only_depth() && (last_.consumers != 0U || polled_)) return {.error = std::nullopt};
   // First in, first out: the oldest arrived when more had arrived than have been delivered or removed by
   // now. Without counters it is unknown how many passed through.
   const auto came = arrivals_.passed(out_ + depth() - due());
   if (!came || !last_.done) return {frozen(), std::nullopt};
   if (came->at_latest) return {std::max(now() - came->at, frozen()), std::nullopt};
   return {now() - came->at, 2 * interval_};
+}
+
+bool QueueProgress::may_need_consumer() const {
+  return last_.state == QueueState::up && status_ != ConsumerStatus::parked &&
+         status_ != ConsumerStatus::uncommitted && (last_.use == QueueUse::work || is_purpose_inferred());
+}
+
+ConsumerActivity QueueProgress::activity() const {
+  ConsumerActivity out{.has_members = std::nullopt,
+                       .has_progressed = moved_at_ == now(),
+                       .has_shrunk = has_shrunk_,
+                       .is_named = !last_.consumers && !last_.done && !is_discovered_,
+                       .window = window_,
+                       .positions = {}};
+  if (last_.consumers) out.has_members = last_.consumers != 0U;
+  if (due() == 0 || status_ == ConsumerStatus::unknown) {
+    // Without a counter, fast consumers leave no other trace.
+    out.has_progressed = out.has_progressed || (!last_.done && out.has_members.value_or(false));
+    return out;
+  }
+  out.pause = frozen();
+  if (out.pause > Nanoseconds{} || !moved_at_)
+    out.positions = {mix_hash(last_.lineage, last_.done.value_or(last_.floor.value_or(0)))};
+  return out;
 }
 
 std::optional<QueueProgress::Pace> QueueProgress::pace() const {

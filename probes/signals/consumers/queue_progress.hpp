@@ -1,11 +1,12 @@
 #pragma once
 #include <optional>
+#include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/common/rhythm.hpp"
-#include "probes/signals/consumers/commit_pace.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
+#include "probes/signals/consumers/oldest_message.hpp"
 #include "probes/signals/consumers/queue_failures.hpp"
 #include "probes/signals/consumers/queue_reading.hpp"
 
@@ -24,10 +25,10 @@ class QueueProgress {
   std::uint64_t redelivered() const { return redelivered_; }
   /// Zero unless connected consumers acknowledge in slow, regular batches.
   Nanoseconds allowed_pause() const { return in_batches_ ? rhythm_.allowed_pause({}) : Nanoseconds{}; }
-  /// Only while the queue is stalled.
-  std::optional<CommitPace::Pause> pause() const {
-    return status_ == ConsumerStatus::stalled ? commits_.pause(window_) : std::nullopt;
-  }
+  /// False if the queue is down, or is known to work without a consumer.
+  bool may_need_consumer() const;
+  /// Without the key.
+  ConsumerActivity activity() const;
   bool is_purpose_inferred() const {
     return last_.basis == UseBasis::name || last_.basis == UseBasis::settings;
   }
@@ -67,7 +68,9 @@ class QueueProgress {
 
   SteadyTime now() const { return last_.asked.received; }
   bool is_within(std::optional<SteadyTime> at, Nanoseconds span) const { return at && now() - *at < span; }
-  Nanoseconds frozen() const { return now() - frozen_since_.value_or(now()); }
+  /// Whether only the depth is known, which cannot show the work of consumers while it rises.
+  bool has_only_depth() const { return !last_.done && !last_.oldest && !last_.floor && !last_.added; }
+  Nanoseconds frozen() const;
   /// The messages that a working consumer would finish soon.
   std::uint64_t due() const { return scheduled_ || abandoned_ ? last_.waiting : depth(); }
   Mark mark() const { return {.at = now(), .depth = depth(), .out = out_, .added = added_}; }
@@ -80,13 +83,14 @@ class QueueProgress {
   std::optional<SteadyTime> frozen_since_, moved_at_, floor_moved_at_, lost_at_;
   Mark older_, newer_;
   QueueFailures failures_;
+  OldestMessage oldest_;
   ConsumerStatus status_ = ConsumerStatus::unknown;
   bool polled_ = false;     ///< messages were done without a subscribed consumer, so a client fetches them
   bool scheduled_ = false;  ///< the unacknowledged messages are held until they are due
   bool abandoned_ = false;
   bool in_batches_ = false;
   Rhythm rhythm_;
-  CommitPace commits_;
+  bool has_shrunk_ = false, is_discovered_ = false;
   Nanoseconds window_{};
 };
 

@@ -139,6 +139,7 @@ void ApplicationBacklog::add_member(const Answer<InstanceState>* answer, KnownQu
       }
       // Each member may count from its own start.
       backlog.lineage = answer->member;
+      backlog.is_discovered = options.queue_selector().stars() > 0;
       measure_queue(options, values, key, backlog);
       into.backlogs.push_back(std::move(backlog));
     }

@@ -1,0 +1,99 @@
+#include "daemon/alerting/rules/saved_consumers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <iterator>
+
+#include "daemon/core/base/text.hpp"
+
+namespace qw::rules {
+namespace {
+
+/// Its annotation has a line of numbers for each consumer. A later release may append further numbers.
+constexpr std::string_view kHistoryRecord = "consumer_history";
+constexpr std::size_t kHistoryFields = 10;
+
+enum HistoryFlag : std::uint8_t {
+  kSteadyFlag = 1,
+  kRegularFlag = 2,
+  kRecurredFlag = 4,
+  kWorkedFlag = 8,
+  kLeftFlag = 16,
+  kActiveFlag = 32,
+  kKnownFlag = 64,
+};
+
+void pack_history(const health::ConsumerHistory& history, std::string& into) {
+  const auto flag = [](bool is_set, HistoryFlag value) { return is_set ? unsigned{value} : 0U; };
+  const auto flags = flag(history.is_steady, kSteadyFlag) | flag(history.is_regular, kRegularFlag) |
+                     flag(history.has_recurred, kRecurredFlag) | flag(history.has_worked, kWorkedFlag) |
+                     flag(history.has_left, kLeftFlag) | flag(history.active.has_value(), kActiveFlag) |
+                     flag(history.known.has_value(), kKnownFlag);
+  fmt::format_to(std::back_inserter(into), "{} {} {}", history.key, flags, history.position);
+  for (const double time : {history.pause, history.deserted, history.connected, history.absent, history.idle,
+                            history.active.value_or(0), history.known.value_or(0)})
+    fmt::format_to(std::back_inserter(into), " {}", std::llround(time));
+  into += '\n';
+}
+
+std::optional<health::ConsumerHistory> unpack_history(std::string_view line) {
+  std::array<std::uint64_t, kHistoryFields> numbers{};
+  const auto fields = split(line, ' ');
+  if (fields.size() < numbers.size()) return std::nullopt;
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    const auto number = parse_uint64(fields[i]);
+    if (!number) return std::nullopt;
+    numbers.at(i) = *number;
+  }
+  const auto [key, flags, position, pause, deserted, connected, absent, idle, active, known] = numbers;
+  const auto has = [&numbers](HistoryFlag flag) { return (numbers[1] & flag) != 0; };
+  // A longer time would overflow the start of a problem.
+  const auto time = [](std::uint64_t whole) { return std::min(static_cast<double>(whole), 1e9); };
+  return health::ConsumerHistory{.key = key,
+                                 .is_steady = has(kSteadyFlag),
+                                 .is_regular = has(kRegularFlag),
+                                 .has_recurred = has(kRecurredFlag),
+                                 .connected = time(connected),
+                                 .has_worked = has(kWorkedFlag),
+                                 .absent = time(absent),
+                                 .active = has(kActiveFlag) ? std::optional(time(active)) : std::nullopt,
+                                 .known = has(kKnownFlag) ? std::optional(time(known)) : std::nullopt,
+                                 .idle = time(idle),
+                                 .pause = time(pause),
+                                 .position = position,
+                                 .deserted = time(deserted),
+                                 .has_left = has(kLeftFlag)};
+}
+
+}  // namespace
+
+void pack_consumers(const std::map<TargetId, health::ConsumerHistories>& histories, Millis now,
+                    SavedRule& into) {
+  for (const auto& [target, of_target] : histories) {
+    std::string lines;
+    for (const auto& history : *of_target) pack_history(history, lines);
+    auto& record = into.alerts.emplace_back();
+    record.labels = {
+        {"alertname", std::string(kHistoryRecord)}, {"system", target.system}, {"target", target.name}};
+    record.annotations = {{"consumers", std::move(lines)}};
+    record.active_at = now;
+    record.system = target.system;
+    record.target = target.name;
+  }
+}
+
+void unpack_consumers(const SavedRule& saved, health::Verdict& into) {
+  for (const auto& record : saved.alerts) {
+    if (record.labels.get("alertname") != kHistoryRecord || record.target.empty()) continue;
+    std::vector<health::ConsumerHistory> histories;
+    for (const auto line : split(record.annotations.get("consumers"), '\n')) {
+      if (const auto history = unpack_history(line)) histories.push_back(*history);
+    }
+    into.restore_consumers({record.system, record.target}, std::move(histories));
+  }
+}
+
+}  // namespace qw::rules
