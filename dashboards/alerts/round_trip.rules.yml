@@ -54,11 +54,11 @@ groups:
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
       # The methods in both margin rules are the times between members. Any other method is the daemon's own response time.
-      # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
-      # election.
+      # etcd recommends an election timeout of at least 10 round trips, which is a margin of 1. A higher threshold would warn
+      # permanently about a cluster that follows this advice.
       - alert: QuorumwatchElectionMarginLow
         expr: >-
-          quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1.5
+          quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m
@@ -66,8 +66,8 @@ groups:
         annotations:
           summary: The round-trip time between members is too long for the election timeout.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.1f" }} times the recommended minimum of
-            10 round trips between {{ $labels.member }} and the other members. Below 1, expect elections even when nothing has failed.
+            {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.2f" }} times the recommended minimum of
+            10 round trips between {{ $labels.member }} and the other members. Elections can happen even when nothing has failed.
             {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
             (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
             A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}

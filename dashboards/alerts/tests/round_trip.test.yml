@@ -51,11 +51,12 @@ tests:
   - name: QuorumwatchElectionMarginLow
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="broken",member="n2",method="mesh"}', values: "1.2x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="broken",member="n2",method="mesh"}', values: "0.8x10"}
       - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="fine",member="n2",method="mesh"}', values: "20x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="tuned",member="n2",method="peer_probe"}', values: "1x10"}
       - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="far-from-daemon",member="n2",method="http"}', values: "0.2x10"}
-      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="unknown",member="n2",method="mesh"}', values: "1.2 stale"}
-      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n2",source="mesh"}', values: "0.083x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="unknown",member="n2",method="mesh"}', values: "0.8 stale"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n2",source="mesh"}', values: "0.125x10"}
       - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="broken",member="n1",peer="n3",source="mesh"}', values: "0.5x10"}
     alert_rule_test:
       - alertname: QuorumwatchElectionMarginLow
@@ -63,7 +64,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the election timeout is only 1.2 times the recommended minimum of 10 round trips between n2 and the other members. Below 1, expect elections even when nothing has failed. A round trip from n1 to n2 takes 83ms."
+              description: "etcd broken: the election timeout is only 0.80 times the recommended minimum of 10 round trips between n2 and the other members. Elections can happen even when nothing has failed. A round trip from n1 to n2 takes 125ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all of them."
