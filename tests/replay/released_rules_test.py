@@ -48,9 +48,10 @@ class ReleasedRules(unittest.TestCase):
         file.write_text(json.dumps({"groups": groups}), encoding="utf-8")
         return str(file)
 
-    def fired(self, groups, settings, recording):
+    def fired(self, groups, settings, recording, overrides=None):
         config, file = self.directory / "quorumwatch.yml", self.directory / "recording"
-        write_configuration(config, settings | {"rules": {"files": [self.write_rules(groups)]}})
+        rules = {"files": [self.write_rules(groups)], "overrides": overrides or {}}
+        write_configuration(config, settings | {"rules": rules})
         file.write_bytes(recording)
         return list(map(json.loads, replaying.replay(f"--config.file={config}", "--output=json", file).splitlines()))
 
@@ -67,9 +68,10 @@ class ReleasedRules(unittest.TestCase):
         recording_rules = list({rule["record"]: rule for _, rule in rules if "record" in rule}.values())
         settings = {"defaults": {"thresholds": recorded.SETTINGS["thresholds"]}, "targets": []}
         for name in recorded.ALERTS:
-            changes = {"for": "0s"} if name in recorded.SETTINGS["without_for"] else {}
+            # Unlike a rule's own `for`, an override also replaces the wait of the verdict.
+            overrides = {"Quorumwatch" + name: {"for": "0s"}} if name in recorded.SETTINGS["without_for"] else {}
             versions = [
-                rule | changes | {"labels": rule["labels"] | {"release": release}}
+                rule | {"labels": rule["labels"] | {"release": release}}
                 for release, rule in rules
                 if rule.get("alert") == "Quorumwatch" + name and (release, name) not in NOT_COVERED
             ]
@@ -79,7 +81,7 @@ class ReleasedRules(unittest.TestCase):
                 recording = gzip.decompress(recorded.path(name).read_bytes()).decode()
                 recording = recorded.continued(recording, recorded.for_seconds(name) + 300)
                 alerts = self.fired(
-                    [{"name": "all", "rules": recording_rules + versions}], settings, recording.encode()
+                    [{"name": "all", "rules": recording_rules + versions}], settings, recording.encode(), overrides
                 )
                 self.assertEqual(
                     {alert["labels"]["release"] for alert in alerts}, {rule["labels"]["release"] for rule in versions}
