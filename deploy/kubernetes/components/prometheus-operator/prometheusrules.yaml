@@ -1821,7 +1821,8 @@ spec:
               Check the members' network and disk latency first.
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1) or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
+              or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
               (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
               {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
               {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
@@ -1881,7 +1882,8 @@ spec:
               {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s} < 1) or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
+              or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
               (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
               {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
               {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
@@ -2576,11 +2578,12 @@ spec:
               $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-        # etcd recommends an election timeout of at least 10 round trips. A margin of 1.5 leaves time to act before the first spurious
-        # election.
+        # The methods in both margin rules are the times between members. Any other method is the daemon's own response time.
+        # etcd recommends an election timeout of at least 10 round trips, which is a margin of 1. A higher threshold would warn
+        # permanently about a cluster that follows this advice.
         - alert: QuorumwatchElectionMarginLow
           expr: >-
-            quorumwatch_election_timeout_margin_ratio < 1.5
+            quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
             unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
             or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
           for: 2m
@@ -2588,8 +2591,8 @@ spec:
           annotations:
             summary: The round-trip time between members is too long for the election timeout.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.1f" }} times the recommended minimum of
-              10 round trips between {{ $labels.member }} and the other members. Below 1, expect elections even when nothing has failed.
+              {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.2f" }} times the recommended minimum of
+              10 round trips between {{ $labels.member }} and the other members. Elections can happen even when nothing has failed.
               {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
               (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
               A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
@@ -2600,7 +2603,7 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: >-
-            quorumwatch_heartbeat_margin_ratio < 1
+            quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
             unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
             or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
           for: 2m
