@@ -335,6 +335,34 @@ TEST_F(RabbitmqRejected, LateStatisticsAndRequeuedMessagesAreNotCounted) {
   EXPECT_EQ(rejects_.dropped(), 0U);
 }
 
+TEST_F(RabbitmqRejected, HeldMessagesAreNotCountedWhenTheDepthLagsBehindTheDeliveries) {
+  pass(5, 50, 50);
+  for (std::uint64_t poll = 0; poll < 100; ++poll) {
+    queue_.messages = queue_.unacknowledged = (50 * poll) + 10;
+    pass(1, 50, 0);
+  }
+  EXPECT_EQ(rejects_.dropped(), 0U);
+}
+
+TEST_F(RabbitmqRejected, MessagesThatAStoppedConsumerHeldAreNotCountedWhileTheQueueGrows) {
+  pass(1, 0, 0);
+  queue_.messages = queue_.unacknowledged = 100;
+  pass(1, 100, 0);
+  queue_.unacknowledged = 0;
+  for (std::uint64_t poll = 0; poll < 100; ++poll) {
+    queue_.messages = 100 + (50 * poll) + 10;
+    queue_.published = 100 + (50 * (poll + 1));
+    pass(1, 0, 0);
+  }
+  EXPECT_EQ(rejects_.dropped(), 0U);
+}
+
+TEST_F(RabbitmqRejected, AConsumerThatRejectsEveryMessageIsCountedWithinHalfAMinute) {
+  pass(1, 0, 0);
+  pass(6, 1, 0);
+  EXPECT_GT(rejects_.dropped(), 0U);
+}
+
 std::string page_request(int page) {
   return fmt::format("GET /api/queues?page={}&page_size=500&columns={} HTTP/1.1", page,
                      wire::kRabbitmqColumns);
