@@ -13,6 +13,7 @@
 #include <charconv>
 #include <cstdlib>
 #include <cstring>
+#include <optional>
 #include <system_error>
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/letters.hpp"
@@ -25,6 +26,7 @@
 #include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
+#include "probes/systems/mysql/mysql_verification.hpp"
 
 // The library exports it for plugins, and Debian installs no header that has it.
 extern "C" int ma_pvio_register_callback(my_bool add,
@@ -108,15 +110,25 @@ Error mysql_connect_failure(std::string_view text, int number, bool is_local) {
           net::errno_name(number)};
 }
 
-Error mysql_failure(MYSQL* mysql, const Secret& password) {
-  const auto code = mysql_errno(mysql);
-  const std::string_view text = mysql_error(mysql);
+Error mysql_failure(unsigned code, std::string_view text, const Secret& password) {
   auto kind =
       is_of_the_client(code) && code != CR_SSL_CONNECTION_ERROR ? ErrorKind::protocol : ErrorKind::rejected;
   if (code == CR_SERVER_GONE_ERROR || code == CR_SERVER_LOST) kind = ErrorKind::refused;
   const bool expired = code == CR_SSL_CONNECTION_ERROR && text.contains("certificate has expired");
   return {kind, fmt::format("{} ({})", mask_secrets(text, confidential_part(password), 300), code),
           expired ? std::string(codes::kCertificateExpired) : std::to_string(code)};
+}
+
+Error mysql_failure(MYSQL* mysql, const Secret& password) {
+  return mysql_failure(mysql_errno(mysql), mysql_error(mysql), password);
+}
+
+/// The library verifies after the handshake, and cannot verify a chain without the name. Version 3.4.10 does
+/// so whenever it has a CA file, which it has already loaded at this point.
+void skip_connector_verification(MYSQL* mysql) {
+  const my_bool no = 0;
+  mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);
+  mysql_options(mysql, MYSQL_OPT_SSL_CA, nullptr);
 }
 
 std::uint64_t bytes_waiting(int socket) {
@@ -238,6 +250,7 @@ struct MysqlConnection::Handle {
   }
 
   net::LibraryTrust trust;
+  std::optional<MysqlVerification> verification;
   MYSQL* mysql = mysql_init(nullptr);
   int awaited = 0;  ///< what the pending call waits for; 0: no call is pending
   std::function<int(int)> go_on;
@@ -360,9 +373,13 @@ void MysqlConnection::set_options(Handle& handle) const {
   // By default, a server may request any local file, or the password in clear text.
   set(MYSQL_OPT_LOCAL_INFILE, &no);
   std::string plugins = "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519";
-  // verify-ca is not enough: the library then continues without TLS if the server does not offer it.
+  // verify-ca is not enough: any server with a certificate from the same CA would receive the password.
   if (is_server_verified()) plugins += ",mysql_clear_password";
   set(MARIADB_OPT_RESTRICTED_AUTH, plugins.c_str());
+  // This option also makes the library refuse a server that does not offer TLS. It stays on until
+  // MysqlVerification has accepted the certificate.
+  const my_bool verifies = tls_.enabled && !tls_.insecure_skip_verify ? 1 : 0;
+  set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
 
   if (!tls_.enabled) return;
   [[maybe_unused]] static const int kRegistered = ma_pvio_register_callback(1, &prepare_handshake);
@@ -371,8 +388,8 @@ void MysqlConnection::set_options(Handle& handle) const {
   set_file(MYSQL_OPT_SSL_CERT, tls_.cert_file);
   set_file(MYSQL_OPT_SSL_KEY, tls_.key_file);
   if (tls_.insecure_skip_verify) return;
-  // With a CA file, the library verifies the chain even without this option.
-  if (verifies_name_) set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &yes);
+  handle.verification.emplace(verifies_name_ ? server_name() : "",
+                              [mysql = handle.mysql] { skip_connector_verification(mysql); });
   if (!connector_uses_openssl()) return set_file(MYSQL_OPT_SSL_CA, tls_.ca_file);
   handle.trust = net::LibraryTrust(tls_.ca_file.value);
   if (!handle.trust.file().empty()) set(MYSQL_OPT_SSL_CA, handle.trust.file().c_str());
@@ -396,7 +413,8 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
     const MysqlHandshake handshake{
         server_name(), std::chrono::steady_clock::now() + (deadline - clock_.steady()), &h.stalled};
     const auto log_in = [handle, handshake, port = to_.port] {
-      handle->trust.run([&] { handle->log_in_with_tls(port, handshake); });
+      const auto with_trust = [&] { handle->trust.run([&] { handle->log_in_with_tls(port, handshake); }); };
+      handle->verification ? handle->verification->run(with_trust) : with_trust();
     };
     // The server counts a login that we abort, so none begins just before its deadline.
     done = co_await turns_->run(log_in, *lane_, deadline - ((deadline - clock_.steady()) / 4));
@@ -438,17 +456,20 @@ Error MysqlConnection::login_timed_out(int socket, std::string statement, const 
 }
 
 Error MysqlConnection::login_failed(Handle& handle) {
-  const auto code = mysql_errno(handle.mysql);
-  if (mysql_login_step(code) == ErrorStep::connect) {
-    return mysql_connect_failure(mysql_error(handle.mysql), handle.connect_error, handle.is_local)
-        .at(ErrorStep::connect);
+  auto code = mysql_errno(handle.mysql);
+  std::string text = mysql_error(handle.mysql);
+  if (handle.verification && !handle.verification->failure().empty()) {
+    code = CR_SSL_CONNECTION_ERROR;
+    text = "TLS/SSL error: " + handle.verification->failure();
   }
-  auto error = mysql_failure(handle.mysql, login_.password.value).at(mysql_login_step(code));
+  if (mysql_login_step(code) == ErrorStep::connect)
+    return mysql_connect_failure(text, handle.connect_error, handle.is_local).at(ErrorStep::connect);
+  auto error = mysql_failure(code, text, login_.password.value).at(mysql_login_step(code));
   if (code == kAccessDenied && !tokens_) error = with_login_fix(error, login_, tls_);
   if (code == kUserLimitReached)
     error =
         error.reworded(error.message() + ": probe this target from fewer daemons, or raise the user's limit");
-  error = net::with_fix(error, find_mistake(code, mysql_error(handle.mysql), tls_));
+  error = net::with_fix(error, find_mistake(code, text, tls_));
   if (std::ranges::count(kMysqlLoginErrors, code) > 0) {
     backoffs_->logins.failed(error, clock_.steady());
     if (tokens_) tokens_->rejected();
@@ -457,11 +478,6 @@ Error MysqlConnection::login_failed(Handle& handle) {
 
   // The handshake was aborted, over a certificate or an authentication plugin that we do not allow.
   auto message = error.message();
-  if (std::string_view(mysql_error(handle.mysql)).contains("Validation of SSL server certificate failed")) {
-    message += fmt::format(
-        ": the certificate is not valid for the name {}; set tls.server_name, or 'sslmode: verify-ca'",
-        server_name());
-  }
   // The library's message names the wrong plugin.
   if (code == CR_PLUGIN_NOT_ALLOWED) {
     message = fmt::format("the server requests an authentication plugin that is not allowed ({}){}", code,
