@@ -3,10 +3,11 @@
 // retain; round trip and clock of each server from the same answers.
 // Also reports stalled and refused writes, restarts and the cluster's identity (postgres_service.cpp). The
 // optional write check has its own connection to the primary (postgres_write_check.cpp).
-// Asks nine statements in one pipeline over a kept connection to each member (postgres_statements.cpp;
-// permissions: kPostgres.asks), and once a timeline the primary for that timeline's history.
-// Cannot see where a history left another one without the right to read that (no diverged bytes then), and
-// whether a standby that is cut off has missed anything before two of its status intervals have passed.
+// Asks up to eleven statements in one pipeline over a kept connection to each member
+// (postgres_statements.cpp; permissions: kPostgres.asks), and once a timeline the primary for that timeline's
+// history. Cannot see where a history left another one without the right to read that (no diverged bytes
+// then), and whether a standby that is cut off has missed anything before two of its status intervals have
+// passed.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -249,7 +250,7 @@ class PostgresProbe final : public Probe {
     auto said = exchange ? read_postgres(member.name, *exchange) : std::unexpected(exchange.error());
     if (said) said->writes = member.writes.observe(*said, write_check_.uses(member.name));
     if (said) member.started = said->started;
-    if (said && !second_look) member.has_subscriptions = said->activity.has_subscriptions;
+    if (said && !second_look) member.has_subscriptions = said->subscriptions.exist;
     co_return PostgresOutcome{.member = member.name,
                               .peer = member.connection.peer(),
                               .asked = said ? said->asked : RequestTimes{since, context_.clock.steady()},

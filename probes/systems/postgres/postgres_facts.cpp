@@ -19,6 +19,8 @@ using namespace postgres;
 constexpr std::size_t kLongestName = 64;
 constexpr std::string_view kLockNotAvailable = "55P03";
 constexpr std::string_view kCancelled = "57014";  // it took too long, and says nothing about the server
+/// Amazon Aurora can also refuse its WAL functions with this code (object_not_in_prerequisite_state).
+constexpr std::string_view kWalUnavailable = "55000";
 
 /// One row, by column. A column that is not there is null.
 class Row {
@@ -212,17 +214,13 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .write_checks = row.number(Column::write_checks).value_or(0),
                    .cluster_name = row.name(Column::cluster_name),
                    .connections_exhausted = row.flag(Column::connections_exhausted),
-                   .stopped_subscriptions = sanitize(row.text(Column::stopped_subscriptions).value_or("")),
-                   .has_subscriptions = row.flag(Column::has_subscriptions),
                    .xid_age = row.number(Column::xid_age),
                    .multixact_age = row.number(Column::multixact_age),
                    .connections = row.number(Column::connections),
                    .connection_limit = row.number(Column::connection_limit),
                    .databases = row.number(Column::databases).value_or(0),
                    .autovacuum = row.number(Column::autovacuum),
-                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or("")),
-                   .subscription_errors =
-                       wire::parse_subscription_errors(row.text(Column::subscription_errors).value_or(""))};
+                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or(""))};
 }
 
 void read_flush(const PostgresTable& table, PostgresSaid& into) {
@@ -232,28 +230,72 @@ void read_flush(const PostgresTable& table, PostgresSaid& into) {
   into.activity.received = row.lsn(FlushColumn::received);
 }
 
+void read_subscriptions(const PostgresTable& table, PostgresSaid& into) {
+  if (table.size() != 1) return;
+  const Row row(table.front());
+  into.subscriptions.exist = row.flag(SubscriptionColumn::exist);
+  into.subscriptions.stopped = sanitize(row.text(SubscriptionColumn::stopped).value_or(""));
+}
+
+void read_subscription_errors(const PostgresTable& table, PostgresSaid& into) {
+  if (table.size() != 1) return;
+  into.subscriptions.errors = wire::parse_subscription_errors(Row(table.front()).text(0).value_or(""));
+}
+
 struct PartReader {
   Part part;
   std::string_view name;  ///< under which it is hidden
   void (*read)(const PostgresTable&, PostgresSaid&);
+  std::string_view provides;
+  GapPart gap = GapPart::replication;
 };
-constexpr PartReader kReaders[]{{identity, "identity", &read_identity},
-                                {receiver, "receiver", &read_receiver},
-                                {senders, "senders", &read_senders},
-                                {slots, "slots", &read_slots},
-                                {commits, "commits", &read_commits}};
+// read_activity() replaces what read_flush() sets, so it comes first.
+constexpr PartReader kReaders[]{
+    {identity, "identity", &read_identity, "the cluster's identity", GapPart::leadership},
+    {receiver, "receiver", &read_receiver, "the link to the primary"},
+    {senders, "senders", &read_senders, "the standbys' connections"},
+    {slots, "slots", &read_slots, "replication slots"},
+    {commits, "commits", &read_commits, "waiting commits"},
+    {activity, "activity", &read_activity, "headroom and stalled writes", GapPart::alarms},
+    {postgres::flush, "flush", &read_flush, "stalled WAL writes"},
+    {subscriptions, "subscriptions", &read_subscriptions, "subscriptions"},
+    {subscription_errors, "subscription errors", &read_subscription_errors, "the errors of subscriptions"}};
+
+void note_failure(const PartReader& reader, const Error& error, PostgresSaid& into) {
+  if (reader.part == postgres::flush && (!into.log_refused.empty() || error.code() == kWalUnavailable))
+    return;
+  if (error.code() == kLockNotAvailable) {
+    into.locked.push_back(reader.name);
+  } else if (is_unsupported_by_postgres(error)) {
+    into.unsupported.push_back(reader.name);
+  } else if (is_denied_by_postgres(error) && reader.part <= commits) {
+    into.hidden.push_back(reader.name);
+  } else {
+    into.failed.push_back(
+        {.part = reader.name, .provides = reader.provides, .gap = reader.gap, .error = error});
+  }
+}
+
+void note_log_failure(const Error& error, PostgresSaid& into) {
+  into.log_refused = error.message();
+  if (is_unsupported_by_postgres(error) || is_denied_by_postgres(error) || error.code() == kWalUnavailable)
+    return;
+  into.failed.push_back(
+      {.part = kPostgresLogPart, .provides = "replication lag", .gap = GapPart::replication, .error = error});
+}
 
 }  // namespace
 
 bool PostgresSaid::hides(std::string_view part) const {
   return std::ranges::count(hidden, part) + std::ranges::count(unsupported, part) +
-             std::ranges::count(locked, part) >
+             std::ranges::count(locked, part) + std::ranges::count(failed, part, &PostgresFailure::part) >
          0;
 }
 
 Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExchange& exchange) {
   const auto& answers = exchange.answers;
-  if (answers.size() != parts && answers.size() != senders) {
+  const bool is_full_poll = answers.size() == parts || answers.size() == subscription_errors;
+  if (!is_full_poll && answers.size() != senders) {
     return fail(ErrorKind::protocol, fmt::format("unexpected number of query results: {}", answers.size()));
   }
   const auto& its_role = answers[role];
@@ -267,38 +309,28 @@ Result<PostgresSaid> read_postgres(const std::string& member, const PostgresExch
   said.sent_wall = exchange.sent_wall;
   said.received_wall = its_role.received_wall;
   said.other_database = exchange.other_database;
-  said.told_all = answers.size() == parts;
+  said.told_all = is_full_poll;
   auto read = read_role(*its_role.table, said);
   if (read && its_log.table) read = read_log(*its_log.table, said);
   if (!read) return std::unexpected(read.error());
   if (!its_log.table) {
     if (its_log.table.error().code() == kCancelled) return std::unexpected(its_log.table.error());
-    said.log_refused = its_log.table.error().message();
+    note_log_failure(its_log.table.error(), said);
   }
   const auto process = Row(its_role.table->front()).number(RoleColumn::process);
   said.pooled = exchange.greeted_by != 0 && process && std::cmp_not_equal(*process, exchange.greeted_by);
-  for (const auto& [part, name, reader] : kReaders) {
-    if (part >= answers.size()) break;
-    const auto& table = answers[part].table;
-    if (!table && table.error().code() == kLockNotAvailable) {
-      said.locked.push_back(name);
-    } else if (!table) {
-      (is_unsupported_by_postgres(table.error()) ? said.unsupported : said.hidden).push_back(name);
+  for (const auto& reader : kReaders) {
+    if (reader.part >= answers.size()) continue;
+    const auto& table = answers[reader.part].table;
+    if (!table) {
+      note_failure(reader, table.error(), said);
     } else if (table->size() > kMaxRows) {
-      said.cut.push_back(name);
-      reader(PostgresTable(table->begin(), table->begin() + kMaxRows), said);
+      said.cut.push_back(reader.name);
+      reader.read(PostgresTable(table->begin(), table->begin() + kMaxRows), said);
     } else {
-      reader(*table, said);
+      reader.read(*table, said);
     }
   }
-  if (!said.told_all) return said;
-  if (const auto& table = answers[activity].table) {
-    read_activity(*table, said);
-  } else {
-    said.activity.error = table.error().message();
-    if (table.error().code() == kLockNotAvailable) said.locked.emplace_back("activity");
-  }
-  if (const auto& table = answers[postgres::flush].table) read_flush(*table, said);
   return said;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/warnings.hpp"
 #include "probes/common/service/connection_limit.hpp"
 #include "probes/systems/postgres/postgres_connection.hpp"
 #include "probes/systems/postgres/wire/postgres_text.hpp"
@@ -76,17 +77,29 @@ struct PostgresActivity {
   std::optional<std::uint64_t> idle_clients = std::nullopt;
   std::uint64_t write_checks = 0;  ///< sessions of any daemon's write check
   std::string cluster_name = {};
-  bool connections_exhausted = false;      ///< only reserved connections are left
-  std::string stopped_subscriptions = {};  ///< the names of those that are enabled and receive nothing
-  bool has_subscriptions = true;           ///< also true if that is unknown
-  std::optional<std::uint64_t> xid_age = {}, multixact_age = {};         ///< of the oldest database
+  bool connections_exhausted = false;                             ///< only reserved connections are left
+  std::optional<std::uint64_t> xid_age = {}, multixact_age = {};  ///< of the oldest database
   std::optional<std::uint64_t> connections = {}, connection_limit = {};  ///< the limit excludes reserved ones
   std::uint64_t databases = 0;
   std::optional<std::uint64_t> autovacuum = {};  ///< changes when a worker begins or finishes a table
   ConnectionLimit fullest_database = {};
-  std::vector<wire::SubscriptionErrors> subscription_errors = {};  ///< omits those without errors
-  std::string error = {};  ///< set if the server refused the statement
 };
+
+struct PostgresSubscriptionState {
+  bool exist = true;                             ///< also true if that is unknown
+  std::string stopped;                           ///< the names of those that are enabled and receive nothing
+  std::vector<wire::SubscriptionErrors> errors;  ///< omits those without errors
+};
+
+/// A statement that failed, other than those in PostgresSaid::hidden, `unsupported` and `locked`.
+struct PostgresFailure {
+  std::string_view part;
+  std::string_view provides;  ///< what is not monitored without it
+  GapPart gap;
+  Error error;
+};
+
+inline constexpr std::string_view kPostgresLogPart = "WAL position";
 
 /// What a server said of itself. Parts that its role may not see are in `hidden`.
 struct PostgresSaid {
@@ -128,13 +141,15 @@ struct PostgresSaid {
   std::vector<PostgresSender> senders;
   std::vector<PostgresSlot> slots;
   PostgresActivity activity;
+  PostgresSubscriptionState subscriptions;
   ClientWrites writes = ClientWrites::unreported;  ///< from PostgresWrites
   std::vector<PostgresCommit> commits;             ///< those that wait longest
   std::vector<std::string_view> cut;               ///< "senders", "slots": there are more
   std::vector<std::string_view> hidden;            ///< "identity", "receiver", "senders", "slots"
   std::vector<std::string_view> unsupported;       ///< like `hidden`, but no grant would reveal them
   std::vector<std::string_view> locked;            ///< like `hidden`, but their query waited for a lock
-  bool told_all = false;                           ///< senders, slots and commits were asked too
+  std::vector<PostgresFailure> failed;
+  bool told_all = false;  ///< senders, slots and commits were asked too
 
   bool hides(std::string_view part) const;
 };

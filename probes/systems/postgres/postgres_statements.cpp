@@ -109,12 +109,12 @@ constexpr std::string_view kActivity =
     "  coalesce(sum((extract(epoch FROM state_change) * 1000000)::bigint % 1000000000000)"
     "   FILTER (WHERE {client}), 0) END,"
     " count(*) FILTER (WHERE application_name LIKE 'quorumwatch%' AND"
-    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'), {subscriptions},"
+    "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'),"
     " (count(*) FILTER (WHERE backend_type = 'client backend') >= max(connection_limit))::int,"
-    " EXISTS (SELECT FROM pg_subscription)::int, max(xid_age), max(multixact_age),"
+    " max(xid_age), max(multixact_age),"
     " count(*) FILTER (WHERE backend_type = 'client backend'), max(connection_limit),"
     " max(databases), sum((extract(epoch FROM query_start) * 1000)::bigint)"
-    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}, {subscription_errors}"
+    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}"
     " FROM pg_stat_get_activity(NULL),"
     " (SELECT max(age(datfrozenxid)) AS xid_age, max(mxid_age(datminmxid)) AS multixact_age,"
     "  count(*) FILTER (WHERE NOT datistemplate) AS databases,"
@@ -133,21 +133,25 @@ constexpr std::string_view kChangedRows =
 constexpr std::string_view kSessionCount =
     "(SELECT sum(pg_stat_get_db_sessions(oid)) FROM pg_database"
     " WHERE current_setting('track_counts')::bool)";
+constexpr std::string_view kSubscriptions = "SELECT EXISTS (SELECT FROM pg_subscription)::int, {}";
 // An apply worker that is not blocked requests a message after half of wal_receiver_timeout.
 constexpr std::string_view kStoppedSubscriptions =
     "(SELECT string_agg(subname, ', ') FROM pg_subscription WHERE subenabled AND subname NOT IN"
     " (SELECT subname FROM pg_stat_subscription WHERE now() - last_msg_receipt_time <"
     "  coalesce(nullif(current_setting('wal_receiver_timeout'), '0'), '100 years')::interval))";
 // One line for each subscription, as wire::parse_subscription_errors() reads it. Only a worker that copies a
-// table has a relid.
+// table has a relid. Version 19 renames sync_error_count. If neither name exists, the cast fails on purpose.
 constexpr std::string_view kSubscriptionErrors =
-    "(SELECT string_agg(line, chr(10)) FROM (SELECT concat_ws(' ', s.oid, subenabled::int,"
+    "SELECT string_agg(line, chr(10)) FROM (SELECT concat_ws(' ', s.oid, subenabled::int,"
     "  subdisableonerr::int, (s.oid IN (SELECT subid FROM pg_stat_subscription WHERE relid IS NOT "
     "NULL))::int,"
-    "  apply_error_count, sync_error_count, translate(s.subname, chr(10), ' ')) AS line"
-    " FROM pg_subscription AS s JOIN pg_stat_subscription_stats ON subid = s.oid"
-    " WHERE apply_error_count + sync_error_count > 0 AND (subenabled OR subdisableonerr)"
-    " ORDER BY apply_error_count + sync_error_count DESC LIMIT 64) AS lines)";
+    "  apply_error_count, copy_errors, translate(s.subname, chr(10), ' ')) AS line"
+    " FROM pg_subscription AS s JOIN pg_stat_subscription_stats AS stats ON subid = s.oid,"
+    " LATERAL (SELECT coalesce(to_jsonb(stats) ->> 'sync_error_count',"
+    "  to_jsonb(stats) ->> 'sync_table_error_count', 'no column sync_table_error_count')::bigint"
+    "  AS copy_errors) AS renamed"
+    " WHERE apply_error_count + copy_errors > 0 AND (subenabled OR subdisableonerr)"
+    " ORDER BY apply_error_count + copy_errors DESC LIMIT 64) AS lines";
 constexpr std::string_view kClientSession =
     "datid IS NOT NULL AND coalesce(backend_type, '') NOT IN ('autovacuum worker', 'walsender') AND"
     " application_name NOT LIKE 'quorumwatch%' AND application_name NOT LIKE 'Patroni%'";
@@ -179,15 +183,14 @@ std::vector<std::string> statements(int server_version, bool is_confirmation, bo
   out.push_back(fmt::format(kCommits, kMaxRows));
   out.emplace_back(kFlush);
   const bool is_old = server_version < kVersion14;
-  const bool counts_errors = has_subscriptions && server_version >= kVersion15;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
                             fmt::arg("fullest_database", kFullestDatabase),
-                            fmt::arg("subscriptions", has_subscriptions ? kStoppedSubscriptions : "NULL"),
-                            fmt::arg("subscription_errors", counts_errors ? kSubscriptionErrors : "NULL"),
                             fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),
                             fmt::arg("multixacts", is_old ? 100 : 3'000'000)));
+  out.push_back(fmt::format(kSubscriptions, has_subscriptions ? kStoppedSubscriptions : "NULL"));
+  if (has_subscriptions && server_version >= kVersion15) out.emplace_back(kSubscriptionErrors);
   return out;
 }
 

@@ -6,8 +6,21 @@
 /// The statements of a poll, and the columns of their results in order.
 namespace qw::probes::postgres {
 
-/// The statements in order. A confirmation ends before `senders`.
-enum Part : std::size_t { role, log, identity, receiver, senders, slots, commits, flush, activity, parts };
+/// The statements in order. A confirmation ends before `senders`, and `subscription_errors` may be omitted.
+enum Part : std::size_t {
+  role,
+  log,
+  identity,
+  receiver,
+  senders,
+  slots,
+  commits,
+  flush,
+  activity,
+  subscriptions,
+  subscription_errors,
+  parts
+};
 
 struct RoleColumn {
   enum : std::size_t {
@@ -96,24 +109,24 @@ struct ActivityColumn {
     idle_clients,
     write_checks,
     cluster_name,
-    stopped_subscriptions,
     connections_exhausted,
-    has_subscriptions,
     xid_age,
     multixact_age,
     connections,
     connection_limit,
     databases,
     autovacuum,
-    fullest_database,
-    subscription_errors
+    fullest_database
   };
+};
+struct SubscriptionColumn {
+  enum : std::size_t { exist, stopped };
 };
 
 /// The limit on the rows that are read of senders and slots.
 inline constexpr std::size_t kMaxRows = 64;
 
-/// The query for the state of subscriptions is costly to plan, so it is omitted for a server that has none.
+/// The queries for the state of subscriptions are costly to plan, so a server that has none is spared them.
 std::vector<std::string> statements(int server_version, bool is_confirmation, bool has_subscriptions = true);
 
 /// Selects the position at which the oldest segment in pg_wal begins.

@@ -68,27 +68,29 @@ std::string PostgresSubscriptions::find_failure(const wire::SubscriptionErrors& 
 }
 
 void PostgresSubscriptions::add_readings(const PostgresSaid& server, Facts& into) {
-  is_visible_ = server.activity.error.empty();
+  is_visible_ = !server.hides("subscriptions");
   if (!is_visible_) return;
 
   std::vector<std::string> failures;
-  auto before = std::exchange(subscriptions_, {});
+  const bool knows_errors = !server.hides("subscription errors");
+  auto before = knows_errors ? std::exchange(subscriptions_, {}) : subscriptions_;
   // A standby has its primary's subscriptions, and runs none.
-  for (const auto& row : server.activity.subscription_errors) {
+  for (const auto& row : server.subscriptions.errors) {
     if (server.in_recovery) break;
     auto& known = subscriptions_[row.id] = before[row.id];
     const auto failure = find_failure(row, known, server.asked.received);
     if (!failure.empty() && failures.size() < kMaxNamedFailures)
       failures.push_back(fmt::format("subscription {} {}", row.name, failure));
   }
-  auto stopped = server.in_recovery ? "" : server.activity.stopped_subscriptions;
+  auto stopped = server.in_recovery ? "" : server.subscriptions.stopped;
   // A failing worker restarts every few seconds, so one poll does not prove its recovery.
   if (auto earlier = std::exchange(stopped_before_, stopped); stopped.empty()) stopped = std::move(earlier);
   if (!stopped.empty())
     failures.push_back("subscription " + stopped +
                        " has no running worker, or receives nothing from its publisher");
 
-  if (failures.empty() && link_ == Link::unknown) return;
+  is_visible_ = knows_errors || !failures.empty();
+  if (!is_visible_ || (failures.empty() && link_ == Link::unknown)) return;
   link_ = failures.empty() ? Link::up : Link::down;
   if (!failures.empty()) failures.emplace_back("see the server log");
   Readings(into)

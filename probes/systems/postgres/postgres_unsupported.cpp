@@ -10,6 +10,10 @@ bool is_unsupported_by_postgres(const Error& error) {
   return error.code() == "0A000";
 }
 
+bool is_denied_by_postgres(const Error& error) {
+  return error.code() == "42501";
+}
+
 std::vector<std::string> PostgresUnsupported::filter(std::vector<std::string> statements) const {
   for (const auto& [position, error] : errors_) {
     if (position < statements.size()) statements[position] = "SELECT";

@@ -10,6 +10,8 @@ namespace qw::probes {
 
 /// Whether the server lacks the feature (SQLSTATE 0A000), which no grant can change.
 bool is_unsupported_by_postgres(const Error& error);
+/// Whether the role lacks a privilege (SQLSTATE 42501).
+bool is_denied_by_postgres(const Error& error);
 
 /// The statements of a poll that one server does not support. They are not repeated, because each would write
 /// an error to the server's log.

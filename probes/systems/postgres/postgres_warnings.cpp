@@ -7,8 +7,27 @@
 
 #include "daemon/core/model/warnings.hpp"
 #include "probes/systems/postgres/postgres_statements.hpp"
+#include "probes/systems/postgres/postgres_unsupported.hpp"
 
 namespace qw::probes {
+namespace {
+
+GapReason postgres_gap_reason(const Error& error) {
+  if (error.code() == "57014") return GapReason::timeout;
+  // Classes 42 and 22: the server does not have a name, or the type of value, that the statement expects.
+  const bool is_unexpected = error.code().starts_with("42") || error.code().starts_with("22");
+  return is_unexpected ? GapReason::unreadable : GapReason::unavailable;
+}
+
+/// The documented role has every privilege that these statements need, unless an administrator revoked it.
+Warning describe_postgres_failure(const PostgresFailure& failure, const std::string& member) {
+  auto text = fmt::format("cannot monitor {}, because the {} query failed: {}", failure.provides,
+                          failure.part, failure.error.message());
+  if (is_denied_by_postgres(failure.error)) return hint(std::move(text), member);
+  return gap(failure.gap, postgres_gap_reason(failure.error), std::move(text), member);
+}
+
+}  // namespace
 
 void add_warnings(const PostgresSaid& server, Facts& into) {
   const auto warn = [&](std::string text) { into.warnings.push_back(hint(std::move(text), server.member)); };
@@ -41,9 +60,8 @@ void add_warnings(const PostgresSaid& server, Facts& into) {
   }
   for (const auto part : server.unsupported)
     warn(fmt::format("the server does not support the {} query, so that part is not monitored", part));
-  if (!server.activity.error.empty())
-    warn("headroom and stalled writes are not monitored because the activity query failed: " +
-         server.activity.error);
+  for (const auto& failure : server.failed)
+    into.warnings.push_back(describe_postgres_failure(failure, server.member));
   if (server.pooled) {
     warn("this address is a connection pooler such as PgBouncer: use the server's own address and port");
   }
@@ -51,7 +69,7 @@ void add_warnings(const PostgresSaid& server, Facts& into) {
     warn(fmt::format("the configured database does not exist, so {} is used instead: correct 'database'",
                      server.other_database));
   }
-  if (!server.log_refused.empty()) {
+  if (!server.log_refused.empty() && !server.hides(kPostgresLogPart)) {
     warn(
         fmt::format("the server does not report its WAL position, as on Amazon Aurora ({}): the primary is "
                     "monitored, but replication lag is available only from the provider",

@@ -17,15 +17,40 @@ class Limits(watching.Watching):
         sql(self.server, "revoke execute on function pg_last_wal_receive_lsn from public")
         self.watch(self.target).expect_values("count(q_headroom_ratio)", 3)
 
+    def test_a_renamed_column_affects_only_its_own_query(self):
+        def rename(view, old, new):
+            sql(self.server, "set allow_system_table_mods = on", f"alter view pg_catalog.{view} rename {old} to {new}")
+
+        # Its worker cannot connect, which counts as an error.
+        sql(
+            self.server,
+            "create subscription orders connection 'host=/nonexistent' publication orders with (connect = false)",
+            "alter subscription orders enable",
+        )
+        # Version 19 does this.
+        rename("pg_stat_subscription_stats", "sync_error_count", "sync_table_error_count")
+        daemon = self.watch(self.target)
+        daemon.expect_values("q_postgres_subscription_stopped", 1)
+        daemon.expect_values("q_target_incomplete")
+
+        rename("pg_stat_subscription_stats", "apply_error_count", "other")
+        daemon.expect_alert("MonitoringIncomplete", "cannot monitor the errors of subscriptions")
+        daemon.expect_values("count(q_headroom_ratio)", 3)
+        daemon.expect_values("q_postgres_subscription_stopped", 1)
+
+    def test_a_failed_activity_query_is_a_gap(self):
+        sql(self.server, "alter function mxid_age rename to other")
+        self.watch(self.target).expect_alert("MonitoringIncomplete", "cannot monitor headroom and stalled writes")
+
     def test_a_locked_catalog_is_a_gap(self):
         daemon = self.watch(self.target)
         daemon.expect_values("count(q_headroom_ratio)", 3)
         client = [PSQL, "-Xq", "-h", self.server, "-U", "postgres"]
-        for catalog in ("pg_subscription", "pg_database"):
+        for catalog, query in (("pg_subscription", "subscriptions"), ("pg_database", "activity")):
             with subprocess.Popen(client, stdin=subprocess.PIPE, text=True) as holder:
                 print(f"begin; lock {catalog};", file=holder.stdin, flush=True)
                 daemon.expect_values('q_target_incomplete{part="replication",reason="timeout"}', 1)
-                daemon.expect_text("activity query waits for a lock")
+                daemon.expect_text(f"{query} query waits for a lock")
                 daemon.expect_values("q_member_up", 1)
                 daemon.expect_values('q_target_incomplete{reason="permission"}')
             daemon.expect_values("q_target_incomplete")

@@ -477,6 +477,31 @@ TEST_F(PostgresClusterTest, AServerWithoutAWalPositionStillReportsItsRole) {
   EXPECT_TRUE(warnings_of(facts, kFirst).front().contains("not supported for Aurora"));
 }
 
+TEST_F(PostgresClusterTest, AFailedStatementIsAGapUnlessAnOptionalPrivilegeOrFeatureIsMissing) {
+  const auto reasons = [this](std::size_t part, const char* code) {
+    auto primary = responding(0, primary_rows());
+    PostgresExchange exchange{.sent = now_, .sent_wall = {}, .pinged = now_, .answers = {}};
+    for (auto& table : primary_rows().tables())
+      exchange.answers.push_back({std::move(table), now_ + 2ms, {}});
+    exchange.answers[part].table = fail(ErrorKind::rejected, "failed", code);
+    primary.said = read_postgres(primary.member, exchange);
+    const Facts facts = poll({primary});
+    std::string out;
+    for (const auto& warning : facts.warnings) out += name(warning.reason);
+    return out;
+  };
+  for (std::size_t part = postgres::log; part < postgres::parts; ++part) {
+    SCOPED_TRACE(part);
+    EXPECT_EQ(reasons(part, "42703"), "unreadable");
+    EXPECT_EQ(reasons(part, "53200"), "unavailable");
+    EXPECT_EQ(reasons(part, "0A000"), "none");
+    const bool is_required = part >= postgres::identity && part <= postgres::commits;
+    EXPECT_EQ(reasons(part, "42501"), is_required ? "permission" : "none");
+  }
+  EXPECT_EQ(reasons(postgres::activity, "57014"), "timeout");
+  EXPECT_EQ(reasons(postgres::log, "55000"), "none") << "Aurora";
+}
+
 TEST_F(PostgresClusterTest, AnUnsupportedStatementIsNotRepeatedAndIsNoGap) {
   PostgresUnsupported unsupported;
   int refusals = 0;
@@ -579,8 +604,7 @@ TEST_F(PostgresClusterTest, ASlotStallsOnlyWithABacklogThatNothingExplains) {
 TEST_F(PostgresClusterTest, AFailingSubscriptionIsALinkThatStaysDownWhileItsWorkerRestarts) {
   const auto link = [this](const char* stopped) {
     auto primary = primary_rows();
-    primary.activity.resize(postgres::ActivityColumn::stopped_subscriptions);
-    primary.activity.emplace_back(stopped);
+    primary.subscriptions[postgres::SubscriptionColumn::stopped] = stopped;
     return poll({responding(0, primary)}).positions.at(0).link;
   };
   EXPECT_EQ(link(""), Link::unknown);
@@ -689,8 +713,8 @@ class PostgresSubscriptionTest : public PostgresClusterTest {
   /// copying.
   std::string after(int seconds, std::string_view state, int apply_errors, int copy_errors) {
     auto primary = primary_rows();
-    primary.activity.resize(postgres::ActivityColumn::subscription_errors);
-    primary.activity.emplace_back(fmt::format("16393 {} {} {} new orders", state, apply_errors, copy_errors));
+    primary.subscription_errors = {
+        fmt::format("16393 {} {} {} new orders", state, apply_errors, copy_errors)};
     Facts facts;
     for (int i = 0; i < seconds; ++i) facts = poll({responding(0, primary)});
     const bool is_down = facts.positions.at(0).link == Link::down;

@@ -217,9 +217,11 @@ struct PostgresRows {
   PostgresTable receiver = {}, senders = {}, slots = {}, commits = {};
   PostgresRow activity{"1700000000100000", "0", "0", std::nullopt, "0", "0"};
   PostgresRow flush{"0/3000100", std::nullopt};
+  PostgresRow subscriptions{"1", std::nullopt}, subscription_errors{std::nullopt};
 
   std::vector<PostgresTable> tables() const {
-    return {{role}, {log}, {identity}, receiver, senders, slots, commits, {flush}, {activity}};
+    return {{role},     {log},           {identity},           receiver, senders, slots, commits, {flush},
+            {activity}, {subscriptions}, {subscription_errors}};
   }
   std::string bytes() const {
     std::string out = ready();

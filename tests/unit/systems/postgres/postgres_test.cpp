@@ -36,7 +36,8 @@ TEST(PostgresStatements, AskEachVersionOnlyForWhatItHas) {
     EXPECT_FALSE(names("received_lsn") || names("written_lsn") || names("flushed_lsn"));
     EXPECT_FALSE(names("set_config")) << "what is set for a statement is set with it";
     EXPECT_TRUE(names("pg_stat_subscription"));
-    EXPECT_FALSE(postgres::statements(version, false, false).back().contains("pg_stat_subscription"));
+    for (const auto& text : postgres::statements(version, false, false))
+      EXPECT_FALSE(text.contains("pg_stat_subscription"));
     const auto second = postgres::statements(version, true);
     EXPECT_EQ(second, std::vector(all.begin(), all.begin() + postgres::senders));
   }
