@@ -90,6 +90,8 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
         co_await node.query("SELECT currentTimestamp() AS millis FROM system.local WHERE key = 'local'",
                             requests.next_deadline());
     if (!time) requests.failed(GapPart::clocks, "its time", time.error());
+    if (time && !time->rows && cql_gap_reason(time->rows.error()) != GapReason::permission)
+      requests.failed(GapPart::clocks, "its time", time->rows.error());
     if (time && time->rows && !time->rows->empty())
       time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
                        std::chrono::milliseconds(1), answer.state.other_facts);

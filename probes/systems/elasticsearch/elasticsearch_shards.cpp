@@ -167,8 +167,10 @@ Task<void> ShardDisks::poll(std::vector<HttpMember*> data_nodes, HeldRequests& h
   const auto replies = co_await async::all(std::move(tasks));
 
   nodes_.clear();
+  polled_.clear();
   bool is_denied = false;
   for (std::size_t i = 0; i < replies.size(); ++i) {
+    requests_.observe(polled_.emplace_back(data_nodes[i]->name()), replies[i]);
     if (replies[i]) {
       nodes_.emplace_back(data_nodes[i]->name(), replies[i]->value);
     } else if (gap_reason(replies[i].error()) == GapReason::permission) {
@@ -181,6 +183,7 @@ Task<void> ShardDisks::poll(std::vector<HttpMember*> data_nodes, HeldRequests& h
 void ShardDisks::add_facts(Facts& facts) const {
   for (const auto& [member, node] : nodes_)
     add_headroom(facts, member, "disk", node.disk_used, node.disk_size);
+  for (const auto& member : polled_) requests_.add_gap(member, facts.warnings);
 }
 
 }  // namespace qw::probes::elasticsearch

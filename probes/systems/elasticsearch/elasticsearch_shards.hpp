@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "probes/common/connections/http_member.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_held_requests.hpp"
 #include "probes/systems/elasticsearch/elasticsearch_nodes.hpp"
 
@@ -52,7 +53,7 @@ class ShardPositions {
 };
 
 /// The space that is left for shards. Elasticsearch involves the master in this request, and requires a
-/// privilege that older accounts lack, so a failure only leaves the figure unknown.
+/// privilege that older accounts lack, so a refusal only leaves the figure unknown.
 class ShardDisks {
  public:
   Task<void> poll(std::vector<HttpMember*> data_nodes, HeldRequests& held, SteadyTime now,
@@ -63,6 +64,8 @@ class ShardDisks {
  private:
   SteadyTime next_poll_ = SteadyTime::min();
   std::vector<std::pair<std::string, wire::elasticsearch::Node>> nodes_;
+  std::vector<std::string> polled_;
+  OptionalPart requests_{GapPart::alarms, "its disk space"};
 };
 
 }  // namespace qw::probes::elasticsearch

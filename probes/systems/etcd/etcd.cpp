@@ -22,6 +22,7 @@
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"
 #include "probes/common/members/clock_profile.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
@@ -132,6 +133,9 @@ class Etcd final : public Probe {
     service_.add_facts(answers, cluster_, facts);
     elections_.add_facts(answers, cluster_, facts);
     round_trips_.add_facts(answers, cluster_, facts);
+    for (const auto& answer : answers) {
+      if (answer.vars.value) metrics_requests_.add_gap(cluster_.name(answer.index), facts.warnings);
+    }
     if (question.risks) cluster_.add_requirements(answers, facts);
     if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
     co_await check_reads(answers, facts, write_check_.is_enabled() ? half_way(deadline) : deadline);
@@ -263,6 +267,13 @@ class Etcd final : public Probe {
     if (!elections_.wants_metrics(answer.index, vars, clock_.steady()) && !wants_peers) co_return;
     net::HttpRequest request("GET", "/metrics");
     auto reply = co_await clients_[answer.index]->exchange(std::move(request), deadline);
+    const auto& member = cluster_.name(answer.index);
+    if (reply && reply->status >= 500) {
+      metrics_requests_.failed(
+          member, {ErrorKind::protocol, fmt::format("HTTP {}", reply->status), codes::http(reply->status)});
+    } else {
+      metrics_requests_.observe(member, reply);
+    }
     const auto body = reply && reply->status == 200 ? std::exchange(reply->body, {}) : std::string();
     answer.slow_syncs = wire::parse_etcd_slow_syncs(body);
     answer.quota = wire::parse_etcd_quota(body);
@@ -448,6 +459,7 @@ class Etcd final : public Probe {
   std::shared_ptr<Locks> locks_;
   EtcdService service_;
   EtcdElections elections_;
+  OptionalPart metrics_requests_{GapPart::round_trips, "/metrics"};
   EtcdRoundTrips round_trips_;
   ReadCheck read_check_;
   WriteCheck write_check_;

@@ -16,6 +16,7 @@
 #include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/listings/listing_pace.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/common/members/quorums.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
@@ -131,6 +132,9 @@ class Kafka final : public Probe {
       pace_.report(kKafkaSubject, facts);
       add_own_readings(facts);
       brokers_.add_warnings(facts);
+      for (const auto* broker : brokers_.all()) {
+        if (broker->well) disk_requests_.add_gap(broker->name(), facts.warnings);
+      }
       if (!lists_in_background_ && has_responsive_broker())
         brokers_.add_missing_coordinators(cluster_, facts);
       rights_.add_warnings(facts);
@@ -478,7 +482,9 @@ class Kafka final : public Probe {
       add(Asks::controller, KafkaNamedController::request());
     const std::size_t essential = asks.size();
     if (!defers_groups_) add(Asks::groups, kafka::ListGroupsRequest());
-    if (clock_.steady() >= broker.next_disks && connection.version(kafka::Api::describe_log_dirs)) {
+    const bool reads_disks =
+        clock_.steady() >= broker.next_disks && connection.version(kafka::Api::describe_log_dirs);
+    if (reads_disks) {
       broker.next_disks = clock_.steady() + kKafkaDisksInterval;
       add(Asks::disks, kafka::DescribeLogDirsRequest());
     }
@@ -499,7 +505,13 @@ class Kafka final : public Probe {
       }
       return {};
     };
-    co_return co_await brokers_.converse(broker, kGroupsAndOffsets, std::move(requests), take, deadline);
+    const bool answered =
+        co_await brokers_.converse(broker, kGroupsAndOffsets, std::move(requests), take, deadline);
+    // A proxy or a managed service denies a request by closing the connection, which stays a hint.
+    const auto failure = broker.failures.find(KafkaLane::disks);
+    if (reads_disks && failure != broker.failures.end() && failure->second.error.kind() != ErrorKind::refused)
+      disk_requests_.failed(broker.name(), failure->second.error);
+    co_return answered;
   }
 
   Result<void> take_round_trip(const KafkaBroker& broker, const KafkaReply& reply, Facts& facts) const {
@@ -522,8 +534,9 @@ class Kafka final : public Probe {
   }
 
   /// Disk space is optional, so an unreadable reply does not fail the broker.
-  static Result<void> take_disks(const KafkaBroker& broker, const KafkaReply& reply, Facts& facts) {
+  Result<void> take_disks(const KafkaBroker& broker, const KafkaReply& reply, Facts& facts) {
     const auto read = kafka::DescribeLogDirsReply::read(reply.body, reply.version);
+    disk_requests_.observe(broker.name(), read);
     if (!read) return {};
     for (const auto& [path, used, size] : read->directories)
       add_headroom(facts, broker.name(), "disk", used, size, sanitize(path));
@@ -630,6 +643,7 @@ class Kafka final : public Probe {
   KafkaReassignments reassignments_;
   KafkaControllers controllers_;
   ConnectionCheck connection_check_;
+  OptionalPart disk_requests_{GapPart::alarms, "its disk space"};
   std::shared_ptr<Canary> canary_;
   ListingPace pace_;                                                    ///< of the groups and their offsets
   bool defers_groups_ = false;                                          ///< in this round

@@ -131,14 +131,21 @@ Task<void> MongoMember::poll_router(MongoReport& report, SteadyTime deadline) {
 
 /// Members of a replica set report their connections with the oplog.
 Task<void> MongoMember::poll_connections(MongoReport& report, SteadyTime deadline) {
-  if (clock_.steady() < next_connections_) co_return;
-  next_connections_ = clock_.steady() + kOplogInterval;
-  co_await log_in(deadline);
-  const auto reply = co_await send(oplog_command_, status_request(/*with_replication=*/false), deadline);
-  if (const auto status = parse(oplog_command_, reply, wire::mongodb::read_oplog)) {
-    report.connections = status->connections;
-    report.max_connections = status->max_connections;
+  if (clock_.steady() >= next_connections_) {
+    next_connections_ = clock_.steady() + kOplogInterval;
+    co_await log_in(deadline);
+    const auto reply = co_await send(oplog_command_, status_request(/*with_replication=*/false), deadline);
+    if (const auto status = parse(oplog_command_, reply, wire::mongodb::read_oplog)) {
+      report.connections = status->connections;
+      report.max_connections = status->max_connections;
+    }
   }
+  const auto& error = oplog_command_.error;
+  if (!error || login_error_ || error->kind() == ErrorKind::rejected || error->kind() == ErrorKind::config)
+    co_return;
+  report.warnings.push_back(gap(GapPart::alarms, gap_reason(*error),
+                                "cannot read the number of connections: serverStatus: " + error->message(),
+                                name_));
 }
 
 Task<void> MongoMember::poll_set_member(MongoReport& report, SteadyTime deadline) {
@@ -209,8 +216,9 @@ void MongoMember::explain(const Command& command, MongoReport& report) const {
       : account_.login.username.empty()
           ? std::string("the server requires authentication; set 'username' and 'password_file'")
           : fmt::format("grant the user the action {} on the cluster resource", command.name);
-  report.warnings.push_back(command.part ? gap(*command.part, gap_reason(*command.error), text + cause, name_)
-                                         : hint(text + cause, name_));
+  report.warnings.push_back(kind == ErrorKind::rejected && command.is_privilege_optional
+                                ? hint(text + cause, name_)
+                                : gap(command.part, gap_reason(*command.error), text + cause, name_));
 }
 
 }  // namespace qw::probes

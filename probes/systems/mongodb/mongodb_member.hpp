@@ -30,8 +30,9 @@ class MongoMember {
   /// A command that the server may refuse. It logs each refusal, so the command then backs off.
   struct Command {
     const char* name;
-    std::optional<GapPart> part;  ///< nothing: no alert depends on the reply
-    const char* provides;         ///< for the warning
+    GapPart part;
+    const char* provides;  ///< for the warning
+    bool is_privilege_optional = false;
     Backoff refusals = Backoff();
     std::optional<Error> error = std::nullopt;  ///< of the last attempt
   };
@@ -57,7 +58,7 @@ class MongoMember {
   Command status_command_{"replSetGetStatus", GapPart::leadership, "election reasons and heartbeats"};
   SteadyTime next_connections_;
   Command config_command_{"replSetGetConfig", GapPart::membership, "the voters and the replica set's ID"};
-  Command oplog_command_{"serverStatus", std::nullopt, "rollbacks and the oplog window"};
+  Command oplog_command_{"serverStatus", GapPart::replication, "rollbacks and the oplog window", true};
   Command shards_command_{"getShardMap", GapPart::scopes, "the shards"};
 
   std::string process_;

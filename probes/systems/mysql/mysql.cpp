@@ -3,6 +3,7 @@
 // Only the optional write check writes. Cannot see writes that are in no binary log.
 #include <fmt/format.h>
 
+#include <array>
 #include <set>
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
@@ -70,6 +71,14 @@ constexpr std::string_view kAuroraLag =
 
 constexpr std::string_view kMysqlParseError = "1064";
 constexpr std::string_view kMysqlMissingPrivilege = "1227";
+/// The account may not read a database, a table or a column, or lacks a global privilege.
+constexpr std::array<std::string_view, 4> kMysqlDenials{"1044", "1142", "1143", kMysqlMissingPrivilege};
+/// The server does not know a column, the syntax, a table (two codes) or a variable.
+constexpr std::array<std::string_view, 5> kMysqlUnknownNames{"1054", kMysqlParseError, "1109", "1146",
+                                                             "1193"};
+constexpr std::string_view kMysqlNotSupported = "1235";
+/// A Galera node outside the primary component, which has its own alerts.
+constexpr std::string_view kGaleraNotReady = "1047";
 
 struct MysqlOptions {
   Access access;
@@ -113,16 +122,18 @@ class MysqlPoll {
     is_up_ = true;
     if (!state().is_galera() && !skips(kMysqlStatus, GapPart::replication))
       co_await query_values(kMysqlStatus);
+    report_refusal(GapPart::replication, "its status variables");
     if (with_requirements && state().is_galera()) co_await query_values(kGaleraOptions);
     co_await query_channels();
     if (state().is_grouped() && !skips(kMysqlGroupMembers, GapPart::membership)) {
       state().group = co_await rows(kMysqlGroupMembers);
-      if (!state().group && !has_timed_out_)
+      if (!state().group && !has_timed_out_ && !report_refusal(GapPart::membership, "its group members"))
         warn(GapPart::membership, GapReason::permission,
              "cannot read the group members: GRANT SELECT ON performance_schema.replication_group_members");
     }
     if (state().is_aurora() && !skips(kAuroraLag, GapPart::replication)) {
       const auto lag = co_await rows(kAuroraLag);
+      report_refusal(GapPart::replication, "its replica lag");
       if (lag && !lag->empty())
         state().aurora_lag =
             parse_uint64(lag->front()["millis"]).transform(&wire::bounded_time<std::chrono::milliseconds>);
@@ -168,10 +179,25 @@ class MysqlPoll {
       co_return std::nullopt;
     }
     last_ = std::move(*response);
+    is_refusal_handled_ = false;
     co_return last_.rows ? std::optional(*last_.rows) : std::nullopt;
   }
 
   bool refused_with(std::string_view code) const { return !last_.rows && last_.rows.error().code() == code; }
+
+  /// Adds a gap, and returns true, if the server refused the last statement for another reason than a missing
+  /// privilege or feature.
+  bool report_refusal(GapPart part, std::string_view what) {
+    if (last_.rows || std::exchange(is_refusal_handled_, true)) return false;
+    const auto& error = last_.rows.error();
+    if (std::ranges::count(kMysqlDenials, error.code()) > 0 || refused_with(kMysqlNotSupported) ||
+        refused_with(kGaleraNotReady))
+      return false;
+    auto warning = failed_request(part, what, error, answer_.member);
+    if (std::ranges::count(kMysqlUnknownNames, error.code()) > 0) warning.reason = GapReason::unreadable;
+    state().other_facts.warnings.push_back(std::move(warning));
+    return true;
+  }
 
   Task<void> query_values(std::string_view statement) {
     const auto response = co_await rows(statement);
@@ -189,6 +215,7 @@ class MysqlPoll {
       warn(GapPart::replication, GapReason::permission,
            std::string("cannot read the replica status: GRANT ") +
                (state().is_mariadb() ? "REPLICA MONITOR" : "REPLICATION CLIENT") + " ON *.*");
+    report_refusal(GapPart::replication, "its replica status");
     if (!response) co_return;
     auto& channels = state().channels.emplace();
     for (const auto& row : *response) {
@@ -210,6 +237,7 @@ class MysqlPoll {
                  : ", @@global.gtid_executed AS logged, @@global.gtid_owned AS owned");
     if (skips(statement, GapPart::replication)) co_return;
     const auto response = co_await rows(statement);
+    report_refusal(GapPart::replication, "its GTIDs and its time");
     const auto row = response && !response->empty() ? response->front() : wire::SqlRow();
     last_.add_timing(answer_.member, "mysql", parse_uint64(row["micros"]), std::chrono::microseconds(1),
                      state().other_facts);
@@ -239,6 +267,7 @@ class MysqlPoll {
       co_return;
     auto response = co_await rows(kMysqlLogStatus);
     if (refused_with(kMysqlParseError)) response = co_await rows(kMysqlOldLogStatus);
+    report_refusal(GapPart::replication, "its binary log position");
     if (response && !response->empty())
       state().log_position =
           wire::parse_log_position(response->front()["file"], response->front()["position"], kLogFileSpan);
@@ -261,6 +290,7 @@ class MysqlPoll {
   bool is_up_ = false;          ///< the remaining statements are optional
   bool has_timed_out_ = false;  ///< one of them, which ends the poll
   SqlAnswer last_;
+  bool is_refusal_handled_ = false;  ///< that of `last_`, which stays when a later statement times out
   std::optional<Error> broken_;
 };
 

@@ -13,6 +13,7 @@
 #include "probes/common/members/balancers.hpp"
 #include "probes/common/members/clock_profile.hpp"
 #include "probes/common/members/member_metrics.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/common/members/quorums.hpp"
 #include "probes/common/members/raft.hpp"
 #include "probes/common/members/same_server.hpp"
@@ -195,7 +196,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     for (const auto& query : queries) {
       auto response = co_await member.get(options_.path + "/raftz" + query, &wire::parse_nats_raftz,
                                           requests.next_deadline());
-      if (!response && response.error().kind() == ErrorKind::protocol)
+      if (!response && response.error().kind() == ErrorKind::protocol && is_withheld(response.error()))
         break;  // the server is too old for /raftz
       if (!response && response.error().kind() == ErrorKind::too_large) continue;
       if (!response) {

@@ -15,10 +15,12 @@ Task<void> NatsRoundTrips::fetch(HttpMember* member, std::string path, SteadyTim
   if (now < routes.next_read) co_return;
   routes.next_read = now + kRoutezInterval;
   auto response = co_await member->get(path + "/routez", &wire::parse_nats_routez, deadline);
+  requests_.observe(member->name(), response);
   if (response) routes.latest = std::move(response->value);
 }
 
 void NatsRoundTrips::add_facts(const std::map<std::string, std::string>& members, Facts& into) {
+  for (const auto& [id, member] : members) requests_.add_gap(member, into.warnings);
   for (auto& [member, routes] : routes_) {
     // A time has nanoseconds, so an unchanged one is an old measurement. 2.9 keeps it for up to an hour.
     const auto before = std::exchange(routes.reported, routes.latest);

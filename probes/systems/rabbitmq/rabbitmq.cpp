@@ -317,6 +317,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
 
   Task<void> check_limits(const NodeAnswer& node, Facts& into, SteadyTime deadline) {
     if (!node.state.lacks_view) co_await limits_.poll(client_of(node), clock().steady(), half_way(deadline));
+    limits_.add_gaps(node.member, into.warnings);
     limits_.fullest(clock().steady())
         .report(node.member, node.times, "virtual host", /*essential=*/true, into);
   }

@@ -21,9 +21,11 @@ Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime dea
   if (now >= deadline || (!is_due && (worst.limit == 0 || worst.used < worst.limit))) co_return;
   if (is_due) next_poll_ = now + kVhostLimitInterval;
   auto reply = co_await node.get("/api/vhost-limits", &wire::parse_rabbitmq_connection_limits, deadline);
+  limits_.observe(node.name(), reply);
   if (!reply) co_return;
   auto& limits = reply->value;
   limits.erase(std::string(wire::kRabbitmqCheckVhost));
+  if (limits.empty()) connections_.succeeded(node.name());
   std::erase_if(counts_, [&limits](const auto& entry) { return !limits.contains(entry.first); });
 
   std::vector<ConnectionLimit> due;
@@ -42,9 +44,15 @@ Task<void> RabbitmqLimits::count(HttpMember& node, ConnectionLimit vhost, Steady
                                  SteadyTime deadline) {
   const auto path = "/api/vhosts/" + net::encode_part(vhost.name) + "/connections?columns=name";
   const auto total = co_await node.stream(path, wire::stream_rabbitmq_count(), deadline);
+  connections_.observe(node.name(), total);
   if (!total) co_return;
   vhost.used = total->value.entries;
   counts_[vhost.name] = {.connections = vhost, .read = now};
+}
+
+void RabbitmqLimits::add_gaps(const std::string& member, std::vector<Warning>& into) const {
+  limits_.add_gap(member, into);
+  connections_.add_gap(member, into);
 }
 
 ConnectionLimit RabbitmqLimits::fullest(SteadyTime now) const {

@@ -1,8 +1,10 @@
 #pragma once
 #include <map>
 #include <string>
+#include <vector>
 
 #include "probes/common/connections/http_member.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/common/service/connection_limit.hpp"
 
 namespace qw::probes {
@@ -14,6 +16,7 @@ class RabbitmqLimits {
   Task<void> poll(HttpMember& node, SteadyTime now, SteadyTime deadline);
   /// The virtual host that is closest to its limit. Its limit is 0 if there is none.
   ConnectionLimit fullest(SteadyTime now) const;
+  void add_gaps(const std::string& member, std::vector<Warning>& into) const;
 
  private:
   struct Count {
@@ -25,6 +28,8 @@ class RabbitmqLimits {
   std::map<std::string, Count> counts_;  ///< by virtual host
   std::string last_counted_;
   SteadyTime next_poll_;
+  OptionalPart limits_{GapPart::alarms, "the limits of virtual hosts"};
+  OptionalPart connections_{GapPart::alarms, "the connections of a virtual host"};
 };
 
 }  // namespace qw::probes

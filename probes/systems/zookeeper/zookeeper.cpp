@@ -10,6 +10,7 @@
 #include "probes/common/connections/text_client.hpp"
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/member_probe.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/common/members/quorums.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/read_check.hpp"
@@ -91,6 +92,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     if (!is_confirmation && answer && answer->state.epoch() && clock().steady() >= next_mntr_) {
       const auto now = clock().steady();
       const auto response = co_await member.query("mntr", half_way(deadline));
+      mntr_requests_.observe(member.name(), response);
       if (response) answer->state.followers = wire::parse_zookeeper_mntr(response->text);
       if (response && !answer->state.followers.voters) next_mntr_ = now + kRetryMntrAfter;
     }
@@ -164,6 +166,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
     const auto* const leader = find_leader(answers);
     for (const auto& answer : answers) {
       add_claim(answer, leader, facts);
+      if (answer.state.epoch()) mntr_requests_.add_gap(answer.member, facts.warnings);
       const bool serves = answer.state.srvr.mode.has_value();
       if (serves ? !answer.state.alone() : leader != nullptr) add_position(answer, facts);
       if (!may_be_hidden_leader(answer, answers))
@@ -329,6 +332,7 @@ class Zookeeper final : public MemberProbe<TextClient, ZookeeperReplies> {
   ZookeeperQuorum quorum_;
   std::size_t most_voters_ = 0;  ///< the upper bound that follows from the observed majorities
   SteadyTime next_mntr_{}, next_conf_{};
+  OptionalPart mntr_requests_{GapPart::membership, "its followers (mntr)"};
 };
 
 ProbeMaker read(config::Fields& fields) {

@@ -101,6 +101,19 @@ TEST_F(MongodbServer, RoutersAndStandaloneServersReportTheirConnections) {
   }
 }
 
+TEST_F(MongodbServer, AFailedServerStatusIsAGapUnlessThePrivilegeIsMissing) {
+  for (const std::int32_t code : {8, 13}) {
+    const auto server = start_server([code](std::string_view request) {
+      return reply_to(request, request.contains("hello") ? hello() : refusal(code, "Failed"));
+    });
+    const auto probe = create(kMongodb, {{"members", {server}}});
+    for (int round = 0; round < 2; ++round) {
+      const auto facts = ask(*probe);
+      EXPECT_EQ(std::ranges::count(facts.warnings, "alarms", &Warning::part), code == 8 ? 1 : 0) << code;
+    }
+  }
+}
+
 TEST_F(MongodbServer, AServerIsUpWhileAnOptionalCommandHangs) {
   const auto member = hello().text("setName", "rs0").text("me", "a").text("primary", "a");
   const std::pair<const char*, Builder> cases[]{{"saslStart", member},

@@ -52,15 +52,18 @@ class MysqlWithHeldStatement : public ReplyFixture {
     return out + packet(++sequence, end);
   }
 
-  std::string start_holding(const std::string& statement) {
+  /// With an `error` number, the server refuses the statement instead.
+  std::string start_holding(const std::string& statement, unsigned error = 0) {
     // Protocol 10, with the capabilities of version 4.1 and a scramble of 20 bytes.
     const auto greeting = std::string("\n8.4.0\0\1\0\0\0abcdefgh\0\x01\x82\x21\2\0\0\0", 27) +
                           std::string(11, '\0') + "ijklmnopqrst" + '\0';
-    const Responder responder = [statement](std::string_view request) {
+    const Responder responder = [statement, error](std::string_view request) {
       const bool is_login = request[3] == 1;
       if (is_login || !(request.contains("SHOW") || request.contains("SELECT")))
         return packet(is_login ? 2 : 1, {0, 0, 0, 2, 0, 0, 0});
-      if (request.contains(statement)) return std::string();
+      const std::string refusal{'\xff', static_cast<char>(error & 0xffU), static_cast<char>(error >> 8U)};
+      if (request.contains(statement))
+        return error == 0 ? std::string() : packet(1, refusal + "#HY000refused");
       if (!request.contains("SHOW GLOBAL VARIABLES")) return table({});
       return table({{"server_id", "1"},
                     {"server_uuid", "3e11fa47-71ca-11e1-9e33-c80aa9429562"},
@@ -80,6 +83,23 @@ TEST_F(MysqlWithHeldStatement, AServerIsUpWhileAnOptionalStatementHangs) {
     ASSERT_TRUE(facts.unanswered.empty()) << statement << ": " << facts.unanswered[0].error.message();
     EXPECT_EQ(std::ranges::count(facts.warnings, GapReason::timeout, &Warning::reason), 1) << statement;
     EXPECT_EQ(std::ranges::count(facts.warnings, GapReason::permission, &Warning::reason), 0) << statement;
+  }
+}
+
+TEST_F(MysqlWithHeldStatement, ARefusedStatementIsAGapUnlessTheServerLacksTheFeature) {
+  for (const auto* statement : {"SHOW GLOBAL STATUS", "SHOW REPLICA STATUS", "replication_group_members",
+                                "gtid_executed", "SHOW BINARY LOG STATUS"}) {
+    const auto gaps = [&](unsigned error, GapReason reason) {
+      const auto probe =
+          create(kMysql, {{"members", {start_holding(statement, error)}}, {"username", {"monitor"}}});
+      const auto facts = ask(*probe);
+      EXPECT_TRUE(facts.unanswered.empty()) << statement;
+      return std::ranges::count(facts.warnings, reason, &Warning::reason);
+    };
+    EXPECT_EQ(gaps(1054, GapReason::unreadable), 1) << statement;
+    EXPECT_EQ(gaps(1041, GapReason::unavailable), 1) << statement;
+    EXPECT_EQ(gaps(1235, GapReason::unavailable), 0) << statement;
+    EXPECT_EQ(gaps(1227, GapReason::unavailable), 0) << statement;
   }
 }
 

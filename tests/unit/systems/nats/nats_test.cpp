@@ -297,9 +297,12 @@ TEST(Nats, AServerIsUpWhileItsRaftTermsHang) {
   expect_up_while_each_request_hangs(kNats, server, {"GET /jsz", "GET /varz"});
 
   TextCluster single(kNats, {server});
-  single.member(0)["GET /raftz HTTP/1.1"] = kNoReply;
-  single.run_round();
-  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "leadership"), 1);
+  for (const auto& failure :
+       {std::string(kNoReply), http("", "500 Internal Server Error"), http("no JSON")}) {
+    single.member(0)["GET /raftz HTTP/1.1"] = failure;
+    single.run_round();
+    EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "leadership"), 1) << failure;
+  }
   single.member(0)["GET /raftz HTTP/1.1"] = terms;
   single.run_round();
   EXPECT_FALSE(single.value("quorumwatch_target_incomplete"));

@@ -536,8 +536,13 @@ TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitRefusesClients) {
   EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0);
   EXPECT_EQ(refusals(), 1);
 
+  single.member(0)["GET /api/vhosts/shop/connections"] = http("", "500 Internal Server Error");
+  for (int round = 0; round < 3; ++round) single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "alarms"), 1);
+
   single.member(0)["GET /api/vhosts/shop/connections"] = http("[{}]");
   single.run_round();
+  EXPECT_FALSE(single.value("quorumwatch_target_incomplete", "part", "alarms"));
   EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0.75);
   EXPECT_EQ(refusals(), 0);
 }

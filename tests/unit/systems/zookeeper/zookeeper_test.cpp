@@ -52,6 +52,16 @@ TEST(Zookeeper, ReadsSyncedFollowersIfMntrIsAllowed) {
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), 0);
 }
 
+TEST(Zookeeper, AnMntrThatKeepsHangingIsAGap) {
+  auto leader = srvr("leader");
+  leader["mntr"] = kNoReply;
+  Ensemble three({srvr("follower"), leader, srvr("follower")});
+  three.run_round();
+  three.run_round();
+  EXPECT_THAT(three.warnings(), HasSubstr("the request for its followers (mntr) failed"));
+  EXPECT_EQ(three.value("quorumwatch_target_incomplete", "part", "membership"), 1);
+}
+
 TEST(Zookeeper, AFollowerWithoutAVoteDoesNotRaiseTheFailureTolerance) {
   const auto leader = [](int synced, int non_voting) {
     auto words = srvr("leader");
