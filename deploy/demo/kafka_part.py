@@ -61,6 +61,8 @@ def target(shown):
     bootstrap: [{bootstrap}]
     controllers: [{controllers}]
     consumer_window: 10s
+    # Without this entry, a stopped consumer only warns during the daemon's first hour.
+    consumers: [{{match: shipping|analytics|ledger, purpose: work}}]
     canary: {{topic: {CANARY_TOPIC}, interval: 250ms}}
 """
 

@@ -62,10 +62,10 @@ def _start_clients(shown: stage.Shown, kind: str) -> None:
 
 
 def targets(shown: stage.Shown) -> str:
-    """Its lines in the daemon's configuration."""
+    """Its lines in the daemon's configuration. They declare the workers, so that a dead one pages in the first hour."""
     return "".join(
         f"  - {{system: {_SYSTEMS[kind]}, name: jobs, members: [{_address(shown, kind)}], {_SETTINGS[kind]}"
-        "consumer_window: 15s, interval: 3s, timeout: 3s}\n"
+        "consumer_window: 15s, consumers: [{topic: jobs, purpose: work}], interval: 3s, timeout: 3s}\n"
         for kind in _running(shown)
     )
 
