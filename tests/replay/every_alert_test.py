@@ -29,6 +29,8 @@ EXCEPTIONS = dict(
 SETTINGS = yaml.safe_load((HERE / "alerts/settings.yml").read_text(encoding="utf-8"))
 SUBJECTS = yaml.safe_load((HERE / "alerts/subjects.yml").read_text(encoding="utf-8"))
 STEP_SECONDS = 15
+# Until a consumer that makes no progress pages.
+STALL_SECONDS = 900
 # The journal, the incident view and replay keep this many bytes of an annotation.
 JOURNAL_BYTES = 300
 HEAD = re.compile(r"round (system=\S+ target=\S+) number=(\d+) started=(\d+) at=(\d+)")
@@ -66,12 +68,12 @@ def continued(recording, seconds):
     return recording
 
 
-def replayed(recording, overrides, interval, *flags):
+def replayed(recording, overrides, interval, *flags, targets=()):
     with tempfile.TemporaryDirectory(prefix="qw-replay-") as directory:
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
         rules = replaying.rule_settings({}) | {"overrides": overrides, "interval": interval}
         config.write_text(
-            json.dumps({"defaults": {"thresholds": SETTINGS["thresholds"]}, "targets": [], "rules": rules}),
+            json.dumps({"defaults": {"thresholds": SETTINGS["thresholds"]}, "targets": targets, "rules": rules}),
             encoding="utf-8",
         )
         file.write_text(recording, encoding="utf-8")
@@ -86,11 +88,27 @@ def named(name, output):
     return [alert for alert in map(json.loads, output.splitlines()) if alert["alert"] == "Quorumwatch" + name]
 
 
-def fires(name, recording):
+def fires(name, recording, targets=()):
     """Each firing of the alert, with its annotations."""
     others = {"Quorumwatch" + other: {"enabled": False} for other in ALERTS if other != name}
     own = {"Quorumwatch" + name: {"for": "0s"}} if name in SETTINGS["without_for"] else {}
-    return named(name, replayed(continued(recording, for_seconds(name) + 60), others | own, "5s", "--output=json"))
+    seconds = for_seconds(name) + 60 + (STALL_SECONDS if name in SETTINGS["of_expected_consumers"] else 0)
+    return named(name, replayed(continued(recording, seconds), others | own, "5s", "--output=json", targets=targets))
+
+
+def declaration_problem(name, undeclared):
+    """Checks that the alert pages once its consumer is declared, and only warns before."""
+    if any(alert["labels"]["severity"] != "warning" for alert in undeclared):
+        return "pages for a consumer that is not expected to run"
+    target = {
+        "system": "kafka",
+        "name": SETTINGS["of_expected_consumers"][name],
+        "bootstrap": ["127.0.0.1:9092"],
+        "consumers": [{"match": ".*", "purpose": "work"}],
+    }
+    declared = fires(name, gzip.decompress(path(name).read_bytes()).decode(), [target])
+    pages = [alert for alert in declared if alert["labels"]["severity"] == "critical"]
+    return text_problem(name, pages) if pages else "does not page for a declared consumer"
 
 
 @functools.cache
@@ -165,7 +183,11 @@ def problem(name):
         alerts = fires(name, gzip.decompress(path(name).read_bytes()).decode())
     if not alerts:
         return "does not fire on its recording"
-    return text_problem(name, alerts) or (name == "SplitBrain" and split_brain_problem())
+    return (
+        text_problem(name, alerts)
+        or (name == "SplitBrain" and split_brain_problem())
+        or (name in SETTINGS["of_expected_consumers"] and declaration_problem(name, alerts))
+    )
 
 
 def excerpts(recording, alert):

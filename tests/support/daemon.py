@@ -121,6 +121,17 @@ class Daemon:
             lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
         )
 
+    def expect_page(self, name, mentioning=""):
+        """As expect_alert(), for an alert that can also be a warning."""
+        until(
+            lambda: any(
+                alert["labels"]["severity"] == "critical" and mentioning in alert["annotations"]["description"]
+                for alert in self.current(name)
+            ),
+            PATIENCE,
+            lambda: f"no critical {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
+        )
+
     def expect_resolved(self, **allowed):
         """Waits until no alert is pending or firing, before and after a whole round. `allowed`: exceptions, each with its reason.
 

@@ -12,6 +12,7 @@ from support.watching import Watching, main
 
 CLIENT = os.path.join(ROOT, "tests/support/lab/queue-client")
 WINDOW = "consumer_window: 10s"
+DECLARED = "consumers: [{topic: jobs|capped, purpose: work}]"
 
 
 class Queues(Watching):
@@ -41,9 +42,9 @@ class Queues(Watching):
             + printed("temporal", self.at["temporal"])
         )
         daemon = self.watch(
-            flows.replace("}", f", {WINDOW}, timeout: 3s}}")
+            flows.replace("}", f", {WINDOW}, {DECLARED}, timeout: 3s}}")
             + printed("redis-streams", self.at["redis"])
-            + f"  {WINDOW}\n",
+            + f"  {WINDOW}\n  {DECLARED}\n",
             interval="3s",
         )
         daemon.expect_values(
@@ -120,6 +121,7 @@ class Queues(Watching):
             [(alert["labels"]["system"], alert["labels"]["topic"]) for alert in daemon.alerts("ConsumerStopped")],
             [(system, "jobs") for system in self.at],
         )
+        self.assertEqual({alert["labels"]["severity"] for alert in daemon.alerts("ConsumerStopped")}, {"critical"})
         daemon.expect_values('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
         daemon.expect_values('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
         daemon.expect_values('q_consumer_dead_letters{state="parked"}', 4)
@@ -135,7 +137,7 @@ class Queues(Watching):
         daemon.expect_values('q_consumer_lost_messages_total{topic="capped"}', 0)
         self.client("nats", "capped", "send", "12")
         daemon.expect_values('q_consumer_lost_messages_total{topic="capped"}', 7)
-        daemon.expect_alert("MessagesLost", "at least")
+        daemon.expect_page("MessagesLost", "at least")
         daemon.expect_alert("QueueUnattended", "temporary")
         daemon.expect_alert("QueueUnavailable", "mirror orphan")
         daemon.expect_alert("ConsumerFailing", "rejected")
@@ -178,16 +180,17 @@ class Queues(Watching):
             master.ask("XACK", "jobs", "done", *ids)
             master.ask("XREADGROUP", "GROUP", "slow", "pod-7", "COUNT", 10, "STREAMS", "jobs", ">")
             daemon = self.watch(
-                printed("redis-streams", [first]).replace(":6379]", f", {second}]") + "  consumer_window: 1s\n",
+                printed("redis-streams", [first]).replace(":6379]", f", {second}]")
+                + "  consumer_window: 1s\n  consumers: [{match: slow, purpose: work}]\n",
                 interval="1s",
             )
             daemon.expect_values("q_consumer_lag_messages", 0, 50, 200, 200)
             daemon.expect_text("slow on jobs: stopped; .*?pod-7 has held a message for")
-            daemon.expect_alert("ConsumerStopped", "slow")
+            daemon.expect_page("ConsumerStopped", "slow")
             daemon.expect_values('q_consumer_status{status="uncommitted"} == 1', 1, 1)
             master.ask("XTRIM", "jobs", "MAXLEN", 100)
             daemon.expect_values("q_consumer_lost_messages_total", 0, 90)
-            daemon.expect_alert("MessagesLost")
+            daemon.expect_page("MessagesLost")
 
             master.ask("FAILOVER")
             daemon.expect_values(f'q_leader_claim{{member="{second}:6379"}}', 1)

@@ -59,6 +59,7 @@ class RedisQueues(Watching):
         until(lambda: self.redis.ask("LLEN", "celery") == 0, PATIENCE, "the worker to take the tasks")
         self.redis.ask("SELECT", 0)
         target = printed("redis-lists", [self.address]) + "  consumer_window: 3s\n"
+        target += "  consumers: [{match: db1/celery, purpose: work}]\n"
         daemon = self.watch(target, interval="500ms")
         daemon.expect_values("q_consumer_lag_messages", 0, 0)
         daemon.expect_quiet()
@@ -67,7 +68,7 @@ class RedisQueues(Watching):
         self.send_tasks(7)
         daemon.expect_values('q_consumer_lag_messages{topic="db1/celery"}', 7)
         daemon.expect_alert("ConsumerStalled", "db1/celery")
-        daemon.expect_alert("ConsumerStopped", "db1/celery: messages are pending, and no progress is seen")
+        daemon.expect_page("ConsumerStopped", "db1/celery: messages are pending, and no progress is seen")
         self.assertEqual(len([alert for alert in daemon.alerts() if "topic" in alert["labels"]]), 2)
         self.start_worker("second-worker")
         daemon.expect_values("q_consumer_lag_messages", 0, 0)
