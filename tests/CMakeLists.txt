@@ -103,6 +103,7 @@ simulate_seeds(smoke simulator 1-3)
 simulate_seeds(simulator first first-half)
 simulate_seeds(simulator second second-half)
 qw_script_test(simulator/model replay/model_test.py NEEDS simulate)
+qw_script_test(simulator/week replay/week_test.py NEEDS simulate)
 
 add_subdirectory(unit/toy)
 add_subdirectory(fuzz)

@@ -1,28 +1,10 @@
 #include <algorithm>
-#include <random>
 
+#include "tests/simulator/dice.hpp"
 #include "tests/simulator/scenario.hpp"
 
 namespace qw::sim {
 namespace {
-
-/// The standard's distributions differ between libraries, but its generators do not.
-class Dice {
- public:
-  explicit Dice(std::uint32_t seed) : generator_(seed) {}
-  Index below(Index count) { return generator_() % count; }
-  int between(int least, int most) {
-    return least + static_cast<int>(below(static_cast<Index>(most - least) + 1));
-  }
-  bool percent(Index chance) { return below(100) < chance; }
-  template <class Value>
-  Value pick(std::initializer_list<Value> values) {
-    return *(values.begin() + below(values.size()));
-  }
-
- private:
-  std::mt19937 generator_;
-};
 
 ClusterPlan draw_cluster(Dice& dice, Index hosts, bool has_peers) {
   using enum System;
@@ -295,6 +277,7 @@ void draw_neglect(Dice& dice, Scenario& out) {
 }  // namespace
 
 Scenario draw_scenario(std::uint32_t seed) {
+  if (seed >= kFirstConsumerSeed) return draw_consumer_scenario(seed);
   Dice dice(seed);
   Scenario out;
   draw_installation(dice, out);

@@ -15,6 +15,27 @@ namespace {
 
 constexpr int kPlacementInterval = 5;
 
+std::string print_override(Override change) {
+  if (change == Override::lowered) return "labels: {severity: warning}";
+  if (change == Override::informational) return "labels: {severity: info}";
+  return change == Override::disabled ? "enabled: false" : fmt::format("for: {}s", kOverriddenWait);
+}
+
+/// The defaults, and a `consumers` entry for each declared consumer.
+TuningPtr tuning_of(const ClusterPlan& cluster, const TuningPtr& defaults) {
+  auto out = defaults ? *defaults : Tuning();
+  const auto consumers = cluster.consumers();
+  for (Index number = 0; number < consumers.size(); ++number) {
+    const auto& consumer = consumers[number];
+    if (!consumer.is_declared()) continue;
+    auto& entry = out.consumers.emplace_back();
+    entry.topic = Pattern::compile(topic_of(number)).value();
+    if (consumer.is_work) entry.purpose = QueueUse::work;
+    if (consumer.window > 0) entry.window = std::chrono::seconds(consumer.window);
+  }
+  return out.consumers.empty() ? defaults : std::make_shared<const Tuning>(std::move(out));
+}
+
 const Inputs& inputs_of(const Scenario& scenario, bool explain) {
   auto text = fmt::format("targets: []\ncauses: {{explain: {}}}\n", explain);
   if (scenario.lag_limit > 0) {
@@ -23,12 +44,10 @@ const Inputs& inputs_of(const Scenario& scenario, bool explain) {
         "consumer_lag_critical: {0}s}}}}\n",
         scenario.lag_limit);
   }
-  if (scenario.change != Override::none) {
-    text += fmt::format("rules: {{overrides: {{Quorumwatch{}: {{{}}}}}}}\n", scenario.overridden,
-                        scenario.change == Override::lowered    ? "labels: {severity: warning}"
-                        : scenario.change == Override::disabled ? "enabled: false"
-                                                                : fmt::format("for: {}s", kOverriddenWait));
-  }
+  text += fmt::format("rules:\n  interval: {}s\n", scenario.evaluation);
+  if (scenario.change != Override::none)
+    text += fmt::format("  overrides: {{Quorumwatch{}: {{{}}}}}\n", scenario.overridden,
+                        print_override(scenario.change));
   // Loading the rules takes as long as several simulated minutes.
   static std::map<std::string, Inputs> known;
   const auto [entry, is_new] = known.try_emplace(text);
@@ -67,7 +86,10 @@ Monitor::Monitor(const Environment& environment, Clusters clusters, Index number
       player_(
           inputs_->rules, settings_of(inputs_->config, ""), nullptr,
           [this](const auto& alerts, WallTime at, const Pipeline*) { delivery_.publish(alerts, at); },
-          store_options(environment.scenario())) {}
+          store_options(environment.scenario())) {
+  for (const auto& cluster : clusters)
+    tunings_.push_back(tuning_of(cluster->plan(), inputs_->config.default_tuning));
+}
 
 void Monitor::step(Peers peers) {
   const int second = environment_->now();
@@ -181,7 +203,7 @@ void Monitor::probe(Peers peers) {
     auto& prober =
         process_->probers.try_emplace(id, *environment_, cluster, number_, earlier, observations_of)
             .first->second;
-    const auto round = prober.measure(inputs_->config.default_tuning);
+    const auto round = prober.measure(tunings_[i]);
     process_->unfinished.emplace(round->finished, round);
   }
 

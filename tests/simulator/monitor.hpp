@@ -64,6 +64,7 @@ class Monitor {
   Index number_;
   Receiver* receiver_;
   const Inputs* inputs_;
+  std::vector<TuningPtr> tunings_;  ///< by cluster
   notify::SimulatedDelivery delivery_;
   replay::RulePlayer player_;
   std::unique_ptr<Process> process_;

@@ -14,7 +14,9 @@ namespace qw::sim {
 namespace {
 
 /// No multiple of a probe interval, so that the samples meet every phase of a round.
-constexpr int kViewInterval = 13;
+int view_interval(const Scenario& scenario) {
+  return (2 * scenario.evaluation) + 3;
+}
 
 int level_of(std::string_view severity) {
   return severity == "critical" ? 2 : severity == "warning" ? 1 : 0;
@@ -67,6 +69,14 @@ void note_states(const health::Verdict& verdict, std::set<std::string>& into) {
   }
 }
 
+void note_activities(Monitor::Clusters clusters, Run& into) {
+  for (Index i = 0; i < clusters.size(); ++i) {
+    const auto activities = clusters[i]->activities();
+    for (Index consumer = 0; consumer < activities.size(); ++consumer)
+      into.activities[i][consumer].push_back(activities[consumer]);
+  }
+}
+
 Moment step_all(const Environment& environment, Monitor::Clusters clusters, Monitor::Peers monitors) {
   Moment out;
   for (const auto& cluster : clusters) out.harms.push_back(cluster->step());
@@ -115,11 +125,14 @@ Run simulate(Scenario scenario) {
     monitors.push_back(std::make_unique<Monitor>(environment, clusters, i, receiver));
 
   const int end = run.scenario.repaired_at() + run.scenario.tail;
+  run.moments.reserve(static_cast<Index>(end));
+  for (const auto& cluster : run.scenario.clusters) run.activities.emplace_back(cluster.consumers().size());
   for (int now = 0; now < end; ++now) {
     environment.set_time(now);
     run.moments.push_back(step_all(environment, clusters, monitors));
+    note_activities(clusters, run);
     receiver.flush(now);
-    for (Index i = 0; i < monitors.size() && now % kViewInterval == 0; ++i) {
+    for (Index i = 0; i < monitors.size() && now % view_interval(run.scenario) == 0; ++i) {
       if (!monitors[i]->is_running()) continue;
       sample_views(monitors[i]->player(), i, now, run);
       note_states(monitors[i]->player().engine().verdict(), run.reached);
@@ -163,7 +176,8 @@ std::string_view name_of(Harm harm) {
                                                                "slow_path",       "member_down",
                                                                "replica_lag",     "lost_slot",
                                                                "consumer_lag",    "stopped_consumer",
-                                                               "hung_consumer",   "slow_consumer"};
+                                                               "hung_consumer",   "stuck_consumer",
+                                                               "slow_consumer"};
   return kNames.at(std::to_underlying(harm));
 }
 
@@ -172,7 +186,9 @@ std::string print_timeline(const Run& run) {
   for (Index cluster = 0; cluster < run.scenario.clusters.size(); ++cluster) {
     Harms before;
     for (int now = 0; now < run.length(); ++now) {
-      const auto harms = run.at(now).harms[cluster];
+      auto harms = run.at(now).harms[cluster];
+      // The backlogs of habits would fill the timeline.
+      if (!run.scenario.clusters[cluster].listed.empty()) harms.reset(Harm::consumer_lag);
       if (std::exchange(before, harms) == harms) continue;
       auto text = fmt::format("truth    c{}{}", cluster, harms == Harms() ? " healthy" : "");
       for (Index number = 0; number < kHarms; ++number) {

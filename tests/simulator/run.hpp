@@ -39,6 +39,7 @@ struct Shown {
 struct Run {
   Scenario scenario;
   std::vector<Moment> moments = {};
+  std::vector<std::vector<std::vector<Activity>>> activities = {};  ///< by cluster, consumer and second
   std::vector<Notice> notices = {};
   std::vector<Shown> views = {};
   std::set<std::string> reached = {};  ///< of all_states() and critical_alerts()

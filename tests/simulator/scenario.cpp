@@ -16,7 +16,9 @@ namespace {
 
 constexpr auto kSystemNames =
     std::to_array<std::string_view>({"etcd", "postgres", "redis", "kafka", "nodes"});
-constexpr auto kOverrideNames = std::to_array<std::string_view>({"none", "lowered", "delayed", "disabled"});
+constexpr auto kOverrideNames =
+    std::to_array<std::string_view>({"none", "lowered", "delayed", "disabled", "informational"});
+constexpr auto kClientNames = std::to_array<std::string_view>({"group", "job", "list"});
 constexpr auto kFaultNames = std::to_array<std::string_view>({"power_loss",
                                                               "unplugged",
                                                               "partitioned",
@@ -42,6 +44,8 @@ constexpr auto kFaultNames = std::to_array<std::string_view>({"power_loss",
                                                               "consumer_stopped",
                                                               "consumer_hung",
                                                               "consumer_crawls",
+                                                              "consumer_crash_loop",
+                                                              "partition_stuck",
                                                               "consumer_restart",
                                                               "group_deleted",
                                                               "partial_reply",
@@ -110,6 +114,31 @@ class Statement {
   std::map<std::string_view, std::string_view> values_;
 };
 
+ConsumerPlan read_consumer(Statement& line, Client client) {
+  ConsumerPlan out{.client = client};
+  line.read("declared", out.is_work);
+  line.read("window", out.window);
+  line.read("works", out.works);
+  line.read("rests", out.rests);
+  line.read("shift", out.shift);
+  line.read("leaves", out.leaves);
+  line.read("busy", out.busy);
+  line.read("idle", out.idle);
+  line.read("partitions", out.partitions);
+  line.read("retention", out.retention);
+  return out;
+}
+
+std::string print_consumer(const ConsumerPlan& plan) {
+  return fmt::format("{}{}{}{}{}{}{}{}{}{}{}\n", kClientNames.at(std::to_underlying(plan.client)),
+                     print_option("declared", plan.is_work), print_option("window", plan.window),
+                     print_option("works", plan.works), print_option("rests", plan.rests),
+                     print_option("shift", plan.shift), print_option("leaves", plan.leaves),
+                     print_option("busy", plan.busy), print_option("idle", plan.idle),
+                     print_option("partitions", plan.partitions > 1 ? plan.partitions : 0),
+                     print_option("retention", plan.retention));
+}
+
 bool apply_statement(Statement line, Scenario& out) {
   if (const auto system = line.keyword_in<System>(kSystemNames)) {
     auto& cluster = out.clusters.emplace_back(ClusterPlan{.system = *system, .hosts = line.hosts()});
@@ -118,6 +147,9 @@ bool apply_statement(Statement line, Scenario& out) {
     line.read("one_node", cluster.one_node);
     line.read("stream", cluster.stream);
     line.read("unshared", cluster.unshared);
+  } else if (const auto client = line.keyword_in<Client>(kClientNames)) {
+    if (out.clusters.empty()) return false;
+    out.clusters.back().listed.push_back(read_consumer(line, *client));
   } else if (const auto kind = line.keyword_in<FaultKind>(kFaultNames)) {
     auto& fault = out.faults.emplace_back(Fault{.kind = *kind});
     line.read("of", fault.subject);
@@ -136,6 +168,7 @@ bool apply_statement(Statement line, Scenario& out) {
     line.read("tail", out.tail);
     line.read("phase", out.phase);
     line.read("lag_limit", out.lag_limit);
+    line.read("evaluation", out.evaluation);
     line.read("max_series", out.max_series);
   } else if (!line.keyword().empty()) {
     return false;
@@ -150,6 +183,13 @@ std::string_view name_of(System system) {
 }
 std::string_view name_of(FaultKind kind) {
   return kFaultNames.at(std::to_underlying(kind));
+}
+
+std::vector<ConsumerPlan> ClusterPlan::consumers() const {
+  if (!listed.empty()) return listed;
+  std::vector<ConsumerPlan> out;
+  out.resize(system == System::kafka ? 2 : stream ? 1 : 0, {.is_work = true});
+  return out;
 }
 
 int Scenario::repaired_at() const {
@@ -171,10 +211,11 @@ std::string Scenario::target_name(Index cluster, int at) const {
 }
 
 std::string print_scenario(const Scenario& scenario) {
-  auto out = fmt::format("daemons hosts={} explain={:d} tail={} phase={}{}{}\n",
-                         fmt::join(scenario.daemons, ","), scenario.explain, scenario.tail, scenario.phase,
-                         print_option("lag_limit", scenario.lag_limit),
-                         print_option("max_series", scenario.max_series));
+  auto out = fmt::format(
+      "daemons hosts={} explain={:d} tail={} phase={}{}{}{}\n", fmt::join(scenario.daemons, ","),
+      scenario.explain, scenario.tail, scenario.phase, print_option("lag_limit", scenario.lag_limit),
+      print_option("evaluation", scenario.evaluation == Scenario().evaluation ? 0 : scenario.evaluation),
+      print_option("max_series", scenario.max_series));
   if (scenario.change != Override::none)
     out += fmt::format("{} alert={}\n", kOverrideNames.at(std::to_underlying(scenario.change)),
                        scenario.overridden);
@@ -184,6 +225,7 @@ std::string print_scenario(const Scenario& scenario) {
         cluster.interval == ClusterPlan().interval ? "" : fmt::format(" interval={}", cluster.interval),
         print_option("write_check", cluster.write_check), print_option("one_node", cluster.one_node),
         print_option("stream", cluster.stream), print_option("unshared", cluster.unshared));
+    for (const auto& consumer : cluster.listed) out += print_consumer(consumer);
   }
   for (const auto& fault : scenario.faults) {
     out += fmt::format("{} of={}{} at={} for={}{}{}{}\n", name_of(fault.kind), fault.subject,

@@ -29,14 +29,48 @@ inline constexpr Index kServerHosts = 6;
 enum class System : std::uint8_t { etcd, postgres, redis, kafka, nodes };
 std::string_view name_of(System system);
 
+/// What the server shows about the processes of a consumer.
+enum class Client : std::uint8_t {
+  group,  ///< they join a consumer group
+  job,    ///< they commit offsets to Kafka without joining their group, as Flink does
+  list,   ///< they take from a Redis list, which shows neither consumers nor a count of finished messages
+};
+
+/// A healthy consumer with a topic of its own. By default it is always connected, and keeps up.
+struct ConsumerPlan {
+  Client client = Client::group;
+  bool is_work = false;      ///< its `consumers` entry has `purpose: work`
+  int window = 0;            ///< the `consumer_window` of its entry; 0: none
+  int works = 0, rests = 0;  ///< the rhythm of its work, which is unbroken if it never rests
+  int shift = 0;             ///< delays that rhythm
+  bool leaves = false;       ///< it disconnects while it rests
+  int busy = 0, idle = 0;    ///< the rhythm of its producers, which are steady if they are never idle
+  int partitions = 1;
+  int retention = 0;  ///< after which Kafka deletes a message; 0: never
+
+  bool is_declared() const { return is_work || window > 0; }
+  /// The seconds since its latest period of work began.
+  int phase(int now) const { return (now + works + rests - (shift % (works + rests))) % (works + rests); }
+  bool is_resting(int now) const { return rests > 0 && phase(now) >= works; }
+  bool has_traffic(int now) const { return idle == 0 || now % (busy + idle) < busy; }
+};
+/// The topic of the consumer with this number, or its stream or list.
+inline std::string topic_of(Index consumer) {
+  return "t" + std::to_string(consumer);
+}
+
 struct ClusterPlan {
   System system = System::etcd;
   std::vector<Index> hosts = {};  ///< of its members; the first is the leader
   int interval = 5;
   bool write_check = false;
   bool one_node = false;
-  bool stream = false;    ///< Redis has a stream with one consumer group
-  bool unshared = false;  ///< the daemons of a mesh do not share their observations
+  bool stream = false;                    ///< Redis has a stream with one consumer group
+  bool unshared = false;                  ///< the daemons of a mesh do not share their observations
+  std::vector<ConsumerPlan> listed = {};  ///< replace the default consumers
+
+  /// Unless the scenario lists them, they are steady and declared.
+  std::vector<ConsumerPlan> consumers() const;
 };
 
 enum class FaultKind : std::uint8_t {
@@ -68,6 +102,8 @@ enum class FaultKind : std::uint8_t {
   consumer_stopped,
   consumer_hung,  ///< it stays in its group, and commits nothing
   consumer_crawls,
+  consumer_crash_loop,  ///< it is connected for 10 of every 30 s, and commits nothing
+  partition_stuck,      ///< the consumer hangs on its first partition only
   consumer_restart,
   group_deleted,
   partial_reply,
@@ -116,7 +152,7 @@ struct Fault {
   bool is_of_cluster() const { return kind >= FaultKind::crash && kind <= FaultKind::demotion; }
 };
 
-enum class Override : std::uint8_t { none, lowered, delayed, disabled };
+enum class Override : std::uint8_t { none, lowered, delayed, disabled, informational };
 /// The `for` of a delayed alert.
 inline constexpr int kOverriddenWait = 240;
 
@@ -130,6 +166,7 @@ struct Scenario {
   int tail = 300;          ///< how long the run continues after the last fault
   Index phase = 0;         ///< shifts the probe rounds
   int lag_limit = 0;       ///< the critical threshold for the lag of replicas and consumers; 0: the defaults
+  int evaluation = 5;      ///< `rules.interval`
   Index max_series = 0;    ///< of each daemon's store; 0: the default
 
   /// When the last fault ends, or the last permanent fault begins.
@@ -140,7 +177,11 @@ struct Scenario {
   std::string target_name(Index cluster, int at) const;
 };
 
+/// Seeds from this one on draw consumers with habits, and mostly let the daemon observe them for an hour.
+inline constexpr std::uint32_t kFirstConsumerSeed = 1'000'000;
+
 Scenario draw_scenario(std::uint32_t seed);
+Scenario draw_consumer_scenario(std::uint32_t seed);
 /// One statement a line.
 std::string print_scenario(const Scenario& scenario);
 /// Reads that text, in which semicolons may replace line breaks. Throws std::invalid_argument.

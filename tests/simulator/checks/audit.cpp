@@ -8,7 +8,7 @@ namespace qw::sim {
 namespace {
 
 Index count_parts(const ClusterPlan& cluster, Harm harm) {
-  return is_of_member(harm) ? cluster.hosts.size() : is_of_consumer(harm) ? 2 : 1;
+  return is_of_member(harm) ? cluster.hosts.size() : 1;
 }
 
 bool is_network_down(const Scenario& scenario, int at) {
@@ -34,6 +34,10 @@ Audit::Audit(const Run& run) : run_(&run) {
     for (const auto& promise : promises_for(scenario(), cluster)) {
       for (Index part = 0; part < count_parts(scenario().clusters[cluster], promise.harm); ++part)
         duties_.push_back({.concern = {cluster, promise.harm, part}, .promise = promise});
+    }
+    for (Index consumer = 0; consumer < run.activities[cluster].size(); ++consumer) {
+      for (const auto& promise : promises_for_consumer(run, cluster, consumer))
+        duties_.push_back({.concern = {cluster, promise.harm, consumer}, .promise = promise});
     }
   }
   for (auto& duty : duties_) {

@@ -166,10 +166,9 @@ class LateEndCheck {
   }
   /// docs/limits.md: a stalled consumer has recovered only when its backlog shrinks.
   bool has_growing_backlog(int at) const {
-    return std::ranges::any_of(duties_, [&](const Duty* duty) {
-      const auto [cluster, harm, part] = duty->concern;
-      return harm == Harm::hung_consumer && audit_->is_harmed({cluster, Harm::consumer_lag, part}, at);
-    });
+    return notice_->alert() == "ConsumerStalled" && std::ranges::any_of(duties_, [&](const Duty* duty) {
+             return audit_->is_harmed({duty->concern.cluster, Harm::consumer_lag, duty->concern.part}, at);
+           });
   }
   bool is_deleted(int at) const {
     return !notice_->labels.get("consumer_group").empty() &&
@@ -187,6 +186,10 @@ class LateEndCheck {
 void check_final_recovery(Audit& audit, const Notice& notice) {
   const auto& scenario = audit.scenario();
   if (std::ranges::count(scenario.faults, kForever, &Fault::length) > 0) return;
+  // A habit can raise a warning without any fault.
+  const auto cluster = cluster_of(notice), consumer = consumer_of(notice);
+  if (!notice.is_page && cluster && consumer && scenario.clusters[*cluster].consumers()[*consumer].rests > 0)
+    return;
   const bool has_period = !notice.is_page || notice.alert() == "DivergedWrites";
   int limit = scenario.repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
               (3 * audit.longest_interval()) + 30;
@@ -194,7 +197,7 @@ void check_final_recovery(Audit& audit, const Notice& notice) {
   const auto may_lengthen_gap = [&](const Fault& fault) {
     return fault.off > 0 && (fault.on < 2 * audit.longest_interval() || scenario.faults.size() > 1);
   };
-  if (!cluster_of(notice) && std::ranges::any_of(scenario.faults, may_lengthen_gap)) limit += kPostponement;
+  if (!cluster && std::ranges::any_of(scenario.faults, may_lengthen_gap)) limit += kPostponement;
   if (may_expire(audit, notice, limit)) limit += kLifetime;
   if (notice.ended > limit && limit + kDelivery < audit.run().length())
     audit.add(5, "outlasts all faults", notice, limit);

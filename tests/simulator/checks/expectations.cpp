@@ -2,10 +2,14 @@
 
 #include <algorithm>
 
+#include "tests/simulator/checks/expected_consumers.hpp"
 #include "tests/simulator/model/environment.hpp"
 
 namespace qw::sim {
 namespace {
+
+/// Of the consumer signals and the loss ratio.
+constexpr int kWindow = 60;
 
 /// docs/concepts.md: a lost primary pages 15 s after its failover should have ended.
 int outage_wait(System system) {
@@ -21,8 +25,7 @@ bool names_outage(const Notice& notice, System system) {
 }
 
 bool names_part(const Scenario& scenario, const Notice& notice, Concern concern) {
-  if (is_of_consumer(concern.harm))
-    return notice.labels.get("consumer_group") == "g" + std::to_string(concern.part);
+  if (is_of_consumer(concern.harm)) return consumer_of(notice) == concern.part;
   if (!is_of_member(concern.harm) || notice.labels.get("member").empty() ||
       scenario.clusters[concern.cluster].system == System::nodes)
     return true;
@@ -31,14 +34,15 @@ bool names_part(const Scenario& scenario, const Notice& notice, Concern concern)
 
 /// A lowered alert replaces the page that the user has chosen not to get.
 bool is_urgent_enough(const Scenario& scenario, const Notice& notice, const Promise& promise) {
-  return notice.is_page || !promise.is_page || notice.alert() == scenario.overridden;
+  if (notice.labels.get("severity") == "info") return false;
+  return notice.is_page || !promise.is_page ||
+         (scenario.change == Override::lowered && notice.alert() == scenario.overridden);
 }
 
 }  // namespace
 
 std::vector<Promise> promises_for(const Scenario& scenario, Index cluster) {
   using enum Harm;
-  constexpr int kWindow = 60;  // of the consumer signals and the loss ratio
   const auto system = scenario.clusters[cluster].system;
   const int lag_limit = scenario.lag_limit > 0 ? scenario.lag_limit : 600;
   std::vector<std::string_view> outages{"TargetDown", "NoLeader", "WritesFailing"};
@@ -65,11 +69,6 @@ std::vector<Promise> promises_for(const Scenario& scenario, Index cluster) {
      .onset = 30, .most = 60},
     {.harm = replica_lag, .alerts = {"ReplicationLagLong"}, .onset = lag_limit, .least = 30, .most = 30},
 
-    {.harm = stopped_consumer, .alerts = {"ConsumerStopped"}, .least = 60, .most = 60},
-    {.harm = hung_consumer, .is_page = false, .alerts = {"ConsumerStalled"}, .onset = kWindow, .most = 120},
-    {.harm = hung_consumer, .alerts = {"ConsumerStalled"}, .least = 120, .most = 300 + kWindow, .needs_history = true},
-    {.harm = slow_consumer, .is_page = false, .alerts = {"ConsumerSlow", "ConsumerLagging"}, .onset = kWindow, .most = 600},
-
     {.harm = clock_offset, .is_page = false, .alerts = {"ClockOutlier", "ClockStepped", "ClockSkewed", "ClocksApart"}, .most = 30},
     {.harm = clock_skew, .alerts = clock_pages, .most = 10},
 
@@ -80,8 +79,36 @@ std::vector<Promise> promises_for(const Scenario& scenario, Index cluster) {
   };
   if (system == System::redis)
     out.push_back({.harm = no_failover, .alerts = {"QuorumLost", "NoFailOver"}, .least = 30, .most = 60});
+  // clang-format on
+  return out;
+}
+
+std::vector<Promise> promises_for_consumer(const Run& run, Index cluster, Index consumer) {
+  using enum Harm;
+  const auto plan = run.scenario.clusters[cluster].consumers()[consumer];
+  const auto expected = when_expected(run, cluster, consumer);
+  const int lag_limit = run.scenario.lag_limit;
+  const bool has_members = plan.client == Client::group;
+  const std::vector<std::string_view> stopped{"ConsumerStopped"}, stalled{"ConsumerStalled"},
+      either{"ConsumerStalled", "ConsumerStopped"};
+
+  // clang-format off
+  std::vector<Promise> out;
+  if (has_members && plan.is_declared())
+    out.push_back({.harm = stopped_consumer, .alerts = stopped, .onset = plan.window, .least = 60, .most = 60});
+  if (has_members && !plan.is_declared())
+    out.push_back({.harm = stopped_consumer, .alerts = stopped, .unbroken = kWaitWithoutMembers, .from = expected.connected});
+  out.push_back({.harm = stuck_consumer, .alerts = either, .unbroken = std::max(kWaitWithoutProgress, plan.window), .from = expected.certainly});
+
+  // Whatever the consumer's habits are, a status or its lag raises a warning.
+  out.push_back({.harm = stuck_consumer, .is_page = false, .alerts = {"ConsumerLagging"}, .onset = std::max(600, plan.window), .most = 300});
+  if (has_members && plan.rests == 0 && plan.window == 0) {
+    out.push_back({.harm = stopped_consumer, .is_page = false, .alerts = stopped, .most = 60});
+    out.push_back({.harm = hung_consumer, .is_page = false, .alerts = stalled, .onset = kWindow, .most = 120});
+    out.push_back({.harm = slow_consumer, .is_page = false, .alerts = {"ConsumerSlow", "ConsumerLagging"}, .onset = kWindow, .most = 600});
+  }
   // The lag of a crawling consumer grows more slowly than time passes.
-  if (scenario.lag_limit > 0)
+  if (lag_limit > 0)
     out.push_back({.harm = consumer_lag, .alerts = {"ConsumerLagLong"}, .onset = lag_limit, .least = 30, .most = 30 + (lag_limit / 2)});
   // clang-format on
   return out;
@@ -104,9 +131,11 @@ bool replaces(const Run& run, const Notice& notice, Concern concern, const Promi
     return !is_of_consumer(harm) && (!promise.is_page || harm == replica_lag || harm == heavy_packet_loss);
   }
   if (cluster_of(notice) != concern.cluster) return false;
-  if (is_of_consumer(harm))
-    return is_one_of(notice, {"ConsumerStopped", "ConsumerLagLong"}) &&
+  if (is_of_consumer(harm)) {
+    const bool is_stall = harm == stuck_consumer && notice.alert() == "ConsumerStalled";
+    return (is_stall || is_one_of(notice, {"ConsumerStopped", "ConsumerLagLong"})) &&
            names_part(run.scenario, notice, concern);
+  }
   if (harm == isolated_leader) return notice.alert() == "SplitBrain";
   if (harm == shards_degraded && notice.alert() == "PartitionsLeaderless") return true;
   if (harm == replica_lag && !promise.is_page && notice.alert() == "MemberUnanswered")
@@ -136,6 +165,13 @@ std::optional<Index> member_of(const Scenario& scenario, const Notice& notice) {
       if (Environment::endpoint_of(scenario, *cluster, member, port) == notice.labels.get("member"))
         return member;
     }
+  }
+  return std::nullopt;
+}
+
+std::optional<Index> consumer_of(const Notice& notice) {
+  for (Index consumer = 0; consumer < kMaxParts; ++consumer) {
+    if (notice.labels.get("topic") == topic_of(consumer)) return consumer;
   }
   return std::nullopt;
 }

@@ -22,6 +22,8 @@ inline constexpr int kLongestCalm = 75;
 inline constexpr int kIntermittentMargin = 15;
 /// After which Alertmanager expires an alert that was not sent again.
 inline constexpr int kLifetime = 540;
+/// Until an expected consumer with a backlog pages.
+inline constexpr int kWaitWithoutMembers = 300, kWaitWithoutProgress = 900;
 
 /// One kind of harm to one cluster, or to one of its members or consumer groups.
 struct Concern {
@@ -35,14 +37,17 @@ struct Promise {
   Harm harm = Harm::outage;
   bool is_page = true;
   std::vector<std::string_view> alerts;
-  int onset = 0;  ///< until each occurrence exceeds a threshold, or shows in the signal's window
-  int least = 0;  ///< the shortest wait after the onset
-  int most = 0;   ///< the longest wait after the onset, without the delays of probing and delivery
+  int onset = 0;     ///< until each occurrence exceeds a threshold, or shows in the signal's window
+  int unbroken = 0;  ///< for how long the harm must then last without a break; shorter periods do not add up
+  int least = 0;     ///< the shortest wait after the onset
+  int most = 0;      ///< the longest wait after the onset, without the delays of probing and delivery
   int ends_within = kLongestCalm;
   bool needs_history = false;  ///< the daemon must have seen the healthy state
+  int from = 0;                ///< the second from which the promise holds
 };
 
 std::vector<Promise> promises_for(const Scenario& scenario, Index cluster);
+std::vector<Promise> promises_for_consumer(const Run& run, Index cluster, Index consumer);
 
 /// Whether the alert names the harm, with the promised severity or a higher one.
 bool states(const Run& run, const Notice& notice, Concern concern, const Promise& promise);
@@ -54,6 +59,7 @@ Index daemon_of(const Notice& notice);
 std::optional<Index> cluster_of(const Notice& notice);
 /// The member that the alert names. Nothing for a Sentinel or a node of the mesh.
 std::optional<Index> member_of(const Scenario& scenario, const Notice& notice);
+std::optional<Index> consumer_of(const Notice& notice);
 bool is_one_of(const Notice& notice, std::initializer_list<std::string_view> alerts);
 
 }  // namespace qw::sim

@@ -28,7 +28,8 @@ class DutyCheck {
 
   void run() {
     const auto& scenario = audit_->scenario();
-    if (scenario.change == Override::disabled && is_overridden()) return;
+    const bool is_muted = scenario.change == Override::disabled || scenario.change == Override::informational;
+    if (is_muted && is_overridden()) return;
     const auto* const alert = duty_->promise.is_page ? "page" : "warning";
     const auto harm = name_of(concern_.harm);
     if (const auto at = find_overdue([this](int t) { return audit_->is_covered(*duty_, t); })) {
@@ -56,7 +57,8 @@ class DutyCheck {
   }
   bool is_delayed() const { return audit_->scenario().change == Override::delayed && is_overridden(); }
   bool can_report(int at) const {
-    return audit_->observes(concern_, daemon_, at) && audit_->delivers(daemon_, at);
+    return at >= duty_->promise.from && audit_->observes(concern_, daemon_, at) &&
+           audit_->delivers(daemon_, at);
   }
   /// Whether the signals of the target begin again, without their history.
   bool has_changed(int at) const { return audit_->daemon(daemon_, at).has_changed; }
@@ -82,7 +84,8 @@ class DutyCheck {
   /// When the daemon has observed the unbroken harm for longer than the promise allows.
   std::optional<int> find_overdue(const std::function<bool(int)>& is_reported) const {
     const auto& promise = duty_->promise;
-    const int limit = promise.onset + (is_delayed() ? kOverriddenWait : promise.most) + kProcessing;
+    const int limit =
+        promise.onset + promise.unbroken + (is_delayed() ? kOverriddenWait : promise.most) + kProcessing;
     for (int at = 0, observed = 0, streak = 0, postponed = 0, history = 0;
          at < audit_->run().length() - kDelivery; ++at) {
       if (has_changed(at)) history = 0;
@@ -113,7 +116,7 @@ class DutyCheck {
   /// Harm that is present for a third of the time must be reported. Elections and glimpses do not count.
   std::optional<int> find_unreported_recurrence() const {
     const auto& promise = duty_->promise;
-    if (is_delayed() || promise.needs_history) return std::nullopt;
+    if (is_delayed() || promise.needs_history || promise.unbroken > 0) return std::nullopt;
     // At that rate, the documented clock gains a quarter of a second in each second.
     const int window = std::max(450, (4 * (promise.most + kIntermittentMargin)) + kPostponement + 30);
     const int shortest = std::max(10, 2 * interval_);
@@ -230,8 +233,8 @@ void check_less_monitoring(Audit& audit) {
     const auto is_covered = [&](int at) { return audit.is_covered(duty, at); };
     const auto is_observed = [&](int at) { return audit.observes(concern, 0, at); };
     const auto is_unreported = [&](int at) { return is_observed(at) && !is_covered(at); };
-    if (audit.count(0, audit.run().length(), is_unreported) < 60 + duty.promise.onset + duty.promise.least)
-      continue;
+    const int wait = duty.promise.onset + duty.promise.unbroken + duty.promise.least;
+    if (audit.count(0, audit.run().length(), is_unreported) < 60 + wait) continue;
     if (!alone) alone = simulate(smaller);
     for (const auto& notice : alone->notices) {
       const int limit = deadline_with_more_targets(audit, notice);

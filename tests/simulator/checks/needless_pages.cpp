@@ -3,6 +3,7 @@
 #include <set>
 
 #include "tests/simulator/checks/audit.hpp"
+#include "tests/simulator/checks/expected_consumers.hpp"
 
 namespace qw::sim {
 namespace {
@@ -35,7 +36,11 @@ class PageCheck {
       return audit_->add(5, "pages for the daemon's own isolation", *notice_, began);
     if (is_lag_of_dead_member())
       return audit_->add(5, "pages for the lag of a member that is down", *notice_, began);
-    if (has_waited()) return;
+    if (is_lag_of_returning_member())
+      return audit_->add(5, "pages before a returning member has had time to catch up", *notice_, began);
+    if (is_about_status() && began < when_expected(audit_->run(), *cluster_, part()).possibly)
+      return audit_->add(5, "pages for a consumer that is not expected to run", *notice_, began);
+    if (is_about_status() ? has_consumer_waited() : has_waited()) return;
     const bool was_paused = audit_->ever(began - kLongPeriod, began, [this](int at) {
       return audit_->scenario().has(FaultKind::daemon_paused, at, daemon_);
     });
@@ -56,6 +61,8 @@ class PageCheck {
     return for_any_sender([&](Index number) { return audit_->has_reason(*notice_, duties_, number, at); });
   }
   bool is_about(Harm harm) const { return duties_.front()->concern.harm == harm; }
+  bool is_about_status() const { return is_about(Harm::stopped_consumer) || is_about(Harm::stuck_consumer); }
+  Index part() const { return duties_.front()->concern.part; }
 
   /// Whether the daemon sends a stored alert that has expired in Alertmanager, and that nothing confirms.
   bool is_stale() const {
@@ -108,9 +115,39 @@ class PageCheck {
            });
   }
 
+  /// The time for which a member is down does not count towards the wait of the page about its lag.
+  bool is_lag_of_returning_member() const {
+    const auto member = member_of(audit_->scenario(), *notice_);
+    if (!is_about(Harm::replica_lag) || !member || audit_->scenario().change != Override::none) return false;
+    const auto& promise = duties_.front()->promise;
+    const int began = notice_->began, returned = began - promise.least + audit_->interval(*cluster_) + 2;
+    // Without earlier lag, no part of the wait can have passed before the member went down.
+    const auto is_down = [&](int at) {
+      return audit_->is_harmed({*cluster_, Harm::member_down, *member}, at);
+    };
+    const auto lags_while_up = [&](int at) {
+      return !is_down(at) && audit_->is_harmed({*cluster_, Harm::replica_lag, *member}, at);
+    };
+    return !is_down(began) && !audit_->ever(0, returned, lags_while_up);
+  }
+
+  /// Only a declared consumer that has stopped pages after the wait of its promise.
+  bool has_consumer_waited() const {
+    const auto& run = audit_->run();
+    const auto is_due = [&](int at) { return is_overdue(run, *cluster_, part(), at); };
+    if (audit_->ever(recently_, notice_->began + 1, is_due)) return true;
+    const auto plan = audit_->scenario().clusters[*cluster_].consumers()[part()];
+    return plan.is_declared() && is_about(Harm::stopped_consumer) && has_waited();
+  }
+
   /// The symptoms of an outage share one clock, and so do those of the shards.
   bool adds_to_wait(int at) const {
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
+    if (is_about_status()) {
+      // A `consumer_window` applies to the age of the backlog, whatever the consumer did in that time.
+      const auto& activity = audit_->run().activities[*cluster_][part()][static_cast<Index>(at)];
+      return activity.is_waiting && (!activity.is_connected || duties_.front()->promise.onset > 0);
+    }
     if (has_reason(at)) return true;
     // docs/signals.md: the lag of a disconnected replica also counts the time in which nothing was written.
     const auto may_disconnect = [at](const Fault& fault) {

@@ -40,6 +40,8 @@ class Cluster {
   Harms step();
   virtual void respond(Poll& poll) const = 0;
   virtual Sight sight_of(Index daemon) const;
+  /// By consumer, in the second of the last step.
+  virtual std::vector<Activity> activities() const { return {}; }
 
   const ClusterPlan& plan() const { return env().scenario().clusters[number_]; }
   /// The name is empty while the target is removed from the configuration.

@@ -12,7 +12,7 @@ namespace {
 class PrimaryCluster : public Cluster {
  public:
   PrimaryCluster(const Environment& environment, Index number)
-      : Cluster(environment, number), consumers_(environment, number, plan().stream ? 1 : 0) {
+      : Cluster(environment, number), consumers_(environment, number) {
     servers_[0].is_primary = servers_[0].has_clients = true;
   }
 
@@ -46,6 +46,8 @@ class PrimaryCluster : public Cluster {
     consumers_.step(writable > 0, out);
     return out;
   }
+
+  std::vector<Activity> activities() const override { return consumers_.activities(); }
 
   Sight sight_of(Index daemon) const override {
     auto out = Cluster::sight_of(daemon);
@@ -93,13 +95,13 @@ class PrimaryCluster : public Cluster {
       if (servers_[member].is_primary) primaries.push_back(member);
     }
     if (primaries.size() == 1) check_write(poll, endpoint(primaries[0]));
-    if (!plan().stream || !poll.only.empty()) return;
+    if (consumers_.empty() || !poll.only.empty()) return;
     if (primaries.size() == 1) {
-      consumers_.describe_stream(poll, endpoint(primaries[0]));
+      consumers_.describe_queues(poll, endpoint(primaries[0]));
     } else {
       poll.facts.warnings.push_back(
           gap(GapPart::queues, GapReason::unavailable,
-              "the stream orders is not monitored: its key has no reachable master, or more than one"));
+              "the stream t0 is not monitored: its key has no reachable master, or more than one"));
     }
   }
 

@@ -118,7 +118,7 @@ class RaftCluster : public Cluster {
 class KafkaCluster : public RaftCluster {
  public:
   KafkaCluster(const Environment& environment, Index number)
-      : RaftCluster(environment, number), consumers_(environment, number, 2) {}
+      : RaftCluster(environment, number), consumers_(environment, number) {}
 
   Harms advance() override {
     auto out = RaftCluster::advance();
@@ -128,6 +128,8 @@ class KafkaCluster : public RaftCluster {
     consumers_.step(!out.has(Harm::outage), out);
     return out;
   }
+
+  std::vector<Activity> activities() const override { return consumers_.activities(); }
 
   Sight sight_of(Index daemon) const override {
     auto out = RaftCluster::sight_of(daemon);

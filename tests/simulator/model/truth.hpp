@@ -31,10 +31,11 @@ enum class Harm : std::uint8_t {
   consumer_lag,
   stopped_consumer,
   hung_consumer,
+  stuck_consumer,  ///< whatever the fault is, a partition with a backlog makes no progress
   slow_consumer,
 };
 inline constexpr std::size_t kHarms = std::to_underlying(Harm::slow_consumer) + 1;
-inline constexpr std::size_t kMaxParts = 8;
+inline constexpr std::size_t kMaxParts = 16;
 
 inline bool is_of_network(Harm harm) {
   return harm >= Harm::packet_loss && harm <= Harm::slow_path;
@@ -50,7 +51,7 @@ inline bool is_of_member(Harm harm) {
 class Harms {
  public:
   void set(Harm harm, bool is_present = true, std::size_t part = 0) {
-    parts_.at(std::to_underlying(harm)) |= static_cast<std::uint8_t>((is_present ? 1U : 0U) << part);
+    parts_.at(std::to_underlying(harm)) |= static_cast<std::uint16_t>((is_present ? 1U : 0U) << part);
   }
   void reset(Harm harm) { parts_.at(std::to_underlying(harm)) = 0; }
   bool has(Harm harm, std::size_t part = 0) const {
@@ -59,7 +60,15 @@ class Harms {
   bool operator==(const Harms&) const = default;
 
  private:
-  std::array<std::uint8_t, kHarms> parts_{};
+  std::array<std::uint16_t, kHarms> parts_{};
+};
+
+/// What one consumer is doing in one second, whether by habit or because of a fault.
+struct Activity {
+  bool is_connected = false;    ///< the server shows a member
+  bool has_left = false;        ///< it has had members, and none is running
+  bool has_progressed = false;  ///< on any partition
+  bool is_waiting = false;      ///< a partition has a backlog, and has not progressed
 };
 
 /// What one daemon could learn about one cluster.
