@@ -12,7 +12,6 @@ import re
 import shutil
 import tempfile
 import unittest
-import urllib.parse
 import urllib.request
 from datetime import UTC, datetime
 from pathlib import Path
@@ -24,6 +23,7 @@ from support.multi_host.faults import FAULTS, name_of
 from support.paths import ROOT
 from support.ports import free_port
 from support.receivers import Receivers
+from support.silences import create_silence, filter_of
 from support.waiting import PATIENCE, until
 
 RECEIVERS = ("pager", "tickets", "payments-pager", "payments-tickets")
@@ -269,6 +269,7 @@ TEXTS = {
         alert(f"HostUnreachable node-{n}", kind="lost_together", daemon=name) for n in range(40) for name in ("a", "b")
     ],
     "silence": [alert("NoLeader orders@node-1", cluster="east 1", daemon="a", sender="daemon")],
+    "silenced shards": [alert("NoLeader control", scope=scope) for scope in ("a", "b")],
     "site": [alert("NoLeader orders", cluster="east")],
     "link": [alert("LinkFault node-1/node-2")],
     "foreign": [{"labels": {"alertname": "BackupMissing", "severity": "page"}, "annotations": {}}],
@@ -586,11 +587,26 @@ class Notifications(unittest.TestCase):
         self.assertRegex(text, "Reported by: (a, b|b, a)")
 
     def test_the_prepared_silence_covers_all_daemons_but_no_other_fault(self):
-        link = re.search(r"(?m)^Silence: http\S+/#/silences/new\?filter=(\S+)$", self.message("silence").text)
         self.assertEqual(
-            urllib.parse.unquote(link[1]),
-            '{alertname=~"QuorumwatchNoLeader",case="silence",cluster="east 1",render="all",'
-            'severity="critical",system="postgres",target="orders"}',
+            filter_of(self.message("silence").text),
+            '{alertname="QuorumwatchNoLeader",severity="critical",worsened="",case="silence",cluster="east 1",'
+            'render="all",system="postgres",target="orders"}',
+        )
+
+    def test_the_prepared_silence_does_not_cover_worse_harm(self):
+        case = "silenced shards"
+        create_silence(f"http://{self.address}", self.message(case).text)
+        later = {
+            "another daemon": alert("NoLeader control", scope="a"),
+            "more shards": alert("NoLeader control", scope="d", worsened="4"),
+            "whole cluster": alert("NoLeader control"),
+        }
+        for name, raised in later.items():
+            self.post(case, [raised], {"render": "all", "pod": name})
+        listed = json.loads(self.request("/api/v2/alerts?filter=case%3D%22silenced%20shards%22"))
+        self.assertEqual(
+            {entry["labels"]["pod"]: entry["status"]["state"] for entry in listed if "pod" in entry["labels"]},
+            {"another daemon": "suppressed", "more shards": "active", "whole cluster": "active"},
         )
 
     def test_a_lost_rack_lists_each_host_once(self):

@@ -80,7 +80,7 @@ class OkToStop(unittest.TestCase):
         self.expect_permanent_risk("db-1")
         report = json.loads(self.expect(YES, ADDRESSES[1], "--accept=store", "--json", "--wait=1m"))
         self.assertTrue(report["clusters"][0]["accepted"])
-        self.assertRegex(daemon.get("/hosts?q=db-1"), r"(?s)Stopping db-1.*amtool silence add")
+        self.assertRegex(daemon.get("/hosts?q=db-1"), r"(?s)Stopping db-1.*amtool silence add[^\n]*worsened=")
 
         self.assertIn("cannot identify this host", self.expect(UNKNOWN, "127.0.0.9"))
         self.expect(BAD_USAGE, "db-1:2379")

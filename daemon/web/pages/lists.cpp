@@ -86,7 +86,7 @@ std::string maintenance_commands(std::string_view host, std::string_view alertma
   for (const char c : alertmanager_url) url += c == '\'' ? "%27" : std::string(1, c);
   return fmt::format(
       "quorumwatch ok-to-stop {0} --wait=10m &&\n"
-      "  amtool silence add{1} --duration=1h --comment=maintenance 'host=\"{0}\"'",
+      "  amtool silence add{1} --duration=1h --comment=maintenance 'host=\"{0}\"' 'worsened=\"\"'",
       host, url.empty() ? "" : fmt::format(" --alertmanager.url='{}'", url));
 }
 
