@@ -57,10 +57,10 @@ groups:
         annotations:
           summary: A network path loses more than 20% of its packets.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchLinkFault
@@ -69,10 +69,10 @@ groups:
         annotations:
           summary: A network path is cut, unstable or degraded.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchDiskFault
@@ -81,10 +81,10 @@ groups:
         annotations:
           summary: A disk is faulty on a host that runs a leader.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchDiskFault
@@ -93,10 +93,10 @@ groups:
         annotations:
           summary: A disk is faulty.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchProbingBlocked
@@ -105,10 +105,10 @@ groups:
         annotations:
           summary: quorumwatch cannot probe its targets.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       - alert: QuorumwatchProbingBlocked
@@ -117,10 +117,10 @@ groups:
         annotations:
           summary: quorumwatch may soon be unable to probe its targets.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
@@ -154,15 +154,15 @@ groups:
           summary: All members of the target are unreachable or return errors.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
             {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
       - alert: QuorumwatchMemberUnanswered
         expr: >-

@@ -133,4 +133,19 @@ void note_worse_extent(Episodes& of_target, double elapsed) {
   if (!parts.empty()) note_more_parts(parts, failing_parts, elapsed);
 }
 
+std::span<const std::string> alerts_with_text(const Problem& problem, const Episodes& of_target) {
+  const auto& code = *problem.code;
+  const bool may_share_alert = code.group != Group::none || code.id == ProblemCode::target_unobserved;
+  if (problem.stage == Stage::reported || !may_share_alert) return problem.notified.alerts;
+  const auto raises_same_alert = [&](const Problem& other) {
+    return other.stage == Stage::reported && other.code->alert == code.alert &&
+           other.code->severity == code.severity && other.labels == problem.labels &&
+           other.notified.alerts.front() == problem.notified.alerts.front();
+  };
+  for (const auto& [key, episode] : of_target) {
+    if (std::ranges::any_of(episode.problems, raises_same_alert)) return {};
+  }
+  return problem.notified.alerts;
+}
+
 }  // namespace qw::health

@@ -14,4 +14,8 @@ void note_worse_kind(Problem& problem, const Episodes& of_target);
 /// Adds an alert when the number of lost shards, partitions or queues has doubled.
 void note_worse_extent(Episodes& of_target, double elapsed);
 
+/// The values of `worsened` under which the problem's text is exported. A rule finds a text by the labels of
+/// its alert, so an outage that is not reported has none while another problem raises the same alert.
+std::span<const std::string> alerts_with_text(const Problem& problem, const Episodes& of_target);
+
 }  // namespace qw::health

@@ -61,16 +61,19 @@ std::vector<const health::Code*> verdict_codes(const rules::Rule& rule,
   return rules::codes_of(*inlined.rules.back());
 }
 
+std::string with_replacement(std::string text, std::string_view from, std::string_view to) {
+  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+    text.replace(at, from.size(), to);
+  return text;
+}
+
 /// A page is folded only under a page, and a warning under any alert.
 void fold_by_severity(rules::Rule& rule, std::string_view severity) {
   const bool is_page = severity == "critical";
   if (!is_page && severity != "warning" && severity != "info") return;
   const auto from = fmt::format("{}{}", metric::kFoldedPrefix, is_page ? "warning" : "critical");
   const auto to = fmt::format("{}{}", metric::kFoldedPrefix, is_page ? "critical" : "warning");
-  auto text = rule.text;
-  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at))
-    text.replace(at, from.size(), to);
-  set_expression(rule, std::move(text));
+  set_expression(rule, with_replacement(rule.text, from, to));
 }
 
 /// In the rules for Prometheus, the condition of a page is in a recording rule.
@@ -81,6 +84,16 @@ void fold_conditions(const rules::Rule& alert, std::string_view severity,
     auto folded = std::make_shared<rules::Rule>(*rule);
     fold_by_severity(*folded, severity);
     rule = std::move(folded);
+  }
+}
+
+/// Lets the annotations of a merged rule find the text of either problem.
+void select_texts_of_both(rules::Rule& merged, std::string_view own_code, std::string_view other_code) {
+  const auto from = fmt::format("code='{}'", own_code);
+  const auto to = fmt::format("code=~'{}|{}'", own_code, other_code);
+  for (auto& annotation : merged.annotations) {
+    auto parsed = rules::Template::parse(with_replacement(annotation.text.text(), from, to));
+    if (parsed) annotation.text = std::move(*parsed);
   }
 }
 
@@ -98,6 +111,8 @@ void add_or_merge(std::vector<rules::RulePtr>& all, rules::RulePtr rule) {
   }
   auto merged = std::make_shared<rules::Rule>(*rule);
   set_expression(*merged, fmt::format("{} or {}", all.back()->text, rule->text));
+  select_texts_of_both(*merged, verdict_codes(*rule, all).front()->name,
+                       verdict_codes(*all.back(), all).front()->name);
   all.back() = std::move(merged);
 }
 

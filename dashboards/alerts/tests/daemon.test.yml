@@ -284,3 +284,40 @@ tests:
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Peer quorumwatch daemons are unreachable."
+  - name: a page has the text of its own problem, and not that of an older, lesser one
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_problem{code="target_unobserved",system="redis",target="a"}', values: "2x1"}
+      - {series: 'quorumwatch_problem_info{code="target_unobserved",system="redis",target="a",text="The login fails.",first_step="Check the password."}', values: "300x1"}
+      - {series: 'quorumwatch_problem{code="target_down",system="redis",target="a",worsened="outage"}', values: "2x1"}
+      - {series: 'quorumwatch_problem_info{code="target_down",system="redis",target="a",worsened="outage",text="No reply.",first_step="Check the server."}', values: "20x1"}
+      - {series: 'quorumwatch_problem_info{code="disk_fault",cause="disk_fault",host="h",text="A follower is affected.",first_step="Old."}', values: "300x1"}
+      - {series: 'quorumwatch_problem{code="leader_disk_fault",cause="disk_fault",host="h"}', values: "2x1"}
+      - {series: 'quorumwatch_problem_info{code="leader_disk_fault",cause="disk_fault",host="h",text="A leader is affected.",first_step="New."}', values: "30x1"}
+    alert_rule_test:
+      - alertname: QuorumwatchTargetDown
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, system: redis, target: a}
+            exp_annotations:
+              cause: ""
+              description: "redis a: The login fails. The problem began 5m 0s ago."
+              first_step: "Check the password."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
+              summary: "All members of the target are unreachable or return errors."
+          - exp_labels: {severity: critical, system: redis, target: a, worsened: outage}
+            exp_annotations:
+              cause: ""
+              description: "redis a: No reply. The problem began 20s ago."
+              first_step: "Check the server."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
+              summary: "All members of the target are unreachable or return errors."
+      - alertname: QuorumwatchDiskFault
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, cause: disk_fault, host: h}
+            exp_annotations:
+              description: "A leader is affected."
+              first_step: "New."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDiskFault"
+              summary: "A disk is faulty on a host that runs a leader."

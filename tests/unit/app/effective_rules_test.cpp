@@ -138,6 +138,10 @@ TEST_F(EffectiveRules, ALoweredAlertIsOneRuleAndFoldsLikeAWarning) {
               testing::AllOf(HasSubstr("link_failing"), HasSubstr("link_degraded")));
   EXPECT_THAT(rule(lowered, "QuorumwatchConsumerStalled")->text,
               testing::AllOf(HasSubstr("consumer_stalled"), HasSubstr("consumer_hung")));
+  for (const auto& annotation : rule(lowered, "QuorumwatchLinkFault")->annotations) {
+    if (annotation.name != "description" && annotation.name != "first_step") continue;
+    EXPECT_THAT(annotation.text.text(), HasSubstr("code=~'link_degraded|link_failing'"));
+  }
   EXPECT_THAT(rule(lowered, "QuorumwatchCertificateRefused")->text,
               testing::AllOf(HasSubstr("folded:warning"), testing::Not(HasSubstr("folded:critical"))));
 }

@@ -435,15 +435,15 @@ spec:
             summary: Partitions or shards are offline (no leader).
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
               This affects {{ .Value }} partition(s) or shard(s).{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
         - alert: QuorumwatchPartitionsUnderMinIsr
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code="under_min_isr"}) == 2
@@ -573,10 +573,10 @@ spec:
           annotations:
             summary: A network path loses more than 20% of its packets.
             description: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchLinkFault
@@ -585,10 +585,10 @@ spec:
           annotations:
             summary: A network path is cut, unstable or degraded.
             description: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchDiskFault
@@ -597,10 +597,10 @@ spec:
           annotations:
             summary: A disk is faulty on a host that runs a leader.
             description: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchDiskFault
@@ -609,10 +609,10 @@ spec:
           annotations:
             summary: A disk is faulty.
             description: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'leader_disk_fault|disk_fault',host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchProbingBlocked
@@ -621,10 +621,10 @@ spec:
           annotations:
             summary: quorumwatch cannot probe its targets.
             description: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         - alert: QuorumwatchProbingBlocked
@@ -633,10 +633,10 @@ spec:
           annotations:
             summary: quorumwatch may soon be unable to probe its targets.
             description: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'probing_blocked|probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
@@ -670,15 +670,15 @@ spec:
             summary: All members of the target are unreachable or return errors.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
         - alert: QuorumwatchMemberUnanswered
           expr: >-
@@ -1008,12 +1008,12 @@ spec:
             summary: MySQL cluster has lost quorum (no primary component).
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
         - alert: QuorumwatchGroupSplit
@@ -1759,8 +1759,8 @@ spec:
             summary: Cluster has lost quorum.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
               | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
@@ -1768,8 +1768,8 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
         # In Prometheus, the description also says whether another daemon of the site sees a leader. That daemon's scrape must be at least
@@ -1786,10 +1786,10 @@ spec:
             summary: Cluster has no leader.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf `sort_desc(topk(1, quorumwatch:scraped:leadership_text{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q})
+              {{ range printf `sort_desc(topk(1, quorumwatch:scraped:leadership_text{code=~"no_leader|lock_not_held",%[1]s,instance=%[2]q,worsened=%[3]q})
               or -topk(1, quorumwatch:scraped:recent_claims{%[1]s,instance!=%[2]q} == 1
-              and ignoring (daemon, instance, node, pod, member, code, exported_code) quorumwatch_problem{%[1]s,instance=%[2]q}))`
-              (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance | query }}
+              and ignoring (daemon, instance, node, pod, member, code, exported_code, worsened) quorumwatch_problem{%[1]s,instance=%[2]q}))`
+              (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance $labels.worsened | query }}
               {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
               {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
@@ -1798,8 +1798,8 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
         # Above 10 per minute, leadership changes faster than clients can follow.
@@ -1968,11 +1968,11 @@ spec:
             summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
-              $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q})"
-              $labels.system $labels.target $labels.alarm $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
         - alert: QuorumwatchSlotsUnserved
@@ -2068,15 +2068,15 @@ spec:
             summary: Lock reads are failing or timing out.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
         # Only a warning, because a wrong name looks the same as an application that is down.
@@ -2405,15 +2405,15 @@ spec:
             summary: Commits on the database primary are hanging.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
         - alert: QuorumwatchSemiSyncFallback
@@ -2795,15 +2795,15 @@ spec:
             summary: Writes to the cluster fail.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchWritesFailing
@@ -2830,15 +2830,15 @@ spec:
             summary: The cluster responds, but reads fail.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
               {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         - alert: QuorumwatchReadsFailing

@@ -42,6 +42,24 @@ TEST(Worsening, ARejectedLoginDoesNotStandForAnOutage) {
   EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("target_down:outage", "target_unobserved"));
 }
 
+TEST(Worsening, AWaitingProblemHasNoTextThatAnotherAlertCouldTakeForItsOwn) {
+  JudgedCluster cluster;
+  cluster.run(30, "wrong_password");
+  cluster.run(25, kEveryHostOff);
+  ASSERT_THAT(alerts_in(cluster.problems()), ElementsAre("target_down"));
+  std::vector<std::string_view> with_text;
+  for (const auto& episodes : cluster.verdict().state()) {
+    for (const auto& [key, episode] : *episodes) {
+      for (const auto& problem : episode.problems) {
+        if (problem.code->alert == "QuorumwatchTargetDown" && !alerts_with_text(problem, *episodes).empty())
+          with_text.push_back(problem.code->name);
+      }
+    }
+  }
+  EXPECT_EQ(cluster.problems().size(), 2U);
+  EXPECT_THAT(with_text, ElementsAre("target_down"));
+}
+
 /// Problems that the finders would report every 5 s.
 class LostParts {
  public:
