@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "config/rules.hpp"
+#include "config/tuning_fields.hpp"
 #include "daemon/core/base/ascii.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -70,6 +71,20 @@ void relabel_fields(Fields& fields, RelabelOptions& options) {
                "hashmod needs a modulus above 0");
 }
 
+void group_label_field(Fields& fields, AlertingOptions& options) {
+  fields.optional("group_label", &options.group_label,
+                  "The name of a label, usually `fault`, that is added to every alert and names its fault, "
+                  "such as `postgres orders: outage`. Group by it in Alertmanager to get one notification "
+                  "for each fault. Setting it repeats the firing alerts once.");
+  const auto& name = options.group_label;
+  if (name.empty()) return;
+  fields.check("group_label", is_label_name(name), "expected a label name such as 'fault'");
+  const bool is_taken = is_reserved_label(name) || name == "daemon" || name == "worsened" ||
+                        options.external_labels.contains(name);
+  fields.check("group_label", !is_taken,
+               fmt::format("alerts already have the label '{}'; use another name, such as 'fault'", name));
+}
+
 void alerting_section(Fields& fields, AlertingOptions& options) {
   fields.optional("mode", Choice{&options.mode, {"primary", "shadow"}},
                   "`primary` always sends alerts. `shadow` sends an alert only while the watched Prometheus "
@@ -83,11 +98,13 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
       "Labels added to every alert that does not already have them, as in Prometheus' `global` "
       "section. They must match those of Prometheus for Alertmanager to deduplicate alerts. "
       "If several daemons probe a target, give each its own value of `daemon`, so that none can "
-      "resolve the alerts of another. A value `env:NAME` is read from that environment variable.");
+      "resolve the alerts of another. A value `env:NAME` is read from that environment variable, and "
+      "`env:HOSTNAME` defaults to the name of the machine.");
   expand_label_values(fields, "external_labels", options.external_labels);
   for (const auto& [name, value] : options.external_labels) {
     fields.check("external_labels", is_label_name(name), fmt::format("'{}' is not a valid label name", name));
   }
+  group_label_field(fields, options);
   fields.list("relabel", "Steps that change or drop alerts, like `alert_relabel_configs` in Prometheus.",
               [&](Fields& inner) {
                 RelabelOptions step;

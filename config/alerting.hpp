@@ -38,6 +38,7 @@ struct AlertingOptions {
   std::string mode = "primary";
   HttpOptions prometheus;  ///< of mode shadow
   std::map<std::string, std::string> external_labels;
+  std::string group_label;  ///< the name of the label that names an alert's fault; if empty, none is added
   std::vector<RelabelOptions> relabel;
   Nanoseconds resend_interval = std::chrono::seconds(30);
   bool watchdog = true;

@@ -184,14 +184,17 @@ class FileReader {
   }
 
   // Prometheus would rename the target's label to exported_NAME, and its alerts would differ from ours.
+  // The group label would replace it.
   void check_scrape_labels(Reading& reading, const TargetDefinition& definition, const Tuning& tuning) {
     const auto check = [&](const Labels& labels) {
       for (const auto& [name, value] : labels) {
-        if (!config_.rules.scrape_labels.contains(name) || is_reserved_label(name)) continue;
+        const bool is_group_label = name == config_.alerting.group_label;
+        if ((!config_.rules.scrape_labels.contains(name) && !is_group_label) || is_reserved_label(name))
+          continue;
         if (!clashing_labels_.insert(name).second) continue;
-        reading.problems.add(
-            definition.node->place, definition.path,
-            fmt::format("the label {} is also in rules.scrape_labels; choose another name", quote(name)));
+        reading.problems.add(definition.node->place, definition.path,
+                             fmt::format("the label {} is also in {}; choose another name", quote(name),
+                                         is_group_label ? "alerting.group_label" : "rules.scrape_labels"));
       }
     };
     check(tuning.labels);

@@ -49,6 +49,7 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
   notify::Options made;
   made.instance = instance;
   made.resend = alerting.resend_interval;
+  made.group_label = alerting.group_label;
   made.watchdog = alerting.watchdog;
   for (const auto& [name, value] : alerting.external_labels) made.external_labels.set(name, value);
   for (std::size_t i = 0; i < alerting.alertmanagers.size(); ++i) {

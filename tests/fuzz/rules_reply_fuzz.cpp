@@ -17,5 +17,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(qw::notify::read_alertmanagers_reply(body));
   static_cast<void>(qw::notify::read_query_reply(body));
   static_cast<void>(qw::notify::read_receivers(body, {{"alertname", "A"}}));
+  static_cast<void>(qw::notify::read_ungrouped(body, {{"alertname", "A"}}, "fault"));
   return 0;
 }

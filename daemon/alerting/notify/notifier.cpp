@@ -4,7 +4,21 @@
 
 #include <algorithm>
 
+#include "daemon/alerting/notify/fault_label.hpp"
+
 namespace qw::notify {
+namespace {
+
+/// Alertmanager's templates can show an annotation only if all alerts of the group have the same one.
+void share_summary(const Labels& labels, Labels& annotations) {
+  const auto summary = fault_of(labels).summary;
+  if (summary.empty() || summary == annotations.get("summary")) return;
+  if (annotations.get(kSymptomAnnotation).empty())
+    annotations.set(kSymptomAnnotation, std::string(annotations.get("summary")));
+  annotations.set("summary", summary);
+}
+
+}  // namespace
 
 Outbox::Options Options::outbox() const {
   Outbox::Options made;
@@ -15,9 +29,10 @@ Outbox::Options Options::outbox() const {
 }
 
 AlertPtr Options::as_sent(const AlertPtr& alert) const {
-  if (external_labels.empty() && relabel.empty()) return alert;
+  if (external_labels.empty() && relabel.empty() && group_label.empty()) return alert;
   auto made = *alert;
   if (!dress(made.labels)) return nullptr;
+  if (!group_label.empty()) share_summary(made.labels, made.annotations);
   return std::make_shared<const Alert>(std::move(made));
 }
 
@@ -39,7 +54,18 @@ bool Options::dress(Labels& labels) const {
   for (const auto& [name, value] : external_labels) {
     if (labels.get(name).empty()) labels.set(name, value);
   }
-  return notify::relabel(relabel, labels) && !labels.empty();
+  if (group_label.empty()) return notify::relabel(relabel, labels) && !labels.empty();
+
+  // Relabelling may change the fault, or remove the labels that name its subject.
+  labels.set(group_label, fault_of(labels).name());
+  auto before = labels;
+  if (!notify::relabel(relabel, labels) || labels.empty()) return false;
+  if (labels.get("severity") != before.get("severity") &&
+      labels.get(group_label) == before.get(group_label)) {
+    before.set("severity", labels.get("severity"));
+    labels.set(group_label, fault_of(before).name());
+  }
+  return true;
 }
 
 /// What one configuration made. The tasks come last, as they use the rest.

@@ -16,7 +16,8 @@ namespace qw::notify {
 struct Options {
   Options() = default;
   std::vector<HttpEndpoint> alertmanagers;
-  Labels external_labels;  ///< added where an alert has no such label
+  Labels external_labels;   ///< added where an alert has no such label
+  std::string group_label;  ///< the name of the label that names the fault (fault_label.hpp); may be empty
   std::vector<RelabelRule> relabel;
   Nanoseconds resend = std::chrono::seconds(30);
   bool watchdog = true;
@@ -27,7 +28,7 @@ struct Options {
   Names alert_names;  ///< of our rules
 
   Outbox::Options outbox() const;
-  /// The alert with the external labels and after relabelling; null if it is dropped.
+  /// The alert with the external labels and the group label, after relabelling; null if it is dropped.
   AlertPtr as_sent(const AlertPtr& alert) const;
   /// The same for its labels; false if it is dropped.
   bool dress(Labels& labels) const;

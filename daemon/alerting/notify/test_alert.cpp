@@ -14,6 +14,9 @@ namespace qw::notify {
 namespace {
 
 constexpr std::size_t kMaxReceivers = 20;
+/// Alertmanager adds an alert to its groups shortly after it has accepted it.
+constexpr int kGroupRequests = 10;
+constexpr Nanoseconds kGroupRequestPause = std::chrono::milliseconds(200);
 
 bool has_exactly(const boost::json::value& alert, const Labels& labels) {
   const auto* found = find(alert, "labels");
@@ -43,8 +46,29 @@ std::vector<std::string> read_receivers(std::string_view body, const Labels& lab
   return out;
 }
 
-Task<Result<std::vector<std::string>>> send_test_alert(net::Net& net, const Clock& clock,
-                                                       HttpEndpoint alertmanager, Alert alert) {
+std::optional<std::vector<std::string>> read_ungrouped(std::string_view body, const Labels& labels,
+                                                       std::string_view label) {
+  boost::system::error_code error;
+  const auto root = boost::json::parse({body.data(), body.size()}, error);
+  std::optional<std::vector<std::string>> out;
+  if (error || !root.is_array()) return out;
+  const auto is_sent = [&labels](const boost::json::value& alert) { return has_exactly(alert, labels); };
+  for (const auto& group : root.get_array()) {
+    const auto* alerts = find(group, "alerts");
+    if (!alerts || !alerts->is_array() || std::ranges::none_of(alerts->get_array(), is_sent)) continue;
+    if (!out) out.emplace();
+    const auto* grouped_by = find(group, "labels");
+    if (grouped_by && find(*grouped_by, label)) continue;
+    const auto* receiver = find(group, "receiver");
+    const auto* name = receiver ? find(*receiver, "name") : nullptr;
+    if (name && name->is_string() && out->size() < kMaxReceivers)
+      out->push_back(sanitize(std::string_view(name->get_string())));
+  }
+  return out;
+}
+
+Task<Result<TestRoute>> send_test_alert(net::Net& net, const Clock& clock, HttpEndpoint alertmanager,
+                                        Alert alert, std::string group_label) {
   net::HttpClient client(net, clock, alertmanager.url.to, alertmanager.tls, net::HttpClient::Options());
   const auto path = alertmanager.url.path + "/api/v2/alerts";
   net::HttpRequest post("POST", path);
@@ -62,8 +86,22 @@ Task<Result<std::vector<std::string>>> send_test_alert(net::Net& net, const Cloc
   net::HttpRequest get("GET", fmt::format("{}?filter=alertname%3D{}", path, kTestAlert));
   get.headers = alertmanager.headers();
   const auto listed = co_await client.exchange(std::move(get), clock.steady() + alertmanager.timeout);
-  co_return listed && listed->status == 200 ? read_receivers(listed->body, alert.labels)
-                                            : std::vector<std::string>();
+  TestRoute route;
+  if (listed && listed->status == 200) route.receivers = read_receivers(listed->body, alert.labels);
+
+  for (int attempt = 0; attempt < kGroupRequests && !alert.labels.get(group_label).empty(); ++attempt) {
+    net::HttpRequest request("GET", fmt::format("{}/groups?filter=alertname%3D{}", path, kTestAlert));
+    request.headers = alertmanager.headers();
+    const auto groups = co_await client.exchange(std::move(request), clock.steady() + alertmanager.timeout);
+    if (!groups || groups->status != 200) break;
+    if (auto ungrouped = read_ungrouped(groups->body, alert.labels, group_label)) {
+      route.ungrouped = std::move(*ungrouped);
+      break;
+    }
+    const bool has_slept = co_await async::sleep_until(clock.steady() + kGroupRequestPause);
+    if (!has_slept) break;
+  }
+  co_return route;
 }
 
 }  // namespace qw::notify

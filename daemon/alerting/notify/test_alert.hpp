@@ -1,4 +1,5 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,9 +15,19 @@ inline constexpr std::string_view kTestAlert = "QuorumwatchTestAlert";
 /// is invalid or does not have the alert.
 std::vector<std::string> read_receivers(std::string_view body, const Labels& labels);
 
-/// Sends the alert once, and returns the receivers that Alertmanager routes it to. The list is empty if
-/// Alertmanager accepted the alert but did not report them.
-Task<Result<std::vector<std::string>>> send_test_alert(net::Net& net, const Clock& clock,
-                                                       HttpEndpoint alertmanager, Alert alert);
+/// Those receivers of the alert with these labels whose group lacks `label`, from a response to
+/// GET /api/v2/alerts/groups. Nothing if the response is invalid, or no group has the alert yet.
+std::optional<std::vector<std::string>> read_ungrouped(std::string_view body, const Labels& labels,
+                                                       std::string_view label);
+
+/// The lists are empty if Alertmanager accepted the alert but did not report them.
+struct TestRoute {
+  std::vector<std::string> receivers;
+  std::vector<std::string> ungrouped;  ///< the receivers whose route does not group by the group label
+};
+
+/// Sends the alert once, and returns how Alertmanager routes it. `group_label` may be empty.
+Task<Result<TestRoute>> send_test_alert(net::Net& net, const Clock& clock, HttpEndpoint alertmanager,
+                                        Alert alert, std::string group_label);
 
 }  // namespace qw::notify

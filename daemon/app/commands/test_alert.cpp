@@ -16,7 +16,7 @@
 namespace qw {
 namespace {
 
-using Receivers = Result<std::vector<std::string>>;
+using Receivers = Result<notify::TestRoute>;
 
 /// The labels that an alert of this target has before relabelling. Later sources take precedence.
 Labels test_alert_labels(const Flags& flags, const config::Config& config,
@@ -35,13 +35,13 @@ Labels test_alert_labels(const Flags& flags, const config::Config& config,
 }
 
 Task<void> send_into(net::Net& net, const Clock& clock, const notify::HttpEndpoint& to, const Alert& alert,
-                     Receivers& into) {
-  into = co_await notify::send_test_alert(net, clock, to, alert);
+                     const std::string& group_label, Receivers& into) {
+  into = co_await notify::send_test_alert(net, clock, to, alert, group_label);
 }
 
 /// One result per Alertmanager.
-std::vector<Receivers> send_to_all(const std::vector<notify::HttpEndpoint>& alertmanagers, const Alert& alert,
-                                   const Clock& clock) {
+std::vector<Receivers> send_to_all(const notify::Options& options, const Alert& alert, const Clock& clock) {
+  const auto& alertmanagers = options.alertmanagers;
   asio::io_context io(1);
   net::Resolver resolver(io.get_executor(), {});
   net::Net net(io.get_executor(), resolver);
@@ -50,7 +50,8 @@ std::vector<Receivers> send_to_all(const std::vector<notify::HttpEndpoint>& aler
     log::error("an internal task failed (this is a bug)", {{"task", std::string(task)}, {"what", what}});
   });
   for (std::size_t i = 0; i < results.size(); ++i)
-    tasks.spawn("test alert", send_into(net, clock, alertmanagers[i], alert, results[i]));
+    tasks.spawn("test alert",
+                send_into(net, clock, alertmanagers[i], alert, options.group_label, results[i]));
   while (tasks.size() > 0) io.run_one();
   return results;
 }
@@ -97,7 +98,7 @@ int test_alert_command(const Flags& flags, std::ostream& out, std::ostream& err)
                         fmt::format("{} {}: `quorumwatch test-alert` was run on {} to test alert routing.",
                                     target->system, target->name, options->instance));
   alert.starts_at = clock.wall();
-  if (!notify::relabel(options->relabel, alert.labels) || alert.labels.empty()) {
+  if (!options->dress(alert.labels)) {
     err << "quorumwatch: the test alert was not sent, because alerting.relabel drops it\n";
     return 1;
   }
@@ -107,17 +108,22 @@ int test_alert_command(const Flags& flags, std::ostream& out, std::ostream& err)
   out << fmt::format("sending {{{}}}\n", labels);
 
   int code = 0;
-  const auto results = send_to_all(options->alertmanagers, alert, clock);
+  const auto results = send_to_all(*options, alert, clock);
   for (std::size_t i = 0; i < results.size(); ++i) {
     const auto url = options->alertmanagers[i].url.print();
-    const auto& receivers = results[i];
-    if (!receivers) {
-      err << fmt::format("quorumwatch: {}: {}\n", url, receivers.error().message());
+    const auto& route = results[i];
+    if (!route) {
+      err << fmt::format("quorumwatch: {}: {}\n", url, route.error().message());
       code = 1;
-    } else if (receivers->empty()) {
-      out << fmt::format("{}: accepted\n", url);
-    } else {
-      out << fmt::format("{}: accepted, routed to {}\n", url, fmt::join(*receivers, ", "));
+      continue;
+    }
+    out << fmt::format("{}: accepted{}{}\n", url, route->receivers.empty() ? "" : ", routed to ",
+                       fmt::join(route->receivers, ", "));
+    for (const auto& receiver : route->ungrouped) {
+      err << fmt::format(
+          "quorumwatch: warning: {0}: the route to {1} does not group by '{2}', so a new fault can join a "
+          "page that was already acknowledged; add {2} to the route's group_by\n",
+          url, receiver, options->group_label);
     }
   }
   return code;

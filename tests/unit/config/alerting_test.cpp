@@ -18,6 +18,16 @@ std::string problems(const std::string& text) {
   return out;
 }
 
+TEST(Alerting, TheGroupLabelIsOffByDefaultAndReplacesNoOtherLabel) {
+  EXPECT_EQ(load("").config.alerting.group_label, "");
+  EXPECT_EQ(load("alerting: {group_label: fault}").config.alerting.group_label, "fault");
+  EXPECT_TRUE(problems("alerting: {group_label: a-b}").contains("expected a label name"));
+  for (const std::string name : {"target", "severity", "worsened", "daemon", "cluster"}) {
+    EXPECT_TRUE(problems("alerting: {external_labels: {cluster: a}, group_label: " + name + "}")
+                    .contains("alerts already have the label '" + name + "'"));
+  }
+}
+
 TEST(Alerting, IsReadWithItsDefaults) {
   const auto loaded = load(R"(
 alertmanagers:

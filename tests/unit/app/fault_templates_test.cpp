@@ -1,0 +1,103 @@
+#include "daemon/alerting/loading/fault_templates.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/loading/rule_files.hpp"
+#include "daemon/alerting/notify/fault_label.hpp"
+#include "daemon/app/inputs.hpp"
+
+namespace qw {
+namespace {
+
+std::vector<rules::RulePtr> exported_alerts() {
+  auto groups = load_rules(read_inputs("", "").config, RulesFor::prometheus).groups;
+  const auto own =
+      rules::read_rule_file("groups: [{name: own, rules: [{alert: Own, expr: up == 0}]}]", "own");
+  groups.push_back(own.groups.at(0));
+  add_fault_templates(groups, "fault");
+  std::vector<rules::RulePtr> out;
+  for (const auto& group : groups) {
+    std::ranges::copy_if(group.rules, std::back_inserter(out),
+                         [](const auto& rule) { return rule->alerting; });
+  }
+  return out;
+}
+
+/// Each label that a fault depends on is present in some of these, and absent in others.
+std::array<Labels, 8> example_series() {
+  return {Labels{},
+          Labels{{"host", "db-1"}, {"severity", "critical"}},
+          Labels{{"host", "db-1"}, {"kind", "lost_together"}, {"severity", "warning"}},
+          Labels{{"system", "redis"}, {"target", "a"}, {"severity", "P1"}},
+          Labels{{"system", "redis"}, {"target", "a"}, {"scope", "s"}, {"worsened", "2"}},
+          Labels{{"system", "etcd"}, {"target", "a"}, {"host", "db-1"}, {"worsened", "outage"}},
+          Labels{{"system", "etcd"}, {"target", "a"}, {"scope", "s"}, {"kind", "k"}},
+          Labels{{"target", "a"}, {"severity", "info"}}};
+}
+
+std::string expand_named(const std::vector<rules::NamedTemplate>& templates, std::string_view name,
+                         const Labels& series) {
+  const auto found = std::ranges::find(templates, name, &rules::NamedTemplate::name);
+  if (found == templates.end()) return "";
+  auto data = std::make_shared<rules::TemplateData>();
+  data->labels = series;
+  return found->text.expand(data, {}).value_or("invalid");
+}
+
+TEST(FaultTemplates, YieldWhatTheDaemonSends) {
+  const auto alerts = exported_alerts();
+  ASSERT_GT(alerts.size(), 100U);
+  for (const auto& rule : alerts) {
+    for (const auto& series : example_series()) {
+      auto labels = series;
+      labels.set("alertname", rule->name);
+      for (const auto& label : rule->labels) labels.set(label.name, label.text.text());
+      const auto fault = notify::fault_of(labels);
+      EXPECT_EQ(expand_named(rule->labels, "fault", series), fault.name());
+      if (fault.summary.empty()) continue;
+      EXPECT_EQ(expand_named(rule->annotations, "summary", series), fault.summary);
+    }
+  }
+}
+
+TEST(FaultTemplates, KeepTheSummaryOfTheRuleAsItsSymptom) {
+  const auto alerts = exported_alerts();
+  const auto rule = std::ranges::find(alerts, "QuorumwatchNoLeader", &rules::Rule::name);
+  ASSERT_NE(rule, alerts.end());
+  EXPECT_EQ(expand_named((*rule)->annotations, "symptom", {}), "Cluster has no leader.");
+}
+
+TEST(FaultTemplates, NoPageSharesItsFaultWithAWarningOrWithWorseHarm) {
+  std::set<std::string> pages;
+  std::set<std::string> others;
+  for (const auto& rule : exported_alerts()) {
+    for (auto labels : example_series()) {
+      labels.set("alertname", rule->name);
+      labels.set("worsened", "");
+      labels.set("severity", "warning");
+      others.insert(notify::fault_of(labels).name());
+      labels.set("severity", "critical");
+      pages.insert(notify::fault_of(labels).name());
+      labels.set("worsened", "2");
+      others.insert(notify::fault_of(labels).name());
+    }
+  }
+  for (const auto& page : pages) EXPECT_FALSE(others.contains(page)) << page;
+}
+
+TEST(FaultTemplates, EveryAlertAboutClocksHasTheFaultOfTheSite) {
+  for (const auto& rule : exported_alerts()) {
+    const Labels labels{{"alertname", rule->name}, {"severity", "critical"}, {"target", "a"}};
+    EXPECT_EQ(notify::fault_of(labels).name() == "clock fault",
+              health::topic_of_alert(rule->name) == health::Topic::clock)
+        << rule->name;
+  }
+}
+
+}  // namespace
+}  // namespace qw
