@@ -1,7 +1,9 @@
 #include "config/rules.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
+#include <array>
 #include <cstdlib>
 
 #include "config/problems.hpp"
@@ -19,6 +21,10 @@ Result<std::string> label_value(const std::string& written) {
   if (!written.starts_with(kEnvironment)) return written;
   const std::string name = written.substr(kEnvironment.size());
   const char* value = std::getenv(name.c_str());
+  // Shells set this variable without exporting it, and systemd does not set it.
+  std::array<char, 256> host{};
+  if (value == nullptr && name == "HOSTNAME" && gethostname(host.data(), host.size() - 1) == 0)
+    return host.data();
   if (value == nullptr)
     return fail(ErrorKind::config, fmt::format("environment variable {} is not set", quote(name)));
   if (!is_valid_utf8(value))

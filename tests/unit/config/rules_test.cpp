@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
+#include <unistd.h>
 
+#include <array>
 #include <cstdlib>
 
 #include "config/config.hpp"
@@ -23,6 +25,13 @@ TEST(ScrapeLabels, AreWhatIsWrittenOrWhatAVariableHolds) {
   ASSERT_TRUE(loaded.problems.empty()) << loaded.problems[0].print();
   const std::map<std::string, std::string> wanted = {{"job", "quorumwatch"}, {"instance", "10.0.0.9:10979"}};
   EXPECT_EQ(loaded.config.rules.scrape_labels, wanted);
+}
+
+TEST(ScrapeLabels, TheHostNameNeedsNoVariable) {
+  unsetenv("HOSTNAME");
+  std::array<char, 256> name{};
+  ASSERT_EQ(gethostname(name.data(), name.size() - 1), 0);
+  EXPECT_EQ(load_with("{instance: env:HOSTNAME}").config.rules.scrape_labels["instance"], name.data());
 }
 
 TEST(ScrapeLabels, TakeAVariableOnceAndNoOtherWord) {
