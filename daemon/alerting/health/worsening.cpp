@@ -3,12 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
+
+#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
 namespace {
 
 /// Symptoms that begin within this time belong to one fault.
 constexpr Nanoseconds kSameFault = std::chrono::seconds(15);
+/// Consumers that stop together are detected at different times, because their timeouts differ.
+constexpr Nanoseconds kStoppedTogether = std::chrono::seconds(60);
 /// Two shards of a Redis Cluster can differ by one slot.
 constexpr double kDoubling = 1.99;
 /// In seconds. A doubling must outlast an election, and the first page must have been delivered.
@@ -54,6 +60,30 @@ bool is_one_lost_part(const Problem& problem) {
          (problem.code->group == Group::service && !problem.labels.get("scope").empty());
 }
 
+/// The same for the pages about one consumer or one replica.
+bool is_one_lagging_part(const Problem& problem) {
+  return problem.severity == Severity::critical && problem.code->is_measured() &&
+         (!problem.labels.get("topic").empty() || problem.code->metric == metric::kReplicationLagSeconds);
+}
+
+/// The parts whose alerts share a group.
+struct Parts {
+  std::vector<Problem*> reported;  ///< one problem for each part
+  std::set<Labels> failing;        ///< reported or not
+  std::set<Labels> counted;        ///< those of `reported`
+};
+
+/// Consumers and replicas are grouped by the name of their alert. The labels that do not name the subject may
+/// route it to another team.
+Labels group_of_part(const Problem& problem) {
+  if (is_one_lost_part(problem)) return {};
+  Labels out{{"alertname", std::string(problem.code->alert)}};
+  for (const auto& [name, value] : problem.labels) {
+    if (name != "host" && std::ranges::count(kIdentityLabels, name) == 0) out.set(name, value);
+  }
+  return out;
+}
+
 /// Returns whether `extent` is worth a new notification, and records that.
 bool advance_extent(Notified& notified, double extent, double elapsed, bool is_repetition) {
   if (notified.extent == 0) {
@@ -79,14 +109,27 @@ void add_alert(Problem& problem) {
     problem.notified.alerts.push_back(std::move(value));
 }
 
+/// The number of consumers or replicas that the latest page stands for. One that stays stopped for days must
+/// not keep the others from paging again after they have recovered.
+double notified_laggards(const Parts& parts, double extent) {
+  const auto first = std::ranges::min(parts.reported, {}, &Problem::since)->since;
+  const auto together = std::ranges::count_if(
+      parts.reported, [first](const Problem* part) { return part->since - first <= kStoppedTogether; });
+  const auto remaining = std::max(parts.reported.size(), parts.failing.size());
+  return std::clamp(extent, static_cast<double>(together), static_cast<double>(remaining));
+}
+
 /// Each part has a copy of the state, so that it outlasts any of them.
-void note_more_parts(const std::vector<Problem*>& reported, double failing, double elapsed) {
+void note_more_parts(const Parts& parts, double elapsed) {
+  const auto& reported = parts.reported;
   const auto is_observed = [](const Problem* part) { return part->presence == Presence::observed; };
   auto shared =
       std::ranges::max(reported, {}, [](const Problem* part) { return part->notified.extent; })->notified;
+  if (shared.extent > 0 && !is_one_lost_part(*reported.front()))
+    shared.extent = notified_laggards(parts, shared.extent);
   // The parts that are still waiting join the first page.
-  const double extent =
-      shared.extent == 0 ? failing : static_cast<double>(std::ranges::count_if(reported, is_observed));
+  const auto extent = shared.extent == 0 ? static_cast<double>(parts.failing.size())
+                                         : static_cast<double>(std::ranges::count_if(reported, is_observed));
   const bool is_worse =
       advance_extent(shared, extent, elapsed, std::ranges::any_of(reported, has_doubled_before));
   for (auto* part : reported) {
@@ -112,25 +155,26 @@ void note_worse_kind(Problem& problem, const Episodes& of_target) {
 }
 
 void note_worse_extent(Episodes& of_target, double elapsed) {
-  std::vector<Problem*> parts;
-  double failing_parts = 0;
+  std::map<Labels, Parts> groups;
   for (auto& [key, episode] : of_target) {
-    bool has_failing_part = false;
     for (auto& problem : episode.problems) {
       const bool is_observed = problem.presence == Presence::observed;
-      if (is_one_lost_part(problem)) {
-        has_failing_part = has_failing_part || (is_observed && problem.stage != Stage::hidden);
-        if (problem.is_headline && (parts.empty() || episode_key(*parts.back()) != key))
-          parts.push_back(&problem);
+      if (is_one_lost_part(problem) || is_one_lagging_part(problem)) {
+        auto& parts = groups[group_of_part(problem)];
+        // The symptoms of one scope share an episode, whereas a consumer has one for each code.
+        const auto part = is_one_lost_part(problem) ? key.second : identity_of(problem);
+        if (is_observed && problem.stage != Stage::hidden) parts.failing.insert(part);
+        if (problem.is_headline && parts.counted.insert(part).second) parts.reported.push_back(&problem);
       } else if (problem.code->group == Group::shards && problem.stage == Stage::reported && is_observed &&
                  problem.value &&
                  advance_extent(problem.notified, *problem.value, elapsed, has_doubled_before(&problem))) {
         add_alert(problem);
       }
     }
-    failing_parts += has_failing_part ? 1 : 0;
   }
-  if (!parts.empty()) note_more_parts(parts, failing_parts, elapsed);
+  for (const auto& [group, parts] : groups) {
+    if (!parts.reported.empty()) note_more_parts(parts, elapsed);
+  }
 }
 
 std::span<const std::string> alerts_with_text(const Problem& problem, const Episodes& of_target) {

@@ -2,8 +2,8 @@
 #include "daemon/alerting/health/episode.hpp"
 
 /// People acknowledge a small page and go back to sleep. Alertmanager notifies only for new labels, and a
-/// pager rings only for a new group, so worse harm gets an alert with the label `worsened`. The shipped
-/// routes group by it.
+/// pager rings only for a new group, so worse harm gets an alert with the label `worsened`. The group
+/// label differs with it.
 namespace qw::health {
 
 inline constexpr std::string_view kWorsenedLabel = "worsened";
@@ -11,7 +11,8 @@ inline constexpr std::string_view kWorsenedLabel = "worsened";
 /// For a problem that is reported from now on: labels it if the page for a lesser harm is already open.
 void note_worse_kind(Problem& problem, const Episodes& of_target);
 
-/// Adds an alert when the number of lost shards, partitions or queues has doubled.
+/// Adds an alert when the number of lost shards, partitions or queues has doubled, or that of the paging
+/// consumers or replicas.
 void note_worse_extent(Episodes& of_target, double elapsed);
 
 /// The values of `worsened` under which the problem's text is exported. A rule finds a text by the labels of

@@ -67,6 +67,7 @@ class LostParts {
     for (int at = 0; at < length; at += 5) {
       Step step;
       step.elapsed = 5;
+      step.now = now_ += std::chrono::seconds(5);
       step.evidence_for = [](const Problem&) { return Evidence::ended; };
       const bool is_one_problem = code_of(code).group == Group::shards;
       for (int part = 0; part < (is_one_problem ? 1 : count); ++part) {
@@ -76,7 +77,10 @@ class LostParts {
         problem.impact = Impact::outage;
         problem.wait = 30;
         problem.value = count;
-        if (!is_one_problem) problem.labels.set("topic", std::to_string(part));
+        const bool is_replica = code == ProblemCode::replication_lag_long;
+        if (!is_one_problem) problem.labels.set(is_replica ? "member" : "topic", std::to_string(part));
+        if (is_replica) problem.labels.set("host", std::to_string(part));
+        if (part < parts_of_other_team) problem.labels.set("team", "other");
       }
       advance(episodes_, std::move(step), {});
     }
@@ -85,7 +89,10 @@ class LostParts {
     return alerts_in(all);
   }
 
+  int parts_of_other_team = 0;
+
  private:
+  WallTime now_;
   Episodes episodes_;
 };
 
@@ -108,6 +115,43 @@ TEST(Worsening, QueuesThatFailTogetherAreOnePage) {
   EXPECT_EQ(cluster.run(600, kQueue, 3).size(), 3U);
   EXPECT_EQ(cluster.run(100, kQueue, 5).size(), 5U);
   EXPECT_EQ(cluster.run(100, kQueue, 6).count("queue_unavailable:6"), 1U);
+}
+
+TEST(Worsening, ConsumersAndReplicasPageAgainWhenTheirNumberHasDoubled) {
+  for (const auto code : {ProblemCode::consumer_stopped, ProblemCode::consumer_hung,
+                          ProblemCode::consumer_lag_long, ProblemCode::replication_lag_long}) {
+    LostParts target;
+    EXPECT_EQ(target.run(200, code, 2).size(), 2U);
+    EXPECT_EQ(target.run(200, code, 3).size(), 3U);
+    EXPECT_EQ(target.run(70, code, 4).count(std::string(code_of(code).name) + ":4"), 1U);
+    EXPECT_EQ(target.run(900, code, 4).size(), 5U);
+  }
+}
+
+TEST(Worsening, FiftyConsumersThatStopWithinAMinuteAreOnePage) {
+  LostParts target;
+  EXPECT_EQ(target.run(45, ProblemCode::consumer_stopped, 1).size(), 1U);
+  EXPECT_EQ(target.run(900, ProblemCode::consumer_stopped, 50).size(), 50U);
+}
+
+TEST(Worsening, AConsumerThatStaysStoppedDoesNotCoverThoseThatHadRecovered) {
+  LostParts target;
+  target.run(200, ProblemCode::consumer_stopped, 50);
+  target.run(600, ProblemCode::consumer_stopped, 1);
+  EXPECT_EQ(target.run(100, ProblemCode::consumer_stopped, 4).count("consumer_stopped:4"), 1U);
+}
+
+TEST(Worsening, EachTeamCountsItsOwnConsumers) {
+  LostParts target;
+  target.parts_of_other_team = 10;
+  target.run(200, ProblemCode::consumer_stopped, 11);
+  EXPECT_EQ(target.run(100, ProblemCode::consumer_stopped, 12).count("consumer_stopped:2"), 1U);
+}
+
+TEST(Worsening, WarningsAboutConsumersAreNotRepeated) {
+  LostParts target;
+  target.run(200, ProblemCode::consumer_slow, 1);
+  EXPECT_EQ(target.run(600, ProblemCode::consumer_slow, 8).size(), 8U);
 }
 
 }  // namespace
