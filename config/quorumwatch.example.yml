@@ -133,9 +133,11 @@ alerting:
   # QuorumwatchWatchdog always fires, so its absence shows that alerting is broken. Route it to a dead man's switch,
   # never to a pager. false disables it.
   watchdog: true
-  # `cluster` names the site. Give each daemon its own value of `daemon`, so that none can resolve the alerts of another.
+  # Adds a label such as fault="postgres orders: outage" to each alert. Add it to `group_by` in Alertmanager.
+  group_label: fault
+  # `cluster` names the site. `daemon` is this machine's host name, so that no daemon can resolve the alerts of another.
   # Use the same labels in the scrape job of Prometheus.
-  external_labels: {cluster: prod, daemon: a}
+  external_labels: {cluster: prod, daemon: "env:HOSTNAME"}
   # Send no alerts while this Prometheus evaluates the same rules. Also add `sender: daemon` to the labels above.
   # mode: shadow
   # prometheus: {url: "http://10.0.8.1:9090"}

@@ -1,6 +1,7 @@
 """Alertmanager in the demo: the daemon and Prometheus both load the shipped rules and both send to it; a receiver prints each page."""
 import os
 import re
+import subprocess
 
 import demo
 
@@ -49,12 +50,18 @@ rules:
   interval: 1s
   scrape_labels: {{job: quorumwatch, instance: {INSTANCE}}}
 alertmanagers: [{{url: "http://{address(shown)}"}}]
+alerting: {{group_label: fault}}
 """
 
 
 def prometheus_config(shown):
+    """Call it after the daemon has started. Only the rules that it exports have the group label."""
+    exported = os.path.join(demo.FOLDER, "quorumwatch.rules.yml")
+    with open(exported, "w", encoding="utf-8") as file:
+        subprocess.run([os.path.join(demo.BUILD, "quorumwatch"), "rules", f"--config.file={demo.FOLDER}/quorumwatch.yml"],
+                       stdout=file, check=True)
     return f"""\
-rule_files: ["{RULES}"]
+rule_files: ["{exported}"]
 alerting: {{alertmanagers: [{{static_configs: [{{targets: ["{address(shown)}"]}}]}}]}}
 """
 

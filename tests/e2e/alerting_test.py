@@ -146,7 +146,7 @@ class Alerting(unittest.TestCase):
     def test_a_test_alert_takes_the_route_of_its_target(self):
         self.configure(
             "{system: host, name: plain}, {system: host, name: shop, labels: {team: payments}}, {system: host, name: muted}",
-            "alerting:\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n",
+            "alerting:\n  group_label: fault\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n",
         )
         for target, flags, receiver in (
             ("plain", [], "tickets"),
@@ -156,12 +156,17 @@ class Alerting(unittest.TestCase):
             ("plain", ["--label=team=payments"], "payments-tickets"),
         ):
             with self.subTest(receiver=receiver, flags=flags):
-                self.assertIn(f"accepted, routed to {receiver}\n", self.command(0, "test-alert", target, *flags).stdout)
+                done = self.command(0, "test-alert", target, *flags)
+                self.assertIn(f"accepted, routed to {receiver}\n", done.stdout)
+                self.assertIn(f'fault="host {target}: test alert', done.stdout)
+                self.assertNotIn("does not group", done.stderr)
                 self.pager.notified(
                     receiver, alertname="QuorumwatchTestAlert", system="host", target=target, site="east"
                 )
         self.assertIn("alerting.relabel drops it", self.command(1, "test-alert", "muted").stderr)
         self.assertIn("did you mean 'plain'?", self.command(2, "test-alert", "plaim").stderr)
+        self.configure("{system: host, name: plain}", "alerting: {group_label: harm}")
+        self.assertIn("the route to tickets does not group by 'harm'", self.command(0, "test-alert", "plain").stderr)
         self.alertmanager += "/wrong-path"
         self.configure("{system: host, name: plain}")
         self.assertIn("HTTP 404", self.command(1, "test-alert", "plain").stderr)
@@ -198,7 +203,7 @@ class Alerting(unittest.TestCase):
             "",
             "rules:\n  external_url: https://watch.example/\n  overrides:\n"
             "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n"
-            "    QuorumwatchRoundTripSlow: {for: 7m}\n",
+            "    QuorumwatchRoundTripSlow: {for: 7m}\nalerting: {group_label: fault}\n",
         )
         printed = self.command(0, "rules").stdout
         self.write("effective.yml", printed)

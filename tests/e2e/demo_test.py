@@ -123,7 +123,8 @@ def both_page(system, prometheus, shown):
     daemon = f"http://{shown['nodes']['quorumwatch']['address']}:10979"
 
     def raised(by):
-        return sorted(sorted(alert["labels"].items()) for alert in get(by + "/api/v1/alerts")["data"]["alerts"]
+        """The daemon adds the group label only when it sends an alert. Alertmanager shows below that the two agree."""
+        return sorted(sorted((alert["labels"] | {"fault": ""}).items()) for alert in get(by + "/api/v1/alerts")["data"]["alerts"]
                       if alert["state"] == "firing" and alert["labels"]["alertname"] == "QuorumwatchSplitBrain"
                       and alert["labels"].get("system") == system)
 
@@ -133,6 +134,7 @@ def both_page(system, prometheus, shown):
     held = [alert for alert in get(f"http://{shown['nodes']['alertmanager']['address']}:9093/api/v2/alerts")
             if alert["labels"]["alertname"] == "QuorumwatchSplitBrain" and alert["labels"].get("system") == system]
     assert len(held) == 1, held
+    assert held[0]["labels"]["fault"].endswith(": split brain"), held
 
 
 def pages(shown, what, system):

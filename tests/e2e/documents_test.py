@@ -29,8 +29,9 @@ def prose(path):
 
 
 def anchors(path):
-    """Of the headings, as GitHub makes them."""
-    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.*)", prose(path))}
+    """Of the headings, as GitHub makes them, and those that a renamed heading keeps."""
+    kept = set(re.findall(r'(?m)^<a id="([\w-]+)"></a>$', prose(path)))
+    return kept | {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.*)", prose(path))}
 
 
 class Documents(unittest.TestCase):

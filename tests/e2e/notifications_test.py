@@ -1,11 +1,10 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """A real Alertmanager with deploy/alertmanager.yml and deploy/quorumwatch.tmpl: which notifications a fault causes, and what they say.
 
-The alerts have the labels and annotations that the unit tests of the rules expect. All cases are posted at the start, so that they share
-one `group_wait`. The label `case` tells their notifications apart."""
+The alerts have the labels and annotations that the unit tests of the rules expect, and the daemon's group label. All cases are posted at
+the start, so that they share one `group_wait`. The label `case` tells their notifications apart."""
 
 import collections
-import copy
 import html
 import json
 import re
@@ -18,6 +17,7 @@ from pathlib import Path
 
 import yaml
 
+from support.fault_labels import with_fault
 from support.measured import Program
 from support.multi_host.faults import FAULTS, name_of
 from support.paths import ROOT
@@ -90,6 +90,11 @@ def alerts(*names, **labels):
     return [alert(name, **labels) for name in names]
 
 
+def in_case(case, raised, labels=None):
+    return [entry | {"labels": entry["labels"] | {"case": case} | (labels or {})} for entry in raised]
+
+
+WITHOUT_THE_KEY = ("NoLeader orders", "SplitBrain orders", "NoLeader control", "HostPartitioned node-1")
 # Alerts that fire together, and the notifications that they must cause.
 GROUPS = {
     "a lost quorum, as three daemons see it": (
@@ -171,6 +176,13 @@ GROUPS = {
     "an isolated leader does not hide the outage on the other side": (
         alerts("IsolatedLeader orders@node-1", "NoLeader orders@node-2"),
         [("pager", "IsolatedLeader orders@node-1", "NoLeader orders@node-2")],
+    ),
+    "a wrong clock is one page for all clusters": (
+        alerts("ClocksApart orders", "ClockSkewed mesh", "HostClockSkewed node-1", "ClockOutlier control"),
+        [
+            ("pager", "ClocksApart orders", "ClockSkewed mesh", "HostClockSkewed node-1"),
+            ("tickets", "ClockOutlier control"),
+        ],
     ),
     "a team has the same groups": (
         alerts(
@@ -372,15 +384,17 @@ class Notifications(unittest.TestCase):
             ).stop
         )
         until(lambda: cls.request("/-/ready"), PATIENCE, cls.log.read_text, ignoring=OSError)
-        for case, (raised, _) in GROUPS.items():
-            cls.post(case, raised)
-        for case, names in REAL_FAULTS.items():
-            cls.post(case, alerts(*names))
-        for case, raised in TEXTS.items():
-            cls.post(case, raised, {"render": "all"})
-        for name, found in EXAMPLES.items():
-            cls.post(name, found[:1], {"render": "slack"})
-        cls.post("later", alerts("NoLeader orders@node-1"))
+        cases = [
+            *(in_case(case, raised) for case, (raised, _) in GROUPS.items()),
+            *(in_case(case, alerts(*names)) for case, names in REAL_FAULTS.items()),
+            *(in_case(case, raised, {"render": "all"}) for case, raised in TEXTS.items()),
+            *(in_case(name, found[:1], {"render": "slack"}) for name, found in EXAMPLES.items()),
+            in_case("later", alerts("NoLeader orders@node-1")),
+        ]
+        named = iter(with_fault([entry for case in cases for entry in case]))
+        for case in cases:
+            cls.request("/api/v2/alerts", json.dumps([next(named) for _ in case]).encode())
+        cls.request("/api/v2/alerts", json.dumps(in_case("without the key", alerts(*WITHOUT_THE_KEY))).encode())
 
     @classmethod
     def request(cls, path, body=None):
@@ -392,10 +406,7 @@ class Notifications(unittest.TestCase):
 
     @classmethod
     def post(cls, case, raised, labels=None, **fields):
-        body = copy.deepcopy(raised)
-        for entry in body:
-            entry["labels"] |= {"case": case} | (labels or {})
-            entry.update(fields)
+        body = [entry | fields for entry in with_fault(in_case(case, raised, labels))]
         cls.request("/api/v2/alerts", json.dumps(body).encode())
 
     def wait(self, condition, what):
@@ -492,7 +503,8 @@ class Notifications(unittest.TestCase):
                     ],
                     lambda: "the pager did not ring again",
                 )
-                self.assertEqual((rung["receiver"], rung["groupLabels"]["worsened"]), ("pager", label))
+                self.assertEqual(rung["receiver"], "pager")
+                self.assertTrue(rung["groupLabels"]["fault"].endswith(f"(worsened: {label})"), rung["groupLabels"])
                 self.assertEqual({body["status"] for body in self.webhooks(case)}, {"firing"})
 
     def test_a_pause_of_the_daemon_is_one_ticket_for_all_targets(self):
@@ -503,10 +515,21 @@ class Notifications(unittest.TestCase):
             ("tickets", ["control", "orders"]),
         )
 
-    def test_the_routes_name_only_existing_alerts(self):
-        text = Path(ROOT, "deploy/alertmanager.yml").read_text(encoding="utf-8")
-        names = {name for match in re.findall(r'"Quorumwatch\(?([\w|]+)', text) for name in match.split("|")}
-        self.assertEqual(names - EXAMPLES.keys(), {"Watchdog", "TestAlert"})
+    def test_without_the_group_label_no_alert_joins_the_page_of_another(self):
+        self.assertCountEqual(
+            self.delivered("without the key", WITHOUT_THE_KEY), [("pager", name) for name in WITHOUT_THE_KEY]
+        )
+
+    def test_all_alerts_of_a_page_have_the_same_summary(self):
+        self.delivered("synonyms", ["SplitBrain shop", "GroupSplit shop", "QuorumLost shop", "NoMajority shop"])
+        pages = [body for body in self.webhooks("synonyms") if body["receiver"] == "pager"]
+        self.assertEqual(
+            {body["groupLabels"]["fault"]: body["commonAnnotations"].get("summary") for body in pages},
+            {
+                "mysql shop: split brain": "The cluster has a split brain, or is at risk of one.",
+                "mysql shop: outage": "The cluster fails to serve requests, or quorumwatch cannot probe it.",
+            },
+        )
 
     def test_the_text_has_the_harm_the_first_step_the_cause_each_damage_once_and_one_link(self):
         title, text, event = self.message("split brain")
@@ -590,7 +613,7 @@ class Notifications(unittest.TestCase):
         self.assertEqual(
             filter_of(self.message("silence").text),
             '{alertname="QuorumwatchNoLeader",severity="critical",worsened="",case="silence",cluster="east 1",'
-            'render="all",system="postgres",target="orders"}',
+            'fault="postgres orders: outage",render="all",system="postgres",target="orders"}',
         )
 
     def test_the_prepared_silence_does_not_cover_worse_harm(self):
@@ -601,8 +624,8 @@ class Notifications(unittest.TestCase):
             "more shards": alert("NoLeader control", scope="d", worsened="4"),
             "whole cluster": alert("NoLeader control"),
         }
-        for name, raised in later.items():
-            self.post(case, [raised], {"render": "all", "pod": name})
+        copies = [in_case(case, [raised], {"render": "all", "pod": name})[0] for name, raised in later.items()]
+        self.request("/api/v2/alerts", json.dumps(with_fault(copies)).encode())
         listed = json.loads(self.request("/api/v2/alerts?filter=case%3D%22silenced%20shards%22"))
         self.assertEqual(
             {entry["labels"]["pod"]: entry["status"]["state"] for entry in listed if "pod" in entry["labels"]},

@@ -2,16 +2,18 @@
 """Follows docs/production.md with real PostgreSQL, Redis, Prometheus and Alertmanager, in a network namespace without any route.
 
 The blocks run as printed, with the printed host names and addresses. Only these things differ: the absolute paths are in a temporary
-directory, `Service` stands in for systemd, one Alertmanager has both addresses, and the page for a dead daemon does not wait 5 minutes."""
+directory, `Service` stands in for systemd, one Alertmanager has both addresses and short intervals, and the page for a dead daemon does not wait 5 minutes."""
 
 import ctypes
 import glob
+import itertools
 import json
 import os
 import re
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import unittest
@@ -25,8 +27,15 @@ from support.paths import DAEMON, ROOT
 from support.prometheus_guide import GUIDE, Alertmanagers, get_json, printed
 from support.waiting import PATIENCE, until
 
-CLONE_NEWNS, CLONE_NEWNET = 0x20000, 0x40000000
+CLONE_NEWNS, CLONE_NEWUTS, CLONE_NEWNET = 0x20000, 0x4000000, 0x40000000
 MONITOR, PRIMARY, REPLICA, PROMETHEUS = "10.0.9.1", "10.0.1.1", "10.0.1.2", "10.0.8.1"
+NAMES = {
+    MONITOR: "monitor-a.example monitor-a",
+    PRIMARY: "db-1.example",
+    REPLICA: "db-2.example",
+    PROMETHEUS: "prometheus-1.example",
+    "10.0.8.2": "prometheus-2.example",
+}
 ALERTMANAGER = f"http://{PROMETHEUS}:9093"
 NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
 SYSTEM_PATH = re.compile(r"(?<![\w.])/(etc|run|usr/share)/")
@@ -45,7 +54,8 @@ class Machine:
         self.path("/etc/quorumwatch").mkdir()
         shutil.copy(f"{ROOT}/deploy/debian/quorumwatch.yml", self.path("/etc/quorumwatch"))
         shutil.copytree(f"{ROOT}/dashboards/alerts", self.path("/usr/share/quorumwatch/rules"))
-        (self.root / "hosts").write_text(f"127.0.0.1 localhost\n{MONITOR} monitor-a.example\n")
+        (self.root / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{a} {n}\n" for a, n in NAMES.items()))
+        self.path("/etc/default/quorumwatch").write_text('ARGS=""\n')
         self.shell(f"mount --bind {self.root}/hosts /etc/hosts")
         # The build directory may be closed to the service's user.
         self.shell(f"touch ../bin/quorumwatch; mount --bind {DAEMON} ../bin/quorumwatch")
@@ -90,17 +100,21 @@ class Service:
     def paste(self, info):
         """Runs a block of commands, and returns their output."""
         commands = {"daemon-reload": lambda: None, "restart quorumwatch": self.start, "reload quorumwatch": self.reload}
-        rest = []
-        for line in self.machine.block(info).splitlines():
-            if line.startswith("systemctl "):
-                assert not rest, "the service is changed before the other commands of a block"
-                commands[line.removeprefix("systemctl ")]()
+        output = ""
+        lines = self.machine.block(info).splitlines()
+        for is_systemctl, run in itertools.groupby(lines, lambda line: line.startswith("systemctl ")):
+            if is_systemctl:
+                for line in run:
+                    commands[line.removeprefix("systemctl ")]()
             else:
-                rest.append(line)
-        return self.machine.shell("\n".join(rest))
+                # The last command fails if the block has changed the reader's umask.
+                output += self.machine.shell("\n".join([*run, 'test "$(umask)" = 0022']))
+        return output
 
     def start(self):
         machine = self.machine
+        if self.program:
+            self.program.stop()
         drop_in = machine.path("/etc/systemd/system/quorumwatch.service.d/credentials.conf").read_text()
         for name, source in re.findall(r"(?m)^LoadCredential=(.+?):(.+)$", drop_in):
             machine.shell(f"install -m 400 -o nobody {source} {machine.credentials / name}")
@@ -111,11 +125,12 @@ class Service:
         variables = [f"CREDENTIALS_DIRECTORY={machine.credentials}", f"STATE_DIRECTORY={machine.root}/state"]
         words = shlex.split(f"{machine.root}{command}".replace("$ARGS", flags))
         self.program = machine.site.run("quorumwatch", *NOBODY, "env", *variables, *words)
-        self.await_port()
+        self.await_port(is_public=bool(flags))
 
-    def await_port(self):
-        ask = "curl -s --cacert ca.crt -o /dev/null -w %{http_code} https://monitor-a.example:10979/metrics || true"
-        until(lambda: self.machine.shell(ask) == "401", PATIENCE, self.log, pause=0.5)
+    def await_port(self, is_public):
+        url = "--cacert ca.crt https://monitor-a.example" if is_public else "http://127.0.0.1"
+        ask = f"curl -s -o /dev/null -w %{{http_code}} {url}:10979/metrics || true"
+        until(lambda: self.machine.shell(ask) == ("401" if is_public else "200"), PATIENCE, self.log, pause=0.5)
 
     def reload(self):
         self.program.process.send_signal(signal.SIGHUP)
@@ -132,7 +147,7 @@ def start_databases(machine):
         install -d -o nobody {data}; cd {data}
         {as_nobody} {postgres}/initdb --no-sync -A trust -U postgres {PRIMARY}
         {as_nobody} openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=postgres -keyout {PRIMARY}/server.key \\
-            -addext subjectAltName=IP:{PRIMARY},IP:{REPLICA} -out {PRIMARY}/server.crt
+            -addext subjectAltName=DNS:{NAMES[PRIMARY]},DNS:{NAMES[REPLICA]} -out {PRIMARY}/server.crt
         cp {PRIMARY}/server.crt ~/postgres-ca.crt
         printf '%s\\n' 'hostssl postgres quorumwatch all scram-sha-256' 'host all,replication postgres all trust' \\
             >{PRIMARY}/pg_hba.conf""")
@@ -167,13 +182,14 @@ class Guide(unittest.TestCase):
         start_databases(self.machine)
         self.set_up_the_daemon()
         self.site.start(1, listen="0.0.0.0:9093")
-        self.start_prometheus()
         self.send_the_test_pages()
+        self.turn_on_the_write_check()
+        self.accept_remote_connections()
+        self.start_prometheus()
         self.look_at_the_clusters()
         self.split_the_teams_cluster()
         self.check_the_inhibit_rule()
         self.kill_the_daemon()
-        self.assertEqual(self.site.receivers.messages("yours"), [])
         self.service.paste("sh export")
         self.machine.shell("promtool check rules quorumwatch.rules.yml")
         # Alertmanagers.start has used the first. prometheus_guide_test.py and packaging/layout_tests.py test the other two.
@@ -183,14 +199,19 @@ class Guide(unittest.TestCase):
         self.machine.path(path).write_text(self.machine.block(info))
 
     def set_up_the_daemon(self):
-        self.service.paste("sh certificate")
         self.service.paste("sh install")
-        self.write("/etc/systemd/system/quorumwatch.service.d/credentials.conf", "ini credentials.conf")
+        self.write("/etc/quorumwatch/quorumwatch.yml", "yaml quorumwatch.yml")
+        self.assertNotIn("warning:", self.service.paste("sh check"))
+
+    def turn_on_the_write_check(self):
+        file, line = self.machine.path("/etc/quorumwatch/quorumwatch.yml"), "    name: orders\n"
+        file.write_text(file.read_text().replace(line, line + self.machine.block("yaml write-check.yml") + "\n"))
+
+    def accept_remote_connections(self):
+        self.service.paste("sh certificate")
         self.service.paste("sh logins")
         self.write("/etc/default/quorumwatch", "ini default")
         self.service.paste("sh restart")
-        self.write("/etc/quorumwatch/quorumwatch.yml", "yaml quorumwatch.yml")
-        self.assertNotIn("warning:", self.service.paste("sh check"))
 
     def start_prometheus(self):
         self.service.paste("sh rules")
@@ -208,29 +229,39 @@ class Guide(unittest.TestCase):
 
         until(lambda: found() == expected, PATIENCE, lambda: f"{query}: {found()}", pause=1, ignoring=OSError)
 
-    def await_team_page(self, name):
-        def find():
-            alerts = (alert for body in self.site.receivers.messages("payments-pager") for alert in body["alerts"])
-            return [alert for alert in alerts if alert["labels"]["alertname"] == name]
+    def await_team_page(self, fault):
+        """The team's receiver has Alertmanager's default title."""
 
-        return until(find, PATIENCE, lambda: f"{name} at the team's pager\n{self.service.log()}")[0]
+        def titles():
+            return [event["payload"]["summary"] for event in self.site.receivers.messages("payments-pager")]
+
+        until(
+            lambda: any(re.match(rf"\[FIRING:\d\] {fault} ", title) for title in titles()),
+            PATIENCE,
+            lambda: f"{fault} in {titles()}\n{self.service.log()}",
+        )
 
     def send_the_test_pages(self):
-        self.assertIn(self.machine.block("text test-alert"), self.service.paste("sh test-alert"))
-        self.await_team_page("QuorumwatchTestAlert")
+        output = self.service.paste("sh test-alert")
+        self.assertIn(self.machine.block("text test-alert"), output)
+        self.assertNotIn("warning:", output)
+        self.await_team_page("redis sessions: test alert")
         self.machine.shell(self.machine.block("sh test-alert").splitlines()[-1].replace("sessions", "orders"))
-        until(lambda: self.site.pages("prod postgres orders"), PATIENCE, "the test page without a team")
+        until(lambda: self.site.pages("postgres orders"), PATIENCE, "the test page without a team")
         until(lambda: self.site.receivers.messages("dead-mans-switch"), PATIENCE, "the heartbeat")
 
     def look_at_the_clusters(self):
-        scraped = 'quorumwatch_probe_success{cluster="prod",daemon="a"}==1'
-        self.await_query(scraped, "target", {"monitor-a", "orders", "sessions"})
+        scraped = 'quorumwatch_probe_success{cluster="prod",daemon="monitor-a"}==1'
+        self.await_query(scraped, "target", {"monitor", "orders", "sessions"})
+        self.await_query('quorumwatch_service_up{operation="write"}==1', "target", {"orders"})
         self.assertRegex(self.service.paste("sh status"), r"(?s)orders +postgres +\w+ +2/2.*sessions +redis +\w+ +2/2")
 
     def split_the_teams_cluster(self):
         self.machine.shell(f"redis-cli -h {REPLICA} REPLICAOF NO ONE")
-        alert = self.await_team_page("QuorumwatchSplitBrain")
-        self.assertLessEqual({"cluster": "prod", "daemon": "a"}.items(), alert["labels"].items())
+        self.await_team_page("redis sessions: split brain")
+        url = f"{ALERTMANAGER}/api/v2/alerts?filter=alertname=QuorumwatchSplitBrain"
+        (alert,) = until(lambda: get_json(url), PATIENCE, "the alert")
+        self.assertLessEqual({"cluster": "prod", "daemon": "monitor-a"}.items(), alert["labels"].items())
         link = alert["annotations"]["runbook_url"]
         self.assertTrue(link.startswith("https://monitor-a.example:10979/"), link)
         self.assertIn("<h1>QuorumwatchSplitBrain", self.machine.shell(f"curl -fnsS --cacert ca.crt '{link}'"))
@@ -244,6 +275,7 @@ class Guide(unittest.TestCase):
             for name in ("QuorumwatchWritesFailing", "OrdersFail")
             for target, severity in (("first", "critical"), ("second", "warning"))
         ]
+        alerts[0]["labels"]["fault"], alerts[1]["labels"]["fault"] = "redis first: outage", "redis second: warnings"
         url, headers = f"{ALERTMANAGER}/api/v2/alerts", {"Content-Type": "application/json"}
         urllib.request.urlopen(urllib.request.Request(url, json.dumps(alerts).encode(), headers)).close()
 
@@ -253,7 +285,7 @@ class Guide(unittest.TestCase):
         self.assertEqual(until(muted, PATIENCE, "the inhibition"), ["OrdersFail"])
 
     def kill_the_daemon(self):
-        self.await_query("quorumwatch:daemon:probes_clusters==1", "daemon", {"a"})
+        self.await_query("quorumwatch:daemon:probes_clusters==1", "daemon", {"monitor-a"})
         self.service.program.process.kill()
         page, *_ = until(lambda: self.site.pages("cannot scrape any daemon"), PATIENCE, "the page of Prometheus")
         text = page["payload"]["custom_details"]["firing"]
@@ -264,36 +296,30 @@ class Guide(unittest.TestCase):
 class Examples(unittest.TestCase):
     """The guide and the shipped examples describe the same installation."""
 
-    def test_the_guide_has_the_shipped_routes(self):
-        def comparable(route):
-            """The guide's receivers have a prefix, and its team route is the user's own."""
-            route = route | {"routes": [comparable(child) for child in route.get("routes", [])]}
-            route["receiver"] = route.get("receiver", "").removeprefix("quorumwatch-")
-            if route["receiver"] == "payments-pager":
-                route.pop("group_wait", None)
-            return route
-
-        ours = yaml.safe_load(printed("alertmanager.yml"))["route"]["routes"][0]
-        del ours["matchers"]
-        shipped = yaml.safe_load(Path(ROOT, "deploy/alertmanager.yml").read_text())["route"]
-        self.assertEqual(comparable(ours), comparable(shipped))
+    def test_the_example_has_short_routes_and_names_only_the_heartbeat(self):
+        text = Path(ROOT, "deploy/alertmanager.yml").read_text()
+        routes = text[text.index("\nroute:") : text.index("\nreceivers:")].strip()
+        self.assertLessEqual(len(routes.splitlines()), 25)
+        self.assertEqual(re.findall(r"Quorumwatch\w*", routes), ["QuorumwatchWatchdog"])
 
     def test_the_example_configuration_has_the_settings_of_the_guide(self):
         guide = yaml.safe_load(printed("quorumwatch.yml"))
         example = yaml.safe_load(Path(ROOT, "config/quorumwatch.example.yml").read_text())
         self.assertEqual(example["causes"], guide["causes"])
         self.assertEqual(example["alerting"]["external_labels"], guide["alerting"]["external_labels"])
+        self.assertEqual(example["alerting"]["group_label"], guide["alerting"]["group_label"])
         self.assertEqual(example["rules"]["external_url"], guide["rules"]["external_url"])
         self.assertLessEqual(guide["rules"]["overrides"].items(), example["rules"]["overrides"].items())
         self.assertNotIn("scrape_labels", example["rules"], "the dashboards need the daemon's ALERTS")
 
 
 if __name__ == "__main__":
-    if ctypes.CDLL(None).unshare(CLONE_NEWNET | CLONE_NEWNS) != 0:
+    if ctypes.CDLL(None).unshare(CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWUTS) != 0:
         print("NOT TESTED: needs root, to create namespaces")
         sys.exit(1 if os.environ.get("CI") else 77)
     os.umask(0o022)
+    socket.sethostname("monitor-a")
     subprocess.run("mount --make-rprivate / && ip link set lo up", shell=True, check=True)
-    for own in (MONITOR, PRIMARY, REPLICA, PROMETHEUS, "10.0.8.2"):
+    for own in NAMES:
         subprocess.run(["ip", "address", "add", f"{own}/32", "dev", "lo"], check=True)
     unittest.main(verbosity=2)

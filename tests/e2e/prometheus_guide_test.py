@@ -36,14 +36,14 @@ class Guide(unittest.TestCase):
         self.addCleanup(daemon.stop)
         return daemon
 
-    def test_the_route_takes_only_our_alerts_and_keeps_the_team_routes(self):
+    def test_only_the_heartbeat_leaves_the_existing_routes(self):
         for labels, receiver in {
-            "alertname=KubeAPIDown severity=critical": "yours",
-            "alertname=Watchdog severity=none": "yours",
-            "alertname=QuorumwatchWatchdog severity=none": "quorumwatch-dead-mans-switch",
-            "alertname=QuorumwatchReplicationLag severity=warning": "quorumwatch-tickets",
-            "alertname=QuorumwatchNoLeader severity=critical target=orders": "quorumwatch-pager",
-            "alertname=QuorumwatchNoLeader severity=critical target=orders team=other": "quorumwatch-pager",
+            "alertname=KubeAPIDown severity=critical": "pager",
+            "alertname=Watchdog severity=none": "tickets",
+            "alertname=QuorumwatchWatchdog severity=none": "dead-mans-switch",
+            "alertname=QuorumwatchReplicationLag severity=warning": "tickets",
+            "alertname=QuorumwatchNoLeader severity=critical target=orders": "pager",
+            "alertname=QuorumwatchNoLeader severity=critical target=orders team=other": "pager",
             "alertname=QuorumwatchNoLeader severity=critical target=orders team=payments": "payments-pager",
             "alertname=QuorumwatchReplicationLag severity=warning target=orders team=payments": "payments-tickets",
             "alertname=QuorumwatchDiskFault severity=critical host=db-1 team=payments": "payments-pager",
@@ -78,13 +78,23 @@ class Guide(unittest.TestCase):
         )
 
         daemon = self.start_daemon()
-        page, *_ = until(lambda: self.site.pages("prod redis sessions"), PATIENCE, "the daemon's page")
+        page, *_ = until(lambda: self.site.pages("redis sessions"), PATIENCE, "the daemon's page")
         self.assertRegex(page["payload"]["custom_details"]["firing"], r"(?s)^Problem: \w.*\nFirst step: \w")
         daemon.expect_text("accepted by Alertmanager")
 
         (self.folder / "daemons.json").write_text(json.dumps([{"targets": [daemon.url.removeprefix("http://")]}]))
         daemon.expect_text("leaves notifications to Prometheus")
         self.check_the_first_screen(address)
+
+        def copies():
+            listed = get_json(f"{self.site.urls[0]}/api/v2/alerts?filter=alertname=QuorumwatchTargetDown")
+            return {alert["labels"].get("sender"): alert for alert in listed}
+
+        until(lambda: len(copies()) == 2, PATIENCE, copies)
+        own, of_prometheus = (copies()[sender] for sender in ("daemon", None))
+        self.assertEqual((own["labels"]["fault"], of_prometheus["labels"]["fault"]), ("redis sessions: outage",) * 2)
+        for name in ("summary", "symptom"):
+            self.assertEqual(own["annotations"][name], of_prometheus["annotations"][name])
 
     def check_the_first_screen(self, prometheus):
         def values(title, **variables):

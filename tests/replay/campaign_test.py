@@ -274,6 +274,7 @@ class ShippedGrouping(unittest.TestCase):
     def request(at, daemon, name="NoLeader", lasts=540):
         start, end = iso(at), iso(at + lasts)
         labels = {"alertname": "Quorumwatch" + name, "severity": "critical", "target": "orders", "daemon": daemon}
+        labels["fault"] = "orders: split brain" if name == "SplitBrain" else "orders: outage"
         return {"at": start, "alerts": [{"labels": labels, "startsAt": start, "endsAt": end}]}
 
     @staticmethod

@@ -65,6 +65,7 @@ const Inputs& inputs_of(const Scenario& scenario, bool explain) {
 notify::Options delivery_options(Index daemon) {
   notify::Options out;
   out.external_labels = {{"daemon", std::to_string(daemon)}};
+  out.group_label = "fault";
   return out;
 }
 

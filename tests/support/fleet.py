@@ -174,7 +174,7 @@ class Fleet(contextlib.ExitStack):
 
     def _start_daemon(self, pod: Pod, config: dict[str, Any]) -> None:
         name = pod.name if pod in self.services["replicas"] else f"node-{pod.node}"
-        alerting = {"external_labels": {"daemon": name}, "relabel": [SHARED]}
+        alerting = {"external_labels": {"daemon": name}, "group_label": "fault", "relabel": [SHARED]}
         file = self._write(f"{pod.name}.yml", json.dumps(COMMON | {"alerting": alerting} | config))
         storage = self.directory / pod.name
         storage.mkdir()

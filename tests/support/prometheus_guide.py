@@ -19,17 +19,17 @@ from support.waiting import PATIENCE, until
 GUIDE = f"{ROOT}/docs/production.md"
 
 
-def printed(name):
-    (block,) = (block for block in blocks.of(GUIDE) if block.info == f"yaml {name}")
+def printed(name, page=GUIDE):
+    (block,) = (block for block in blocks.of(page) if block.info == f"yaml {name}")
     return block.text
 
 
 def daemon_settings(prometheus=None):
     """The guide's settings without its targets. With the address of a Prometheus, the daemon is in shadow mode."""
     config = yaml.safe_load(printed("quorumwatch.yml"))
-    del config["targets"], config["hosts"]
+    del config["targets"]
     if prometheus:
-        config |= yaml.safe_load(printed("shadow.yml").replace("10.0.8.1:9090", prometheus))
+        config |= yaml.safe_load(printed("shadow.yml").replace("prometheus-1.example:9090", prometheus))
     return config
 
 
@@ -39,7 +39,7 @@ def get_json(url):
 
 
 class Alertmanagers(contextlib.ExitStack):
-    """Their own routes have kube-prometheus's grouping and times, and send to the path `yours`."""
+    """The receivers `pager` and `tickets` use the shipped template, and the team's pager has Alertmanager's default texts."""
 
     def __init__(self):
         super().__init__()
@@ -56,8 +56,13 @@ class Alertmanagers(contextlib.ExitStack):
         hooks = f"http://{self.receivers.http}"
         config = yaml.safe_load(printed("alertmanager.yml").replace("https://hooks.example", hooks))
         config["global"] = {"pagerduty_url": f"{hooks}/pagerduty"}
-        config["route"] |= {"group_by": ["namespace"], "group_wait": "30s", "group_interval": "5m"}
-        config["route"]["routes"].append({"matchers": ["severity=critical"], "receiver": "yours"})
+        config["route"] |= {"group_wait": "2s", "group_interval": "1m"}
+        shortened = yaml.safe_load(
+            printed("templates.yml", f"{ROOT}/docs/alerting.md").replace("https://hooks.example", hooks)
+        )
+        receivers = {receiver["name"]: receiver for receiver in config["receivers"] + shortened["receivers"]}
+        receivers["payments-pager"]["pagerduty_configs"][0]["url"] = f"{hooks}/payments-pager"
+        config |= {"templates": shortened["templates"], "receivers": list(receivers.values())}
         (self.folder / "alertmanager.yml").write_text(json.dumps(config))
         shutil.copy(Path(ROOT, "deploy/quorumwatch.tmpl"), self.folder)
         peers = [f"127.0.0.1:{free_port()}" for _ in range(count)] if count > 1 else []

@@ -11,6 +11,7 @@ alertmanagers:
 
 # Give each daemon its own name, here and in prometheus.yml, so that none can resolve the alerts of another.
 alerting:
+  group_label: fault      # names the fault, for the grouping in alertmanager.yml
   external_labels: {daemon: quorumwatch, job: quorumwatch, instance: "quorumwatch:10979"}
 
 rules:

@@ -14,6 +14,7 @@ nameOverride: ""
 fullnameOverride: ""
 
 # The daemon's configuration (docs/configuration.md). The mesh and rules values below add to it, and causes.explain defaults to true.
+# Set alerting.group_label to fault for the grouping of docs/production.md. That repeats the firing alerts once, so it is not a default.
 # rules.external_url, the base of the links in alerts, defaults to the Ingress, or else to the address of `kubectl port-forward`, or
 # with hostNetwork to the node's host name. The Pod on every node probes these targets, so put databases in `clusters`.
 # The chart lists all Pods in placement.peers, so that they share alert state, incidents and observations. If the web server uses TLS or

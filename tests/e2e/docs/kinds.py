@@ -105,6 +105,7 @@ BLOCKS = [
     (r"daemon/history/recording/README\.md", r"quorumwatch-recording 1", Figure("lines of a recording, which tests/unit/history/recording writes and reads")),
     (r"tests/replay/traces/README\.md", r"# expect last", Figure("lines of a trace, which tests/unit/history/replay/trace_test.cpp reads from every file")),
     (r"docs/kubernetes\.md", r"image:", Written()),
+    (r"docs/alerting\.md", r"templates:", Figure("receivers, which tests/support/prometheus_guide.py loads into Alertmanager")),
     (r".*", r"(#.*\n)*tls_server_config:", WebConfig()),
     (r".*", r"(#.*\n)*(defaults|targets|target_files|rules|alertmanagers|alerting|reflector|journal|placement|causes):", Config()),
     (r".*", r"(#.*\n)*groups:", Rules()),

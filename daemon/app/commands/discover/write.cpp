@@ -32,6 +32,8 @@ constexpr std::string_view kHead =
 constexpr std::string_view kAlerting =
     R"(# If you copy this file to other hosts, give each daemon its own name, so that none can resolve the alerts of another.
 alerting:
+  # Names the fault of each alert. Add this label to `group_by` in Alertmanager.
+  group_label: fault
   external_labels:
     daemon: {}
 

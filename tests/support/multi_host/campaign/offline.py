@@ -14,6 +14,10 @@ from support.paths import DAEMON, ROOT
 
 
 def _requests(directory: pathlib.Path, host: str, daemon: Json) -> list[Json]:
+    # The runs of earlier builds lack this key.
+    config = yaml.load((directory / f"{host}.yml").read_bytes(), yaml.CSafeLoader)
+    config.setdefault("alerting", {})["group_label"] = "fault"
+    (directory / f"{host}.yml").write_text(json.dumps(config))
     undelivered = [
         "--undelivered=" + "/".join(datetime.fromtimestamp(at, UTC).isoformat() for at in period)
         for period in daemon["cut_off"] + daemon["frozen"]
@@ -25,12 +29,18 @@ def _requests(directory: pathlib.Path, host: str, daemon: Json) -> list[Json]:
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
-def replay(path: pathlib.Path) -> tuple[Json, Json]:
-    """Returns the run's record, and the same with the notifications that this build would have caused."""
-    configuration = yaml.load(pathlib.Path(ROOT, "deploy/alertmanager.yml").read_bytes(), yaml.CSafeLoader)
+def sent_requests(path: pathlib.Path) -> tuple[Json, list[Json]]:
+    """Returns the run's record, and what the daemons of this build would have posted to Alertmanager."""
     with tempfile.TemporaryDirectory(prefix=f"qw-{path.name}-") as name:
         directory = pathlib.Path(name)
         archive.extract(path, directory)
         record = json.loads((directory / "run.json").read_bytes())
-        requests = [sent for host, daemon in record["daemons"].items() for sent in _requests(directory, host, daemon)]
+        daemons = record["daemons"].items()
+        return record, [sent for host, daemon in daemons for sent in _requests(directory, host, daemon)]
+
+
+def replay(path: pathlib.Path) -> tuple[Json, Json]:
+    """Returns the run's record, and the same with the notifications that this build would have caused."""
+    configuration = yaml.load(pathlib.Path(ROOT, "deploy/alertmanager.yml").read_bytes(), yaml.CSafeLoader)
+    record, requests = sent_requests(path)
     return record, record | {"notifications": grouping.notifications(configuration, requests, record["ended"])}

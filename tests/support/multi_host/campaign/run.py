@@ -165,7 +165,7 @@ class Run(Machines):
             "targets": targets,
             "hosts": hosts,
             "causes": {"explain": True},
-            "alerting": {"external_labels": {"daemon": host}},
+            "alerting": {"external_labels": {"daemon": host}, "group_label": "fault"},
             "rules": {"overrides": {name: {"labels": {"severity": "warning"}} for name in _LOWERED}},
             "alertmanagers": [{"url": f"http://{self.address['pager']}:{_ALERTMANAGER_PORT}"}],
         }
