@@ -123,6 +123,7 @@ deep_long() {
   might "one fault, one page" tests/deep/multi_host
   check "Patroni, for the random faults" tests/packages recipes
   might "random faults" tests/deep/campaign
+  might "existing Alertmanagers" tests/deep/existing_alertmanagers
   might "five faults, five incidents" tests/deep/five_incidents
   check "build the comparison of the views" build release unit_app
   check "the views of every recording" tests/deep/views
