@@ -108,6 +108,9 @@ void add_split_brain(Survey& survey, const Sample* sample) {
   }
   if (leaders.size() < 2) text += describe_partitions(survey);
   text += " If both sides take writes, their data will differ, and the writes of one side will be lost.";
+  // Without a known promotion, the leaders may never have belonged to one cluster.
+  if (scope.empty() && leaders.size() > 1 && order.empty())
+    text += " If the servers are independent on purpose, give each its own target.";
   auto& problem = survey.add(ProblemCode::split_brain, sample, std::move(text));
   problem.first_step = step_for_split(survey, scope);
   if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());

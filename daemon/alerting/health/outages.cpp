@@ -65,7 +65,13 @@ std::string quote_errors(Survey& survey) {
   return out;
 }
 
-void find_target_down(Survey& survey) {
+/// A daemon that has just started cannot tell a wrong address from an outage that began earlier.
+bool has_never_succeeded(const Survey& survey, const Memory& memory) {
+  // `failed_rounds` does not count this round yet. A single round, as in `once`, is no history.
+  return survey.round().number > 1 && memory.failed_rounds + 1 >= survey.round().number;
+}
+
+void find_target_down(Survey& survey, const Memory& memory) {
   const auto rejects_all = [&survey](const Unanswered& failure) {
     return std::ranges::count(survey.profile().not_ready_errors, failure.error.code()) > 0;
   };
@@ -76,13 +82,20 @@ void find_target_down(Survey& survey) {
     const auto& failures = survey.round().facts->unanswered;
     const bool is_unreachable = 2 * std::ranges::count_if(failures, also_hits_clients) > std::ssize(failures);
     const bool is_down = is_unreachable && survey.profile().has_clients;
+    const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
+    const bool may_be_wrong_address = is_unreachable && !is_not_ready && has_never_succeeded(survey, memory);
 
     auto text = "all probes failed." + quote_errors(survey);
-    const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
     if (!failures.empty() && !is_not_ready && !is_unreachable)
       text += explain_failure(failures.front().error.kind());
-    text += is_down ? " Clients that use these addresses probably fail too."
-                    : " The state of the target is unknown.";
+    if (may_be_wrong_address) {
+      text +=
+          " No probe has succeeded since the daemon started or loaded this target, so either the addresses "
+          "are wrong or the target was already unreachable.";
+    } else {
+      text += is_down ? " Clients that use these addresses probably fail too."
+                      : " The state of the target is unknown.";
+    }
 
     auto& problem = survey.add(is_down ? ProblemCode::target_down : ProblemCode::target_unobserved, sample,
                                std::move(text));
@@ -105,6 +118,9 @@ void find_target_down(Survey& survey) {
           "Connect with the system's own client from another host. If that works, check the network of the "
           "quorumwatch host, and otherwise the servers and their hosts.";
     }
+    if (may_be_wrong_address)
+      advise_first(problem,
+                   "Check the target's addresses and ports, and whether its servers listen on them.");
   }
 }
 
@@ -215,6 +231,8 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
     if (!row.unchecked.empty() && row.leaders != 0.0)
       context += "; a member that does not respond may still be the leader";
     if (scope.empty()) reason += describe_candidates(survey);
+    if (row.held == 0.0)
+      reason += " If the lock is free on purpose, as between the runs of a job, remove it from the target.";
     const std::string clause = "no known leader";
     auto& problem = survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample,
                                fmt::format("{}{}.{}", clause, context, reason));
@@ -283,9 +301,10 @@ void find_unavailable_shards(Survey& survey) {
       const auto scope = label(absent, "scope");
       if (!scope.empty() && !survey.leadership(scope).held) scopes.emplace_back(scope);
     }
-    const auto text = fault_text(samples.front()) + sentence("Without a leader:", std::move(scopes)) +
-                      survey.members("Reported by", samples) + survey.reason("Affected:", shards.metric) +
-                      brokers;
+    auto text = fault_text(samples.front()) + sentence("Without a leader:", std::move(scopes)) +
+                survey.members("Reported by", samples) + survey.reason("Affected:", shards.metric) + brokers;
+    if (shards.code == ProblemCode::partitions_leaderless || shards.code == ProblemCode::shards_leaderless)
+      text += " A planned restart also causes this if the data has only one copy.";
     auto& problem = survey.add(shards.code, samples.front(), text, {"member"});
     problem.value = std::ranges::max(samples, {}, &Sample::value)->value;
     advise_first(problem, step_to_restore_data(survey));
@@ -389,7 +408,7 @@ Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* samp
 void find_outages(Survey& survey, Memory& memory) {
   find_lost_quorum(survey);
   find_missing_leaders(survey, memory);
-  find_target_down(survey);
+  find_target_down(survey, memory);
   find_alarms(survey);
   find_hanging_commits(survey);
   find_unavailable_shards(survey);

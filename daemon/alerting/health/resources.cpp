@@ -28,7 +28,7 @@ void find_unavailable_queues(Survey& survey) {
   }
 }
 
-void add_backend_down(Survey& survey, const Sample* sample, std::string_view symptom) {
+Problem& add_backend_down(Survey& survey, const Sample* sample, std::string_view symptom) {
   const auto member = label(sample, "member");
   const auto backend = label(sample, "backend");
   auto text = fmt::format("backend {} on {} {}.", backend, member, symptom);
@@ -44,6 +44,7 @@ void add_backend_down(Survey& survey, const Sample* sample, std::string_view sym
   problem.first_step =
       "Check whether the servers of the backend are running and respond to requests. If the failure began "
       "with a deployment, roll it back.";
+  return problem;
 }
 
 void find_backends_down(Survey& survey) {
@@ -53,7 +54,9 @@ void find_backends_down(Survey& survey) {
     for (const auto* expected :
          survey.select(metric::kBackendExpectedServers, "backend", backend, is_positive)) {
       if (label(expected, "member") == label(sample, "member") && label(expected, "expect") != "one_up")
-        add_backend_down(survey, sample, "has no usable server");
+        add_backend_down(survey, sample, "has no usable server").text +=
+            " If the backend is stopped on purpose, as after a blue-green switch, disable its servers in the "
+            "proxy or set 'expect: ignore' for it.";
     }
   }
   for (const auto* sample : survey.select(metric::kBackendAllRequestsFailing, is_positive))
