@@ -68,6 +68,25 @@ class Causes(unittest.TestCase):
                         "\n".join(outputs),
                     )
 
+    def test_large_packets_that_are_lost_between_two_sites_are_one_fault(self):
+        """Five daemons ran with the chart's defaults. Neither site could fetch the other's observations."""
+        for host in ("node-1", "node-4"):
+            with self.subTest(host=host):
+                recorded = recordings.load("mtu", host, pathlib.Path(ROOT, "tests/replay/two_sites"))
+                output = replay_with({"causes": {"explain": True}, "targets": []}, recorded)
+                self.assertEqual(
+                    [(labels["alertname"], labels.get("kind")) for labels in alerts_in(output)],
+                    [("QuorumwatchLinkFault", "several_paths")],
+                    output,
+                )
+                self.assertEqual(
+                    CAUSE_ROW.findall(output),
+                    [
+                        "The network drops large packets (an MTU black hole) between (node-1, node-2, node-3) and "
+                        "(node-4, node-5)."
+                    ],
+                )
+
     def test_no_healthy_cluster_of_the_conformance_suite_has_a_cause(self):
         healthy = [
             (column.name, scenario)

@@ -1,6 +1,7 @@
 #include "daemon/alerting/causes/degraded_paths.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -32,12 +33,25 @@ bool is_slow_or_lossy(const Observation& observation) {
   return observation.outcome == Outcome::slow || observation.outcome == Outcome::lossy;
 }
 
-std::set<Ends> degraded_paths_of(std::span<const Observation* const> failures,
-                                 std::optional<Outcome> only = std::nullopt) {
+bool is_lossy_path(const Observation& observation) {
+  return observation.outcome == Outcome::lossy;
+}
+
+bool is_slow_path(const Observation& observation) {
+  return observation.outcome == Outcome::slow;
+}
+
+bool drops_large_packets(const Observation& observation) {
+  return observation.step == Step::large_echo && observation.failed();
+}
+
+/// Selects the observations that show one kind of fault of a path.
+using PathFault = bool (*)(const Observation&);
+
+std::set<Ends> paths_with(PathFault fault, std::span<const Observation* const> failures) {
   std::set<Ends> out;
   for (const auto* failure : failures) {
-    if (is_slow_or_lossy(*failure) && failure->outcome == only.value_or(failure->outcome))
-      out.insert(std::minmax<std::string_view>({failure->observer, failure->host}));
+    if (fault(*failure)) out.insert(std::minmax<std::string_view>({failure->observer, failure->host}));
   }
   return out;
 }
@@ -100,25 +114,34 @@ std::string describe_places(const std::set<Ends>& paths, const Site& site) {
   return name_some(places, kPlacesInSummary);
 }
 
+void add_suspected_paths(Finding& merged, const std::set<Ends>& paths, Resource::Mode mode) {
+  for (const auto& [first, second] : paths)
+    merged.suspects.push_back({.type = Resource::Type::path, .first = first, .second = second, .mode = mode});
+}
+
 void name_merged_paths(Finding& merged, const Site& site) {
   auto& cause = merged.cause;
-  std::set<std::string_view> hosts;
+  const auto large = paths_with(drops_large_packets, merged.failures);
   merged.suspects.clear();
-  for (const auto& [first, second] : degraded_paths_of(merged.failures)) {
-    hosts.insert({first, second});
-    merged.suspects.push_back(
-        {.type = Resource::Type::path, .first = first, .second = second, .mode = Resource::Mode::some});
-  }
+  add_suspected_paths(merged, paths_with(is_slow_or_lossy, merged.failures), Resource::Mode::some);
+  add_suspected_paths(merged, large, Resource::Mode::large);
+  std::set<std::string_view> hosts;
+  for (const auto& path : merged.suspects) hosts.insert({path.first, path.second});
   hosts.erase("");
   cause.hosts.assign(hosts.begin(), hosts.end());
   cause.critical =
       std::ranges::any_of(merged.failures, [](const auto* seen) { return is_paging_loss(*seen); });
 
-  if (const auto lossy = degraded_paths_of(merged.failures, Outcome::lossy); !lossy.empty())
-    cause.summary = fmt::format("The network loses packets {}.", describe_places(lossy, site));
-  if (const auto slow = degraded_paths_of(merged.failures, Outcome::slow); !slow.empty())
-    cause.summary += fmt::format("{}The network is slow {}: {}.", cause.summary.empty() ? "" : " ",
-                                 describe_places(slow, site), describe_delay(merged.failures));
+  std::vector<std::string> sentences;
+  if (const auto lossy = paths_with(is_lossy_path, merged.failures); !lossy.empty())
+    sentences.push_back(fmt::format("The network loses packets {}.", describe_places(lossy, site)));
+  if (const auto slow = paths_with(is_slow_path, merged.failures); !slow.empty())
+    sentences.push_back(fmt::format("The network is slow {}: {}.", describe_places(slow, site),
+                                    describe_delay(merged.failures)));
+  if (!large.empty())
+    sentences.push_back(
+        fmt::format("The network drops large packets (an MTU black hole) {}.", describe_places(large, site)));
+  cause.summary = fmt::format("{}", fmt::join(sentences, " "));
 }
 
 bool blames_link(const Finding& finding) {
@@ -127,28 +150,67 @@ bool blames_link(const Finding& finding) {
 
 /// One link does not explain that some paths only lose packets, while others are only slow.
 bool has_mixed_paths(const Finding& finding) {
-  const auto paths = degraded_paths_of(finding.failures).size();
-  return degraded_paths_of(finding.failures, Outcome::lossy).size() < paths &&
-         degraded_paths_of(finding.failures, Outcome::slow).size() < paths;
+  const auto paths = paths_with(is_slow_or_lossy, finding.failures).size();
+  return paths_with(is_lossy_path, finding.failures).size() < paths &&
+         paths_with(is_slow_path, finding.failures).size() < paths;
+}
+
+bool is_about(const Finding& finding, PathFault fault) {
+  const auto kind = fault == drops_large_packets ? Kind::link_fault : Kind::bad_path;
+  return finding.cause.kind == kind && !paths_with(fault, finding.failures).empty();
 }
 
 /// From afar, every host of another site seems to have a bad link. Only the daemon on that host also measures
 /// the paths to its neighbours.
-bool is_mergeable(const Finding& finding) {
+bool is_mergeable(const Finding& finding, PathFault fault) {
   const auto& cause = finding.cause;
-  if (cause.kind != Kind::bad_path) return false;
   return !blames_link(finding) || cause.host.empty() || has_mixed_paths(finding) ||
-         std::ranges::none_of(finding.failures, [&cause](const Observation* seen) {
-           return is_slow_or_lossy(*seen) && seen->observer == cause.host;
+         std::ranges::none_of(finding.failures, [&cause, fault](const Observation* seen) {
+           return fault(*seen) && seen->observer == cause.host;
          });
 }
 
 /// Whether the finding has a path that has long been part of the `merged` cause, which may be null.
 bool continues_merged(const Finding& finding, const Cause* merged) {
-  if (merged == nullptr || finding.cause.kind != Kind::bad_path) return false;
   return std::ranges::any_of(finding.failures, [merged](const Observation* seen) {
     return seen->at - seen->since >= kNotifiedWithin && includes_path(merged, seen->observer, seen->host);
   });
+}
+
+/// Moves the findings about one kind of fault into `merged`, if they concern several paths.
+/// `unexplained` has the failures that belong to no finding, and `earlier` is the last result or null.
+void gather_paths(PathFault fault, std::vector<Finding>& findings,
+                  std::span<const Observation* const> unexplained,
+                  const std::set<const Observation*>& undecided, const Cause* earlier, Finding& merged) {
+  const auto is_part = [fault, earlier](const Finding& finding) {
+    return is_about(finding, fault) && (is_mergeable(finding, fault) || continues_merged(finding, earlier));
+  };
+  std::size_t parts = 0;
+  bool has_link = false;
+  for (const auto& finding : findings) {
+    if (!is_part(finding)) continue;
+    parts += has_mixed_paths(finding) ? 2 : 1;
+    has_link = has_link || (blames_link(finding) && !continues_merged(finding, earlier));
+  }
+
+  // Several sets of links may fit the observations equally well. None of them is then a finding.
+  std::vector<const Observation*> unlocated, recent;
+  for (const auto* seen : unexplained) {
+    if (!fault(*seen)) continue;
+    const bool is_final = !undecided.contains(seen) && seen->at - seen->since >= kLocatedWithin;
+    (is_final ? unlocated : recent).push_back(seen);
+  }
+  parts += paths_with(fault, unlocated).size();
+  // The paths of one fault recover one by one, and the last one is no new fault.
+  const bool continues = parts > 0 && !has_link && earlier != nullptr;
+  if (parts < 2 && !continues) return;
+
+  for (const auto& finding : findings) {
+    if (is_part(finding)) absorb(merged, finding);
+  }
+  for (const auto* more : {&unlocated, &recent})
+    merged.failures.insert(merged.failures.end(), more->begin(), more->end());
+  std::erase_if(findings, is_part);
 }
 
 std::optional<double> median_delay(std::vector<double> values) {
@@ -197,38 +259,20 @@ bool includes_path(const Cause* merged, std::string_view host, std::string_view 
 void merge_degraded_paths(std::vector<Finding>& findings, std::span<const Observation* const> observations,
                           const std::set<const Observation*>& undecided, const Site& site,
                           const Causes& before) {
-  Finding merged{.cause = {.kind = Kind::bad_path, .host = {}}, .failures = {}, .suspects = {}};
-  const auto* const earlier = find_merged_paths(before);
-  const auto is_part = [earlier](const Finding& finding) {
-    return is_mergeable(finding) || continues_merged(finding, earlier);
-  };
   std::set<const Observation*> explained;
-  std::size_t parts = 0;
-  bool has_link = false;
-  for (const auto& finding : findings) {
-    explained.insert(finding.failures.begin(), finding.failures.end());
-    if (!is_part(finding)) continue;
-    absorb(merged, finding);
-    parts += has_mixed_paths(finding) ? 2 : 1;
-    has_link = has_link || (blames_link(finding) && !continues_merged(finding, earlier));
-  }
-
-  // Several sets of links may fit the observations equally well. None of them is then a finding.
-  std::vector<const Observation*> unlocated, recent;
+  for (const auto& finding : findings) explained.insert(finding.failures.begin(), finding.failures.end());
+  std::vector<const Observation*> unexplained;
   for (const auto* seen : observations) {
-    if (!is_slow_or_lossy(*seen) || seen->observer == seen->host || explained.contains(seen)) continue;
-    const bool is_final = !undecided.contains(seen) && seen->at - seen->since >= kLocatedWithin;
-    (is_final ? unlocated : recent).push_back(seen);
+    if (seen->failed() && seen->observer != seen->host && !explained.contains(seen))
+      unexplained.push_back(seen);
   }
-  parts += degraded_paths_of(unlocated).size();
-  // The paths of one fault recover one by one, and the last one is no new fault.
-  const bool continues = parts > 0 && !has_link && earlier != nullptr;
-  if (parts < 2 && !continues) return;
 
-  for (const auto* more : {&unlocated, &recent})
-    merged.failures.insert(merged.failures.end(), more->begin(), more->end());
+  Finding merged{.cause = {.kind = Kind::bad_path, .host = {}}, .failures = {}, .suspects = {}};
+  // One slow path and one with a wrong MTU have no likely cause in common, so they are counted separately.
+  for (const PathFault fault : {is_slow_or_lossy, drops_large_packets})
+    gather_paths(fault, findings, unexplained, undecided, find_merged_paths(before), merged);
+  if (merged.failures.empty()) return;
   name_merged_paths(merged, site);
-  std::erase_if(findings, is_part);
   findings.push_back(std::move(merged));
 }
 

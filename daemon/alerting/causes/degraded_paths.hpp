@@ -29,9 +29,9 @@ const Cause* find_merged_paths(const Causes& causes);
 /// Whether the path between the two hosts is a part of the `merged` cause, which may be null.
 bool includes_path(const Cause* merged, std::string_view host, std::string_view other);
 
-/// Makes one finding of all slow and lossy paths, if there are several. Daemons see different paths of a
-/// fault between sites, so the finding has no host of its own and is the same on all of them.
-/// `undecided` has the failures whose diagnosis waits for the next observations.
+/// Makes one finding of all paths that are slow, lossy or drop large packets, if there are several. Daemons
+/// see different paths of a fault between sites, so the finding has no host of its own and is the same on all
+/// of them. `undecided` has the failures whose diagnosis waits for the next observations.
 void merge_degraded_paths(std::vector<Finding>& findings, std::span<const Observation* const> observations,
                           const std::set<const Observation*>& undecided, const Site& site,
                           const Causes& before);

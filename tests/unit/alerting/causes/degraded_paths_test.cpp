@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,12 @@ class DegradedPaths : public testing::Test {
     }
   }
 
+  void send_large_packets(std::string_view from, std::string_view to, Outcome outcome) {
+    const auto first = observations_.size();
+    measure(from, to, outcome, 1500);
+    for (auto& observation : std::span(observations_).subspan(first)) observation.step = Step::large_echo;
+  }
+
   /// Each call continues the previous one.
   std::vector<std::string> summaries() {
     std::vector<const Observation*> pointers;
@@ -62,6 +69,28 @@ TEST_F(DegradedPaths, ASlowLinkBetweenSitesNamesBothSidesWithoutTheFarDaemons) {
   EXPECT_EQ(causes_[0].host + causes_[0].peer, "");
   EXPECT_THAT(causes_[0].hosts, ElementsAre("a", "b", "c", "d", "e", "f"));
   EXPECT_FALSE(causes_[0].critical);
+}
+
+TEST_F(DegradedPaths, LargePacketsThatAreLostBetweenSitesAreOneFault) {
+  measure("ab", "abcde", Outcome::succeeded);
+  send_large_packets("ab", "ab", Outcome::succeeded);
+  send_large_packets("ab", "cde", Outcome::timed_out);
+  ASSERT_THAT(
+      summaries(),
+      ElementsAre("The network drops large packets (an MTU black hole) between (a, b) and (c, d, e)."));
+  EXPECT_TRUE(has_several_paths(causes_[0]));
+  EXPECT_FALSE(causes_[0].critical);
+}
+
+TEST_F(DegradedPaths, TheWrongMtuOfOneHostIsNotMergedWithAnUnrelatedPath) {
+  measure("ab", "ad", Outcome::succeeded);
+  measure("a", "b", Outcome::succeeded);
+  measure("b", "c", Outcome::succeeded);
+  measure("a", "c", Outcome::lossy, 0.3);
+  send_large_packets("ab", "ab", Outcome::succeeded);
+  send_large_packets("ab", "d", Outcome::timed_out);
+  EXPECT_THAT(summaries(), ElementsAre("The network link of host d drops large packets (an MTU black hole).",
+                                       "The network path between a and c loses packets."));
 }
 
 TEST_F(DegradedPaths, ZonesReplaceTheHostNamesIfEveryEndHasOne) {
