@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "daemon/alerting/causes/symptoms.hpp"
 #include "daemon/alerting/health/evidence.hpp"
@@ -22,7 +23,7 @@ constexpr double kStalledSlot = 60;
 constexpr Nanoseconds kRecentlyInactive = std::chrono::minutes(2);
 
 struct LagPlace {
-  std::string_view sentence;
+  std::string sentence;
   std::string_view first_step;
 };
 
@@ -33,6 +34,9 @@ LagPlace locate_lag(Survey& survey, const ReplicaRow& row, bool is_down) {
       (label(place, "part") == "unreceived" ? is_unreceived : is_unapplied) = true;
   }
   if (is_down) return {.sentence = "", .first_step = "Check whether the replica is running and reachable."};
+  if (auto reason = survey.reason("The replica is not serving:", metric::kMemberServing, row.member);
+      !reason.empty())
+    return {.sentence = std::move(reason), .first_step = "Read the replica's log, and restore its service."};
   if (is_unreceived && is_unapplied)
     return {
         .sentence = " It has not received the newest data, and has not applied all that it has received.",

@@ -243,7 +243,22 @@ void add_oplog_position(const MongoReport& report, const LeadershipClaim& claim,
   into.positions.push_back(std::move(out));
 }
 
-/// Why the member refuses clients; empty if it serves them. Nothing during planned work.
+/// A member that is too stale enters maintenance mode by itself, and old versions do not report `tooStale`.
+/// In maintenance that was requested, a member keeps replicating.
+bool is_in_planned_maintenance(const MongoReport& report, const LeadershipClaim& claim,
+                               const MongoPeers& peers) {
+  if (!report.status || !report.status->maintenance || report.status->too_stale) return false;
+  const auto applied = applied_by(report);
+  if (!report.status->sync_source.empty() || !applied) return true;
+  // The terms may differ, because a member can fall behind while it is down for a failover.
+  return std::ranges::none_of(peers, [&](const MongoReport* peer) {
+    const auto ahead = applied_by(*peer);
+    return peer->member == claim.follows && ahead &&
+           (ahead->timestamp >> 32U) > (applied->timestamp >> 32U) + kLongestOplogPauseSeconds;
+  });
+}
+
+/// Why the member refuses clients; empty if it serves them. Nothing during an initial sync.
 std::optional<std::string_view> refusal_of_member(const MongoReport& report) {
   if (!report.status) {
     return report.is_primary() || report.hello.secondary ? "" : "the member is neither primary nor secondary";
@@ -256,7 +271,9 @@ std::optional<std::string_view> refusal_of_member(const MongoReport& report) {
       if (report.status->failed_initial_syncs == 0) return std::nullopt;
       return "the initial sync has failed at least once; the server's log has the cause";
     case MongoState::recovering:
-      if (report.status->maintenance) return std::nullopt;
+      if (report.status->too_stale)
+        return "the member is RECOVERING and too stale to catch up, so it needs a new copy of the data (an "
+               "initial sync)";
       return "the member is RECOVERING; if it is too stale to catch up, it needs an initial sync";
     case MongoState::rollback:
       return "the member is rolling back writes";
@@ -286,8 +303,11 @@ void add_set_member(const MongoReport& report, const MongoPeers& peers, Facts& i
   if (report.hello.arbiter) return;
   add_oplog_position(report, claim, peers, into);
   const auto readings = Readings(into).of("member", report.member);
-  if (const auto refusal = refusal_of_member(report))
+  if (is_in_planned_maintenance(report, claim, peers)) {
+    into.warnings.push_back(hint("the member is in maintenance mode and serves no reads", report.member));
+  } else if (const auto refusal = refusal_of_member(report)) {
     readings.add(kMemberServing, refusal->empty(), std::string(*refusal));
+  }
   if (report.oplog_window) readings.add(kMongoOplogWindow, seconds(*report.oplog_window));
   readings.add(kMongoRollbacks, report.rollbacks);
   if (report.is_primary() && report.status && !report.status->election_reason.empty())

@@ -43,8 +43,6 @@ void add_planned_work(const MongoReport& report, std::vector<Warning>& into) {
   if (!report.status) return;
   if (report.status->state == wire::mongodb::State::initial_sync)
     into.push_back(hint("the member is in initial sync, so its lag is unknown", report.member));
-  if (report.status->maintenance)
-    into.push_back(hint("the member is in maintenance mode and serves no reads", report.member));
 }
 
 void add_unknown_name(const MongoReport& report, std::vector<Warning>& into) {

@@ -102,6 +102,7 @@ Result<Status> read_status(const bson::Document& reply) {
              .applied = read_optime(optimes.child("appliedOpTime")),
              .committed = read_optime(optimes.child("lastCommittedOpTime")),
              .sync_source = clean_name(reply.text("syncSourceHost")),
+             .too_stale = reply.flag("tooStale"),
              .failed_initial_syncs =
                  reply.child("initialSyncStatus").count("failedInitialSyncAttempts").value_or(0)};
   if (const auto election = reply.child("electionCandidateMetrics");

@@ -86,6 +86,7 @@ struct Status {
   std::string sync_source = {};
   std::string election_reason = {};  ///< of the member's own election in `term`
   bool maintenance = false;
+  bool too_stale = false;  ///< no sync source has the next oplog entry that the member needs
   std::uint64_t failed_initial_syncs = 0;
   std::vector<Row> rows = {};
   std::optional<Nanoseconds> uptime = std::nullopt;

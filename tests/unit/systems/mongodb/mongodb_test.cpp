@@ -100,6 +100,32 @@ TEST_F(MongodbSet, ReportsTheHeartbeatTimeOfHealthyMembersOnly) {
   EXPECT_EQ(story_.value("member_rtt_seconds{member=A,peer=B,source=heartbeat}"), 0.04);
 }
 
+TEST_F(MongodbSet, AMemberThatIsTooStaleIsNotInPlannedMaintenance) {
+  const auto refusal = [this]() -> std::string {
+    round();
+    for (const auto& reading : facts_.readings) {
+      if (reading.family->name == "quorumwatch_member_serving" && reading.value == 0) return reading.detail;
+    }
+    return "";
+  };
+  auto& status = *reports_[2].status;
+  status.state = State::recovering;
+  status.maintenance = true;
+  status.sync_source.clear();
+  EXPECT_EQ(refusal(), "") << "an idle member may have no sync source";
+  ASSERT_EQ(facts_.warnings.size(), 1U);
+  EXPECT_THAT(facts_.warnings[0].text, HasSubstr("maintenance mode"));
+
+  reports_[0].status->applied = optime(2000, 2);
+  EXPECT_THAT(refusal(), HasSubstr("if it is too stale"));
+  EXPECT_TRUE(facts_.warnings.empty());
+  status.sync_source = "a";
+  EXPECT_EQ(refusal(), "") << "the member is catching up";
+
+  status.too_stale = true;
+  EXPECT_THAT(refusal(), HasSubstr("needs a new copy of the data"));
+}
+
 TEST_F(MongodbSet, MembersAreMatchedByTheirOwnNames) {
   round();
   EXPECT_EQ(facts_.claims[1].follows, "A");

@@ -95,6 +95,11 @@ TEST_F(MongodbReplies, CompatibleServicesMayOmitAllButTheState) {
   EXPECT_THAT(read_status(built(Builder().text("myState", "1"))).error().message(), HasSubstr("'myState'"));
 }
 
+TEST_F(MongodbReplies, AMemberReportsThatItIsTooStale) {
+  EXPECT_FALSE(read_status(recorded("8.3-status")).value().too_stale);
+  EXPECT_TRUE(read_status(built(Builder().number("myState", 3).flag("tooStale", true))).value().too_stale);
+}
+
 TEST_F(MongodbReplies, ListsAndNestingAreLimited) {
   Builder hosts;
   for (int i = 0; i < 65; ++i) hosts.text(std::to_string(i).c_str(), "a:1");
