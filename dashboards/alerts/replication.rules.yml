@@ -164,13 +164,13 @@ groups:
           first_step: >-
             On the primary, grant pg_monitor to the monitoring role.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-      # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
+      # quorumwatch_postgres_slot_retained_bytes exceeds `slot_retained_bytes`, or 10 GiB for an inactive slot. Unless that key is set, a slot also
       # warns if it stops advancing, and is inactive or retains 1 GiB. A failover slot that waits for a standby always warns.
       - alert: QuorumwatchSlotHoldsLog
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
         labels: {severity: warning}
         annotations:
-          summary: PostgreSQL replication slot is not advancing and retains WAL.
+          summary: PostgreSQL replication slot is not advancing, or retains too much WAL.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"

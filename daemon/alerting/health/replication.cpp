@@ -155,11 +155,12 @@ void find_slots_holding_log(Survey& survey, Memory& memory) {
     const Labels slot{{"member", std::string(label(sample, "member"))},
                       {"slot", std::string(label(sample, "slot"))}};
     const auto* const active = survey.find(metric::kPostgresSlotActive, slot);
-    if (active == nullptr) continue;
+    // The probe describes a slot only if it is a standby's copy. The original on the primary is judged.
+    if (active == nullptr || !slot_detail(survey, active).empty()) continue;
     if (active->value == 0) memory.inactive_slots[journal_subject(slot)] = now;
 
-    const bool is_large =
-        active->value == 0 && sample->value > threshold_of(tuning.get(), Threshold::slot_retained_bytes);
+    const bool is_large = (is_configured || active->value == 0) &&
+                          sample->value > threshold_of(tuning.get(), Threshold::slot_retained_bytes);
     const auto* const stalled = survey.find(metric::kPostgresSlotStalledSeconds, slot);
     const bool stands_still = stalled != nullptr && stalled->value > kStalledSlot;
     // The probe gives a reason only if the server itself withholds the changes, which matters at any size.
@@ -169,12 +170,14 @@ void find_slots_holding_log(Survey& survey, Memory& memory) {
         (sample->value >= kRetainedWhileActive || memory.inactive_slots.contains(journal_subject(slot)));
     if (!is_large && !is_stalled && withheld.empty()) continue;
 
+    const std::string_view state = active->value == 0 || stands_still
+                                       ? "is not advancing"
+                                       : "is in use, but exceeds slot_retained_bytes";
     auto& problem = survey.add(ProblemCode::slot_holds_log, sample,
-                               fmt::format("{} is not advancing{}.", name_slot(survey, sample), withheld));
+                               fmt::format("{} {}{}.", name_slot(survey, sample), state, withheld));
     problem.value = problem.entry.size = sample->value;
     problem.entry.kind = journal::Kind::replication;
-    problem.entry.statement =
-        fmt::format("the slot is not advancing, and retains {}", print_bytes(sample->value));
+    problem.entry.statement = fmt::format("the slot {}, and retains {}", state, print_bytes(sample->value));
     // A slot retains WAL until the disk is full, so no cause excuses its size. The alert about a lost standby
     // does not imply that logical replication has stopped.
     if (!is_large && withheld.empty()) problem.symptom = name(causes::Symptom::redundancy);

@@ -109,14 +109,14 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
     {.threshold = Threshold::slot_retained_bytes,
      .key = "slot_retained_bytes",
      .alert = "QuorumwatchSlotHoldsLog",
-     .doc = "WAL retained by an inactive PostgreSQL replication slot above which QuorumwatchSlotHoldsLog "
-            "warns. Accepts units, as in `50GiB`. Unless this is set, a slot also warns if it stops "
-            "advancing, and is inactive or retains 1 GiB.",
+     .doc = "WAL retained by a PostgreSQL replication slot above which QuorumwatchSlotHoldsLog warns. "
+            "Accepts units, as in `50GiB`. If this is not set, the default applies only to inactive slots, "
+            "and a "
+            "slot also warns if it stops advancing, and is inactive or retains 1 GiB.",
      .metric = metric::kPostgresSlotRetainedBytes,
      .family = threshold_family(
          metric::kThresholdSlotRetainedBytes,
-         "Threshold for the WAL that an inactive replication slot retains. Absent unless configured.",
-         "member slot"),
+         "Threshold for the WAL that a replication slot retains. Absent unless configured.", "member slot"),
      .fallback = 10'737'418'240,
      .is_duration = false},
     {.threshold = Threshold::stale_reads,

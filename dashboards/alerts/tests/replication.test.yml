@@ -103,7 +103,7 @@ tests:
               first_step: "Check the free disk space."
               host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
-              summary: "PostgreSQL replication slot is not advancing and retains WAL."
+              summary: "PostgreSQL replication slot is not advancing, or retains too much WAL."
       - {alertname: QuorumwatchSlotHoldsLog, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchSemiSyncFallback
     interval: 1m

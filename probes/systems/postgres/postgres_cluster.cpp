@@ -96,7 +96,8 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
     kept_.at(said.member)->consumers.add_readings(said, member_is_missing, facts);
     add_position(said, facts);
     add_senders(said, facts);
-    add_postgres_readings(said, hides_history(said), kept_.at(said.member)->waiting_commits, facts);
+    add_postgres_readings(said, hides_history(said), primary_slots_for(said),
+                          kept_.at(said.member)->waiting_commits, facts);
     if (said.told_all) add_warnings(said, facts);
     if (primaries > 1 && hides_history(said)) {
       facts.warnings.push_back(
@@ -138,6 +139,7 @@ void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {
     const PostgresSaid& said = *outcome.said;
     same_.observe(said.member, identity_of(said));
     kept.read_only.observe(said);
+    if (said.told_all && !said.hides("slots")) kept.slots = said.slots;
     if (said.in_recovery) {
       // If its timeline was abandoned, the next promotion uses the same number for another history.
       if (kept.leading) histories_->by_timeline.erase(kept.leading->timeline);
@@ -322,6 +324,17 @@ void PostgresCluster::add_senders(const PostgresSaid& said, Facts& into) const {
     position.link = member ? links_.seen_by(said.member, *member) : (flows ? Link::up : Link::down);
     into.positions.push_back(std::move(position));
   }
+}
+
+/// Empty unless the server is a standby. Its copies remain copies while the primary is unreachable.
+std::span<const PostgresSlot> PostgresCluster::primary_slots_for(const PostgresSaid& said) const {
+  if (!said.in_recovery) return {};
+  const Kept* newest = nullptr;
+  for (const auto& [member, kept] : kept_) {
+    if (!kept->leading || kept->leading->timeline.first != said.system) continue;
+    if (newest == nullptr || kept->leading->timeline > newest->leading->timeline) newest = &*kept;
+  }
+  return newest != nullptr ? newest->slots : std::span<const PostgresSlot>();
 }
 
 bool PostgresCluster::hides_history(const PostgresSaid& said) const {

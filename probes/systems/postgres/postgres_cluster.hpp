@@ -78,6 +78,7 @@ class PostgresCluster {
     std::vector<PostgresCommit> waiting_commits;
     PostgresConsumers consumers;
     PostgresReadOnly read_only;
+    std::vector<PostgresSlot> slots;  ///< from the last response that listed them
   };
 
   /// Empty if `name` is not a member.
@@ -90,6 +91,7 @@ class PostgresCluster {
   std::optional<Nanoseconds> wanted_delay(const PostgresSaid& standby, const Timeline& timeline) const;
   std::optional<std::uint64_t> end_of(const Timeline& timeline) const;
   void add_senders(const PostgresSaid& said, Facts& into) const;
+  std::span<const PostgresSlot> primary_slots_for(const PostgresSaid& said) const;
   bool hides_history(const PostgresSaid& said) const;
   std::optional<Fork> fork_of(const PostgresSaid& leader) const;
 

@@ -47,7 +47,7 @@ const MetricFamily kPostgresSlotLost{
     metric::kPostgresSlotLost,
     MetricType::gauge,
     "1 if the server has invalidated the replication slot, for example because WAL that it requires was "
-    "removed. Absent for a standby's synchronized copy of a slot on the primary.",
+    "removed. Absent for a standby's copy of a slot on the primary, if that copy is synchronized or invalid.",
     "member slot",
     {.when = journal::FaultWhen::not_zero,
      .kind = journal::Kind::replication,
@@ -80,6 +80,16 @@ std::string describe_invalidation(const std::string& reason) {
   return reason;
 }
 
+/// Failover managers such as Patroni keep an ordinary slot on each standby at the position of the primary's.
+/// A slot of the same name that falls far behind was left over, for example by a switchover, and fills the
+/// disk.
+bool follows_primary_slot(const PostgresSlot& slot, std::span<const PostgresSlot> primary_slots) {
+  constexpr std::uint64_t kLargestLagOfCopy = 1U << 30U;
+  const auto original = std::ranges::find(primary_slots, slot.name, &PostgresSlot::name);
+  return slot.active == false && original != primary_slots.end() && original->logical == slot.logical &&
+         slot.retained.value_or(0) <= original->retained.value_or(0) + kLargestLagOfCopy;
+}
+
 double count_synchronous(const PostgresSaid& server) {
   return static_cast<double>(std::ranges::count_if(server.senders, [](const PostgresSender& sender) {
     return sender.synchronous && sender.state == "streaming";
@@ -102,6 +112,7 @@ std::optional<double> count_hanging_commits(const PostgresSaid& server,
 }  // namespace
 
 void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
+                           std::span<const PostgresSlot> primary_slots,
                            std::vector<PostgresCommit>& waiting_commits, Facts& into) {
   const auto out = Readings(into).of("member", server.member);
   if (!server.in_recovery) out.add(kPostgresReadOnly, server.read_only);
@@ -113,15 +124,19 @@ void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
   out.add(kPostgresCommitsHanging, count_hanging_commits(server, waiting_commits));
   for (const auto& slot : server.slots) {
     const auto of_slot = out.of("slot", slot.name);
-    of_slot.add(kPostgresSlotActive, slot.active);
-    // No consumer uses a synchronized copy, and the standby replaces an invalidated one by itself.
-    const bool is_copy = !slot.active.has_value();
-    if (!is_copy) of_slot.add(kPostgresSlotLost, slot.lost, describe_invalidation(slot.invalidation_reason));
-    if (is_copy && slot.lost == true)
+    const bool is_synced = !slot.active.has_value();
+    const bool is_copy = is_synced || follows_primary_slot(slot, primary_slots);
+    of_slot.add(kPostgresSlotActive, slot.active, is_copy ? "a copy of the primary's slot" : "");
+    // No consumer uses a copy, so an invalidated one has lost nothing.
+    if (is_copy && slot.lost == true) {
       into.warnings.push_back(hint("the standby's copy of slot " + slot.name +
-                                       " is invalid, and cannot be used after a failover until the standby "
-                                       "has recreated it: check sync_replication_slots",
+                                       " is invalid, and cannot be used after a failover until it has been "
+                                       "recreated: check " +
+                                       (is_synced ? "sync_replication_slots" : "the failover manager's log"),
                                    server.member));
+    } else if (!is_synced) {
+      of_slot.add(kPostgresSlotLost, slot.lost, describe_invalidation(slot.invalidation_reason));
+    }
     of_slot.add(kPostgresSlotRetained, slot.retained);
   }
   for (const auto part : server.hidden) out.of("part", part).add(kPostgresHidden, 1);

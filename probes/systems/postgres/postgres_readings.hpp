@@ -1,4 +1,5 @@
 #pragma once
+#include <span>
 #include <vector>
 
 #include "probes/systems/postgres/postgres_facts.hpp"
@@ -7,7 +8,9 @@ namespace qw::probes {
 
 /// Adds the metrics that are specific to PostgreSQL: synchronous commits, slots, replay and hidden parts.
 /// `history_hidden`: the timeline history cannot be read. `waiting_commits` is kept from the previous poll.
+/// `primary_slots` are the slots that the primary of a standby last reported.
 void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
+                           std::span<const PostgresSlot> primary_slots,
                            std::vector<PostgresCommit>& waiting_commits, Facts& into);
 
 extern const MetricFamily kPostgresReadOnly, kPostgresReplayPaused, kPostgresSynchronous,

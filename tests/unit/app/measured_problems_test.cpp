@@ -119,6 +119,20 @@ TEST(MeasuredProblems, ConfiguredThresholdsApplyInBothDirections) {
   EXPECT_THAT(site.run(45s), IsEmpty());
 }
 
+TEST(MeasuredProblems, AConfiguredSizeAlsoAppliesToAConnectedSlot) {
+  Installation site;
+  site.measure = [](Samples& out) {
+    out.add(kSlotSize, 2000, {{"member", "a"}, {"slot", "cdc"}});
+    out.add(kSlotActive, 1, {{"member", "a"}, {"slot", "cdc"}});
+  };
+  site.tuning.thresholds[Threshold::slot_retained_bytes] = 3000;
+  EXPECT_THAT(site.run(6min), IsEmpty());
+  site.tuning.thresholds[Threshold::slot_retained_bytes] = 1000;
+  ASSERT_THAT(site.run(6min), ElementsAre("SlotHoldsLog"));
+  EXPECT_THAT(site.firing().front()->annotations.get("description"),
+              HasSubstr("is in use, but exceeds slot_retained_bytes"));
+}
+
 TEST(MeasuredProblems, AnAlertHasTheLabelsOfItsMeasurementAndItsValueInTheText) {
   Installation site;
   site.measure = add_all_measurements;

@@ -655,6 +655,30 @@ TEST_F(PostgresClusterTest, AnInvalidatedSlotHasTheServersReasonAndNoSize) {
   EXPECT_EQ(detail_in(poll({responding(0, primary)}), kPostgresSlotLost), "a_future_reason");
 }
 
+TEST_F(PostgresClusterTest, AStandbysSlotIsACopyWhileItFollowsTheSlotOfThePrimary) {
+  using Column = postgres::SlotColumn;
+  auto primary = primary_rows(), standby = standby_rows();
+  standby.slots = {{"cdc", "0", "0", "20000000", "0/1000000", "1"}};
+  const auto is_copy = [&](const PostgresOutcome& of_primary) {
+    return !detail_in(poll({responding(1, standby), of_primary}), kPostgresSlotActive).empty();
+  };
+  EXPECT_FALSE(is_copy(responding(0, primary)));
+  primary.slots = {{"cdc", "1", "0", "10000000", "0/1000000", "1"}};
+  EXPECT_TRUE(is_copy(responding(0, primary)));
+  EXPECT_TRUE(is_copy(unreachable(0)));
+
+  standby.slots[0][Column::active] = "1";
+  EXPECT_FALSE(is_copy(responding(0, primary))) << "it has a consumer of its own";
+  standby.slots = {{"cdc", "0", "0", "2000000000", "0/1000000", "1"}};
+  EXPECT_FALSE(is_copy(responding(0, primary))) << "nothing advances it";
+
+  standby.slots[0][Column::lost] = "1";
+  const auto facts = poll({responding(1, standby), responding(0, primary)});
+  EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_lost", kSecond, "cdc"));
+  EXPECT_THAT(warnings_of(facts, kSecond),
+              testing::Contains(testing::HasSubstr("copy of slot cdc is invalid")));
+}
+
 TEST_F(PostgresClusterTest, AStandbysInvalidCopyOfASlotIsOnlyAHint) {
   auto standby = standby_rows();
   standby.slots = {{"cdc", std::nullopt, "1", std::nullopt, "0/1000000", "1", "wal_removed"}};
