@@ -16,6 +16,8 @@ constexpr std::size_t kMostLines = 8;
 constexpr Nanoseconds kReasonKept = std::chrono::minutes(15);
 // A sync that costs a leader its role may finish after the election.
 constexpr Nanoseconds kSyncNearElection = std::chrono::seconds(30);
+// Servers truncate their uptime to seconds, and some cache it.
+constexpr Nanoseconds kUptimeError = std::chrono::seconds(2);
 
 // A member that leads or has a leader.
 bool is_well(const Member& member) {
@@ -71,6 +73,12 @@ void Elections::miss(const Member& member) {
   } else if (member.well && member.may_lead()) {
     seen_.lost_member = true;
   }
+}
+
+// An address that leads to another server after a failover shows an older process.
+void Elections::observe(const MemberProcess& process) {
+  if (sole_ && sole_->holder == process.member && process.uptime)
+    sole_->has_restarted = *process.uptime <= process.asked.received - sole_->last_seen + kUptimeError;
 }
 
 void Elections::count(Roster& roster, const Traits& traits, SteadyTime now) {
@@ -187,7 +195,11 @@ unsigned Elections::count_tenures(const Roster& roster, const Traits& traits, St
   const auto& leader = *std::ranges::find_if(members, &Member::claims);
   unsigned elected = 0;
   if (!sole_ || sole_->holder != leader.name || contradict(sole_->tenure, leader.said.tenure)) {
-    if (sole_) {
+    // A voter must win an election after a restart. A managed service may restart the server that it
+    // promotes, and keep the address.
+    const bool is_restart = sole_ && sole_->holder == leader.name && sole_->has_restarted &&
+                            !leader.votes() && !traits.managed_service;
+    if (sole_ && !is_restart) {
       const Change change{
           .from = sole_->holder, .to = leader.name, .epoch = std::nullopt, .claimed = sole_->claimed};
       record(change, explain(change, roster, traits), 1, now);
@@ -195,6 +207,7 @@ unsigned Elections::count_tenures(const Roster& roster, const Traits& traits, St
     }
     sole_ = Sole{leader.name, leader.said.tenure, std::nullopt};
   }
+  sole_->last_seen = leader.said.asked.sent;
   note_claim(sole_->claimed, &leader, traits);
   return elected;
 }

@@ -19,6 +19,7 @@ class Elections {
   /// `member` has just said what it says.
   void hear(Member& member);
   void miss(const Member& member);
+  void observe(const MemberProcess& process);
   /// Counts what this round came to.
   void count(Roster& roster, const Traits& traits, SteadyTime now);
 
@@ -52,6 +53,8 @@ class Elections {
     std::string holder;
     Tenure tenure;
     std::optional<SteadyTime> claimed;
+    SteadyTime last_seen = {};   ///< when the holder was last probed in this tenure
+    bool has_restarted = false;  ///< its process has started since then
   };
   /// A change of leader that is to be explained.
   struct Change {

@@ -207,6 +207,7 @@ void Leadership::observe(const Facts& facts) {
   }
   for (const auto& membership : facts.memberships) s.roster.hear(membership);
   for (const auto& unanswered : facts.unanswered) s.elections.miss(s.roster.miss(unanswered));
+  for (const auto& process : facts.processes) s.elections.observe(process);
   observe_side_facts(facts, s.roster);
   s.isolation.observe(facts);
   s.silence.observe(facts);

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <numeric>
+
 #include "story.hpp"
 
 namespace qw::signals {
@@ -212,6 +214,31 @@ TEST(Elections, WithoutEpochsAreChangesOfTheSoleLeadersTenure) {
   story.round({Look(7000, 7001).silent("r1").follows("r2", "r1")});
   story.round({Look(9000, 9001).silent("r1").leads("r2", {}, "w")});
   EXPECT_THAT(story.elections(), ElementsAre(1, 1, 1, 0));
+}
+
+/// The elections that are counted when the only address returns after 25 s with a new tenure.
+double count_elections_after_return(std::chrono::seconds uptime, bool is_managed_service = false) {
+  Story story({.fencing = Fencing::unfenced, .managed_service = is_managed_service});
+  const auto primary = [](double t, std::string_view token, std::chrono::seconds running) {
+    Look look(t, t + 1);
+    look.leads("r1", {}, token).without_vote();
+    look.facts().processes.push_back({.member = "r1", .asked = asked(t, t + 1), .uptime = running});
+    return look;
+  };
+  story.round({primary(0, "x", std::chrono::hours(1))});
+  story.round({Look(5000, 5001).silent("r1")});
+  story.round({primary(25'000, "y", uptime)});
+  const auto counts = story.elections();
+  return std::accumulate(counts.begin(), counts.end(), 0.0);
+}
+
+TEST(Elections, ARestartOfThePrimaryIsNoElection) {
+  EXPECT_EQ(count_elections_after_return(std::chrono::seconds(3)), 0);
+}
+
+TEST(Elections, AFailoverBehindOneAddressIsAnElection) {
+  EXPECT_EQ(count_elections_after_return(std::chrono::hours(2)), 1);
+  EXPECT_EQ(count_elections_after_return(std::chrono::seconds(3), /*is_managed_service=*/true), 1);
 }
 
 std::string reason_in(const Story& story, const std::string& family) {
