@@ -294,14 +294,15 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
     return facts;
   }
 
-  /// Each datacenter has its own space of coordinates.
-  static void add_round_trips(std::span<const Answer<ConsulReplies>> answers, Facts& facts) {
+  /// Each datacenter has its own space of coordinates. Servers keep theirs when they lose each other.
+  void add_round_trips(std::span<const Answer<ConsulReplies>> answers, Facts& facts) const {
     for (const auto& from : answers) {
       for (const auto& to : answers) {
         const auto& own = from.state.self;
         const auto& peer = to.state.self;
         if (own.id == peer.id || own.datacenter != peer.datacenter || !own.coordinate || !peer.coordinate)
           continue;
+        if (history_->gossip.has_lost(from.member, peer.name_hash)) continue;
         if (const auto time = wire::estimate_round_trip(*own.coordinate, *peer.coordinate))
           facts.member_round_trips.push_back(
               {.member = from.member, .peer = to.member, .source = "coordinates", .value = *time});

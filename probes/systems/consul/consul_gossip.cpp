@@ -159,6 +159,9 @@ void ConsulGossip::observe(const std::vector<View>& views, SteadyTime now) {
       known.readings.push_back(
           {&kGossipMembers, {{"member", view.member}, {"state", word}}, static_cast<double>(count)});
     }
+    for (const auto& node : *view.nodes) {
+      if (node.state != GossipState::alive) known.lost.push_back(node.name_hash);
+    }
     if (!view.remote.empty() || !reaped_.empty()) known.readings.push_back(lost_datacenters(view, reaped_));
     if (!disputed.contains(view.datacenter)) disputed[view.datacenter] = disputed_in(views, view.datacenter);
     known.view = view_of_pool(view, disputed[view.datacenter]);
@@ -176,6 +179,11 @@ void ConsulGossip::report_pace(SteadyTime now, Facts& into) {
                 .things = "gossip members",
                 .remedy = "remove nodes that are gone with `consul force-leave -prune`"},
                into);
+}
+
+bool ConsulGossip::has_lost(const std::string& member, std::uint64_t name_hash) const {
+  const auto known = known_.find(member);
+  return known != known_.end() && std::ranges::count(known->second.lost, name_hash) > 0;
 }
 
 void ConsulGossip::add_facts(const std::string& member, Facts& into) const {

@@ -1,4 +1,5 @@
 #pragma once
+#include <cstdint>
 #include <map>
 #include <span>
 #include <string>
@@ -40,11 +41,14 @@ class ConsulGossip {
   void observe(const std::vector<View>& views, SteadyTime now);
   /// Adds the last view of this server.
   void add_facts(const std::string& member, Facts& into) const;
+  /// Whether the last view of this server lists the node in another state than alive.
+  bool has_lost(const std::string& member, std::uint64_t name_hash) const;
 
  private:
   struct Known {
     std::vector<Reading> readings;  ///< empty if the server listed no nodes
     ClusterView view;
+    std::vector<std::uint64_t> lost;  ///< the name hashes of the nodes that are not alive
   };
   void remember_failures(const std::vector<View>& views, SteadyTime now);
 

@@ -437,6 +437,18 @@ TEST(Consul, EstimatesRoundTripsFromTheCoordinatesOfOneDatacenter) {
   EXPECT_EQ(servers.value("quorumwatch_member_rtt_seconds", "peer", servers.name(1)), 0.052);
 }
 
+TEST(Consul, EstimatesNoRoundTripToAServerThatGossipHasLost) {
+  auto first = at_coordinate({.number = 1, .state = "Leader"}, "0,0");
+  first["GET /v1/agent/members HTTP/1.1"] = http(R"([{"Name":"two","Status":4}])");
+  const auto second =
+      replies(http(R"({"Coord":{"Vec":[0.03,0],"Error":0.1,"Adjustment":0,"Height":0.002},)" +
+                   with(self({.number = 2}), R"("Addr")", R"("Name":"two","Addr")").substr(1)));
+  const Datacenter servers({first, second});
+  const auto& trips = servers.round().facts->member_round_trips;
+  ASSERT_EQ(trips.size(), 1U);
+  EXPECT_EQ(trips[0].peer, servers.name(0));
+}
+
 TEST(Consul, AServerIsUpWhileAnOptionalRequestHangs) {
   auto server = replies(http(self({.state = "Leader"})), http(servers(1)));
   server["GET /v1/agent/members HTTP/1.1"] = http("[]");
