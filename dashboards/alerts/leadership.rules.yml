@@ -227,8 +227,8 @@ groups:
             Check the members' network and disk latency first.
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
-            or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
+            or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"})`
             (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
             {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
             {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
@@ -288,8 +288,8 @@ groups:
             {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
-            or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
+            or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"})`
             (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
             {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
             {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}

@@ -53,12 +53,13 @@ groups:
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-      # The methods in both margin rules are the times between members. Any other method is the daemon's own response time.
+      # The methods in both margin rules are the times between members. Any other method is Consul's estimate, or the
+      # daemon's own response time.
       # etcd recommends an election timeout of at least 10 round trips, which is a margin of 1. A higher threshold would warn
       # permanently about a cluster that follows this advice.
       - alert: QuorumwatchElectionMarginLow
         expr: >-
-          quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
+          quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m
@@ -69,7 +70,7 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.2f" }} times the recommended minimum of
             10 round trips between {{ $labels.member }} and the other members. Elections can happen even when nothing has failed.
             {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
+            (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query }}
             A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
@@ -78,7 +79,7 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
       - alert: QuorumwatchHeartbeatMarginLow
         expr: >-
-          quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
+          quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m
@@ -89,28 +90,32 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than
             the heartbeat interval.
             {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
+            (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query }}
             A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
             all of them.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
-      # The pairs of members whose time has been far above its baseline for a minute. The factor allows for the error of an estimate.
+      # The pairs of members whose time has been far above its baseline for a minute. The mesh counts only if the servers do not
+      # measure the pair, because the cluster may use another network.
       - record: quorumwatch:member_rtt:risen
         expr: >-
           quorumwatch_member_rtt_seconds
           and min_over_time(quorumwatch_member_rtt_seconds[1m]) > 2 * quorumwatch_member_rtt_baseline_seconds + 0.01
+          unless (quorumwatch_member_rtt_seconds{source="mesh"} and ignoring (source) quorumwatch_member_rtt_seconds{source!~"mesh|coordinates"})
         labels: {part: members}
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
       # All pairs of a cluster share one alert, with part="members". A cause at either end folds a pair.
+      # Consul's coordinates raise no alert, because one slow server distorts the estimates between the healthy ones.
+      # A daemon's mesh may have only the opposite direction of a pair, so the first step looks for both.
       - alert: QuorumwatchRoundTripSlow
         expr: >-
           quorumwatch_rtt_slow{part!="self"} == 1
           unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
           unless on (instance, system, target, member) quorumwatch_member_up == 0
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
-          or max without (member, peer, source) (quorumwatch:member_rtt:risen
+          or max without (member, peer, source) (quorumwatch:member_rtt:risen{source!="coordinates"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
           unless on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)"))
         for: 5m
@@ -121,7 +126,7 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
             {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
             {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
-            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
+            (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
             {{ if .Labels.part }}It is now {{ .Value | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
             {{- else }}The usual time of the slowest pair is {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
             {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
@@ -129,7 +134,14 @@ groups:
             {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
             includes the network and the server's own work.{{ end }}
           first_step: >-
-            {{ if eq $labels.part "members" }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.
+            {{ if eq $labels.part "members" }}{{ range printf `topk(1, max by (member, peer) (quorumwatch_member_rtt_seconds{%s,source="mesh"}
+            or label_join(label_join(label_join(quorumwatch_member_rtt_seconds{%[1]s,source="mesh"}, "from", "", "member"), "member", "", "peer"), "peer", "", "from"))
+            < on (member, peer) quorumwatch:member_rtt:risen{%[1]s,source!~"mesh|coordinates"} / 2) unless on ()
+            quorumwatch_member_rtt_seconds{%[1]s,source="mesh"} > 2 * quorumwatch_member_rtt_baseline_seconds{%[1]s} + 0.01`
+            (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query -}}
+            The network is fast: the mesh measures {{ .Value | humanizeDuration }} between the hosts of {{ .Labels.member }} and {{ .Labels.peer }}.
+            Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too.
+            {{- else }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.{{ end }}
             {{- else if eq $labels.system "nodes" "clocks" }}If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
             {{- else }}Check the member's load, and the path from the daemon to the member.{{ end }}
           host: *host

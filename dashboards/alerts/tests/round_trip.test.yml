@@ -142,6 +142,43 @@ tests:
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the member's load, and the path from the daemon to the member."
               summary: "A round-trip time or a response time has increased."
+  - name: QuorumwatchRoundTripSlow ignores estimates, and does not blame a path that the mesh measures as fast
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="throttled",member="n1",peer="n2",source="peer_probe"}', values: "0.05x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="throttled",member="n1",peer="n2",source="peer_probe"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="throttled",member="n2",peer="n1",source="mesh"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="throttled",member="n2",peer="n1",source="mesh"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="other-network",member="n1",peer="n2",source="peer_probe"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="other-network",member="n1",peer="n2",source="peer_probe"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="other-network",member="n1",peer="n2",source="mesh"}', values: "0.2x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="other-network",member="n1",peer="n2",source="mesh"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="consul",target="estimated",member="n1",peer="n2",source="coordinates"}', values: "0.08x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="consul",target="estimated",member="n1",peer="n2",source="coordinates"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="consul",target="measured",member="n1",peer="n2",source="coordinates"}', values: "0.3x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="consul",target="measured",member="n1",peer="n2",source="coordinates"}', values: "0.001x10"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="consul",target="measured",member="n1",peer="n2",source="mesh"}', values: "0.2x10"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="consul",target="measured",member="n1",peer="n2",source="mesh"}', values: "0.001x10"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="consul",target="estimated",member="n1",method="coordinates"}', values: "0.5x10"}
+    alert_rule_test:
+      - {alertname: QuorumwatchElectionMarginLow, eval_time: 7m, exp_alerts: []}
+      - alertname: QuorumwatchRoundTripSlow
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {part: "members", severity: "warning", system: "etcd", target: "throttled"}
+            exp_annotations:
+              description: "etcd throttled: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 1ms. It is now 50ms from n1 to n2."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
+              first_step: "The network is fast: the mesh measures 1ms between the hosts of n1 and n2. Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too."
+              summary: "A round-trip time or a response time has increased."
+          - exp_labels: {part: "members", severity: "warning", system: "consul", target: "measured"}
+            exp_annotations:
+              description: "consul measured: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 1ms. It is now 200ms from n1 to n2."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
+              first_step: "Check the path between these members for saturation or a changed route, and both hosts for CPU starvation."
+              summary: "A round-trip time or a response time has increased."
   - name: QuorumwatchRoundTripSlow reports a starved peer, but not a busy one
     interval: 1m
     input_series:

@@ -17,7 +17,8 @@ constexpr MetricFamily kMemberRtt{
     metric::kMemberRttSeconds, MetricType::gauge,
     "Round-trip time from one member of a cluster to another. The source is peer_probe (etcd), coordinates "
     "(Consul's estimate), heartbeat (MongoDB), route_ping (NATS), or mesh for the time between their hosts. "
-    "A target exports at most 100 pairs: those whose time has risen, and then the most distant ones.",
+    "A pair can have both the system's figure and that of the mesh. A target exports at most 100 pairs: "
+    "those whose time has risen, and then the most distant ones.",
     "member peer source"};
 constexpr MetricFamily kMemberRttBaseline{
     metric::kMemberRttBaselineSeconds, MetricType::gauge,
@@ -76,28 +77,43 @@ struct PairHistory {
 /// Member, peer and source.
 using PairKey = std::tuple<std::string, std::string, std::string>;
 
-struct CurrentPair {
+struct CurrentTime {
   MemberPair pair;
   Nanoseconds baseline{};
 
-  /// The baseline changes rarely, so the choice of exported pairs is stable.
-  auto rank() const {
-    const bool has_risen = pair.value > (2 * baseline) + std::chrono::milliseconds(5);
-    return std::tuple(!has_risen, -baseline, pair.member, pair.peer);
-  }
+  bool has_risen() const { return pair.value > (2 * baseline) + std::chrono::milliseconds(5); }
 };
 
-void export_pairs(std::vector<CurrentPair> pairs, Samples& out) {
-  if (pairs.size() > kMaxExportedPairs) {
-    std::ranges::nth_element(pairs, pairs.begin() + kMaxExportedPairs, {}, &CurrentPair::rank);
-    pairs.resize(kMaxExportedPairs);
-    std::ranges::sort(pairs, {},
-                      [](const CurrentPair& one) { return std::pair(one.pair.member, one.pair.peer); });
+/// The times of one pair, from one or two sources.
+using CurrentPair = std::span<const CurrentTime>;
+
+/// The baseline changes rarely, so the choice of exported pairs is stable.
+auto rank_of_pair(CurrentPair times) {
+  const auto& pair = times.front().pair;
+  return std::tuple(std::ranges::none_of(times, &CurrentTime::has_risen),
+                    -std::ranges::max(times, {}, &CurrentTime::baseline).baseline, pair.member, pair.peer);
+}
+
+/// `times` is in order of member and peer.
+void export_pairs(std::span<const CurrentTime> times, Samples& out) {
+  std::vector<CurrentPair> pairs;
+  while (!times.empty()) {
+    const auto end = std::ranges::find_if(times, [&first = times.front().pair](const CurrentTime& time) {
+      return time.pair.member != first.member || time.pair.peer != first.peer;
+    });
+    times = times.subspan(pairs.emplace_back(times.begin(), end).size());
   }
-  for (const auto& [pair, baseline] : pairs) {
-    const Samples::Label labels[]{{"member", pair.member}, {"peer", pair.peer}, {"source", pair.source}};
-    out.add(kMemberRtt, seconds(pair.value), labels);
-    out.add(kMemberRttBaseline, seconds(baseline), labels);
+  if (pairs.size() > kMaxExportedPairs) {
+    std::ranges::nth_element(pairs, pairs.begin() + kMaxExportedPairs, {}, rank_of_pair);
+    pairs.resize(kMaxExportedPairs);
+    std::ranges::sort(pairs, {}, [](CurrentPair one) { return one.data(); });
+  }
+  for (const auto one : pairs) {
+    for (const auto& [pair, baseline] : one) {
+      const Samples::Label labels[]{{"member", pair.member}, {"peer", pair.peer}, {"source", pair.source}};
+      out.add(kMemberRtt, seconds(pair.value), labels);
+      out.add(kMemberRttBaseline, seconds(baseline), labels);
+    }
   }
 }
 
@@ -137,7 +153,7 @@ std::span<const MemberPair> MemberRoundTrips::report(SteadyTime now, Samples& ou
     return !entry.second.is_new && now - entry.second.measured > kBaselineWindow;
   });
 
-  std::vector<CurrentPair> pairs;
+  std::vector<CurrentTime> times;
   for (auto& [key, history] : histories) {
     if (std::exchange(history.is_new, false)) {
       history.measured = now;
@@ -145,19 +161,13 @@ std::span<const MemberPair> MemberRoundTrips::report(SteadyTime now, Samples& ou
     }
     if (!history.is_current(now)) continue;
     const auto& [member, peer, source] = key;
-    const CurrentPair next{.pair = {.member = member, .peer = peer, .source = source, .value = history.value},
-                           .baseline = history.baseline.value()};
-    // The server's own measurement is preferred, because the cluster may use another network than the mesh.
-    if (pairs.empty() || pairs.back().pair.member != member || pairs.back().pair.peer != peer) {
-      pairs.push_back(next);
-    } else if (pairs.back().pair.source == kMeshSource) {
-      pairs.back() = next;
-    }
+    times.push_back({.pair = {.member = member, .peer = peer, .source = source, .value = history.value},
+                     .baseline = history.baseline.value()});
   }
 
   current.clear();
-  for (const auto& one : pairs) current.push_back(one.pair);
-  export_pairs(std::move(pairs), out);
+  for (const auto& time : times) current.push_back(time.pair);
+  export_pairs(times, out);
   return current;
 }
 

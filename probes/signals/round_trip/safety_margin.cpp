@@ -1,6 +1,7 @@
 #include "probes/signals/round_trip/safety_margin.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "probes/signals/round_trip/margin_metrics.hpp"
@@ -22,14 +23,26 @@ constexpr const MetricFamily* kFamilies[] = {&kElectionTimeout, &kElectionMargin
 /// MongoDB reports whole milliseconds, so a time can be 0.
 constexpr Nanoseconds kShortestRoundTrip = std::chrono::microseconds(100);
 
+/// Consul's coordinates are a model, which one slow server distorts for all pairs.
+constexpr std::string_view kEstimatedSource = "coordinates";
+
 using PairsByPeer = std::map<std::string_view, const MemberPair*>;
 
-/// Either end may have measured a pair. If both have, the member's own measurement counts.
-std::map<std::string_view, PairsByPeer> pairs_by_member(std::span<const MemberPair> pairs) {
+/// The servers' own time counts before that of the mesh, because the cluster may use another network. If both
+/// ends have measured a pair, the member's own measurement counts.
+std::map<std::string_view, PairsByPeer> pairs_by_member(std::span<const MemberPair> pairs, bool estimates) {
   std::map<std::string_view, PairsByPeer> out;
+  const auto add = [&out](std::string_view member, std::string_view peer, const MemberPair& pair) {
+    const auto rank = [member](const MemberPair& one) {
+      return std::pair(one.source != kMeshSource, one.member == member);
+    };
+    auto& kept = out[member].try_emplace(peer, &pair).first->second;
+    if (rank(pair) > rank(*kept)) kept = &pair;
+  };
   for (const auto& pair : pairs) {
-    out[pair.member].insert_or_assign(pair.peer, &pair);
-    out[pair.peer].try_emplace(pair.member, &pair);
+    if ((pair.source == kEstimatedSource) != estimates) continue;
+    add(pair.member, pair.peer, pair);
+    add(pair.peer, pair.member, pair);
   }
   return out;
 }
@@ -72,13 +85,16 @@ void SafetyMargin::report(std::span<const MemberPair> pairs, Samples& out) const
   if (election_timeout_) out.add(kElectionTimeout, seconds(*election_timeout_));
   if (heartbeat_interval_) out.add(kHeartbeat, seconds(*heartbeat_interval_));
   if (voters_.empty()) return;
-  for (const auto& [member, own_pairs] : pairs_by_member(pairs)) {
-    const auto voter = voters_.find(member);
-    const auto* const pair =
-        voter == voters_.end() ? nullptr : limiting_pair(own_pairs, voter->second, voters_);
-    if (pair == nullptr) continue;
-    write_margins({.election = election_timeout_, .heartbeat = heartbeat_interval_}, voter->first,
-                  pair->source, std::max(pair->value, kShortestRoundTrip), out);
+  // An estimate has its own series, so that it never replaces a measurement.
+  for (const bool estimates : {false, true}) {
+    for (const auto& [member, own_pairs] : pairs_by_member(pairs, estimates)) {
+      const auto voter = voters_.find(member);
+      const auto* const pair =
+          voter == voters_.end() ? nullptr : limiting_pair(own_pairs, voter->second, voters_);
+      if (pair == nullptr) continue;
+      write_margins({.election = election_timeout_, .heartbeat = heartbeat_interval_}, voter->first,
+                    pair->source, std::max(pair->value, kShortestRoundTrip), out);
+    }
   }
 }
 

@@ -40,16 +40,27 @@ TEST_F(MemberRtt, KeepsAMeasurementUntilItExpires) {
   EXPECT_EQ(baseline(), std::nullopt);
 }
 
-TEST_F(MemberRtt, PrefersTheServersMeasurementToTheMesh) {
+TEST_F(MemberRtt, ExportsTheMeshBesideTheSystemsOwnFigure) {
   const MemberRoundTrip mesh{"a", "b", "mesh", milliseconds(1)};
   round({{"a", "b", "coordinates", milliseconds(150)}, mesh});
   EXPECT_EQ(current("coordinates"), 0.15);
-  EXPECT_EQ(current("mesh"), std::nullopt);
-  for (int i = 0; i < 6; ++i) round({mesh});
   EXPECT_EQ(current("mesh"), 0.001);
-  measure(150);
-  EXPECT_EQ(current(), 0.15);
-  EXPECT_EQ(current("mesh"), std::nullopt);
+  for (int i = 0; i < 6; ++i) round({mesh});
+  EXPECT_EQ(current("coordinates"), std::nullopt);
+  EXPECT_EQ(current("mesh"), 0.001);
+}
+
+TEST_F(MemberRtt, TheMeshDisplacesNoPairFromTheLimit) {
+  std::vector<MemberRoundTrip> trips;
+  for (int i = 0; i < 120; ++i) {
+    for (const auto* source : {"heartbeat", "mesh"})
+      trips.push_back({"c", std::to_string(i), source, milliseconds(i)});
+  }
+  round(trips);
+  for (const std::string source : {"heartbeat", "mesh"}) {
+    EXPECT_EQ(story_.value("member_rtt_seconds{member=c,peer=20,source=" + source + "}"), 0.02);
+    EXPECT_EQ(story_.value("member_rtt_seconds{member=c,peer=19,source=" + source + "}"), std::nullopt);
+  }
 }
 
 TEST_F(MemberRtt, ARiseBecomesTheBaselineAfterAnHour) {

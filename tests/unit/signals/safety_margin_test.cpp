@@ -40,6 +40,19 @@ TEST(SafetyMargin, IsLowOnlyForTheDistantMember) {
   EXPECT_EQ(story.value("heartbeat_margin_ratio{member=c,method=mesh}"), 0.5);
 }
 
+TEST(SafetyMargin, OnlyAMeasurementReplacesTheMesh) {
+  Story story(raft(milliseconds(1000)));
+  auto look = with_one_distant_member("a");
+  look.facts().member_round_trips.push_back({"b", "a", "coordinates", milliseconds(400)});
+  look.facts().member_round_trips.push_back({"a", "c", "peer_probe", milliseconds(50)});
+  look.facts().member_round_trips.push_back({"b", "c", "peer_probe", milliseconds(50)});
+  story.round({look});
+  EXPECT_DOUBLE_EQ(election_margin(story, "b"), 20);
+  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=b,method=coordinates}"), 0.25);
+  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=c,method=peer_probe}"), 2);
+  EXPECT_EQ(election_margin(story, "c"), -1);
+}
+
 TEST(SafetyMargin, IsLowForAllFollowersOfADistantLeader) {
   Story story(raft(milliseconds(1000)));
   story.round({with_one_distant_member("c")});
