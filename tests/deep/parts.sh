@@ -68,6 +68,7 @@ deep_versions() {
   local redis='^integration\.redis\.'
   with_server "etcd 3.6" '[Ee]tcd' QW_ETCD_BINARY tests/support/lab/build-go etcd36
   with_server "etcd 3.7" '[Ee]tcd' QW_ETCD_BINARY tests/support/lab/build-go etcd37
+  might "etcd with the listeners of k3s" tests/deep/k3s_etcd
   with_server "Consul 1.14" Consul QW_CONSUL_BINARY tests/support/lab/build-go consul
   with_server "Kafka 4.3" Kafka QW_KAFKA_VERSION kafka_version 4.3.1
   might "Kafka in other modes" tests/deep/kafka_modes

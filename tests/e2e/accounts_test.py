@@ -334,7 +334,7 @@ class Accounts(Pasting):
             self.assertEqual(one.values("host_source_up", source=source), [1], source)
 
     def test_every_block_of_the_page_is_used(self):
-        text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py", "../deep/example_stops"))
+        text = "".join(pathlib.Path(ROOT, "tests/e2e", name).read_text(encoding="utf-8") for name in ("accounts_test.py", "recipes_test.py", "../deep/example_stops", "../deep/k3s_etcd"))
         text += "".join(path.read_text(encoding="utf-8") for folder in ("integration", "support/conformance")
                         for path in pathlib.Path(ROOT, "tests", folder).rglob("*.py"))
         self.assertEqual(len(BLOCKS), len(ALL_BLOCKS), "two blocks have the same name")

@@ -42,9 +42,11 @@ Error explain_silence(const EtcdAnswer& answer) {
   // gRPC sends an HTTP/2 frame and closes the connection on HTTP/1.
   const bool greeted = vars && vars->code() == codes::kNotHttp;
   if (greeted && !answer.status.replied) {
-    return vars->reworded(fmt::format(
-        "/debug/vars: {}; if this port serves only gRPC, use the port from --listen-client-http-urls",
-        vars->message()));
+    return vars->reworded(
+        fmt::format("/debug/vars: {}; if this port serves only gRPC, use the port from "
+                    "--listen-client-http-urls; for k3s and "
+                    "RKE2, set the etcd-arg listen-client-http-urls=https://0.0.0.0:2382, and use port 2382",
+                    vars->message()));
   }
   if (vars && !status) return vars->within("/debug/vars");
   if (status && !vars) return status->within("/v3/maintenance/status");
