@@ -13,7 +13,6 @@
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/alerting/health/verdict.hpp"
-#include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/alerting/pipeline/backlog_checks.hpp"
 #include "daemon/app/configuration.hpp"
@@ -153,6 +152,7 @@ struct App::Impl {
   async::TaskGroup stopping;  ///< the stop itself
   async::TaskGroup ending_rounds;
   async::TaskGroup final_writes;
+  std::string reload_error;  ///< empty unless the last reload failed
   int exit_code = 0;
   bool stop_begun = false;
 };
@@ -299,7 +299,7 @@ bool App::Impl::start() {
   rules.start();
   chronicle.on_news([this] { site.hurry_page(); });
   chronicle.start(version());
-  chronicle.on_rules_missing(idle_text(configuration.idle_rules()));
+  chronicle.on_rules_missing(configuration.missing_rules());
   self.config_reloaded(true, clock.wall());
   tasks.spawn("signals", watch_signals());
   tasks.spawn("heartbeat", heartbeat(clock, self));
@@ -356,11 +356,12 @@ Task<net::ServerReply> App::Impl::answer(net::ServerRequest request) {
 Task<Result<void>> App::Impl::reload() {
   manager.reloading();
   const auto swapped = co_await configuration.reload();
-  self.config_reloaded(swapped.has_value(), clock.wall(), swapped ? "" : swapped.error().message());
+  reload_error = swapped ? "" : swapped.error().message();
+  self.config_reloaded(swapped.has_value(), clock.wall(), reload_error);
   manager.reloaded(swapped);
   chronicle.on_reload(swapped);
   if (swapped) {
-    chronicle.on_rules_missing(idle_text(configuration.idle_rules()));
+    chronicle.on_rules_missing(configuration.missing_rules());
     log::info("configuration reloaded", {{"targets", std::to_string(targets.size())}});
   } else {
     log::error("configuration reload failed; keeping the previous configuration",
@@ -507,6 +508,11 @@ status::View App::Impl::view() const {
   out.placement = targets.placement();
   out.causes = targets.causes();
   out.week = week.week();
+  if (!reload_error.empty())
+    out.configuration_warnings.push_back(
+        "The last reload failed, so the previous configuration is still in effect: " + reload_error);
+  if (const auto& missing = configuration.missing_rules(); !missing.empty())
+    out.configuration_warnings.push_back("Some alerting rules are not loaded: " + missing);
   return out;
 }
 

@@ -98,6 +98,8 @@ Task<Result<void>> Configuration::reload() {
                          {.lane = "configuration", .timeout = kConfigurationTimeout});
   auto inputs = co_await std::move(read);
   if (!inputs) co_return std::unexpected(inputs.error().within("cannot read the configuration"));
+  if (inputs->problems.empty() && !inputs->unreadable_rules.empty())
+    co_return fail(ErrorKind::config, unreadable_text(inputs->unreadable_rules));
   co_return co_await take(std::move(*inputs));
 }
 
@@ -165,7 +167,8 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   parts_.chronicle.configure(config_);
   parts_.recorder.set_limit(config_.recording.max_bytes);
   parts_.targets.adopt(config_, std::move(found));
-  idle_rules_ = std::move(next.idle_rules);
+  missing_rules_ =
+      next.unreadable_rules.empty() ? idle_text(next.idle_rules) : unreadable_text(next.unreadable_rules);
   ++taken_;
   ++changes_;
   return {};

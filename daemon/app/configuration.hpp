@@ -52,8 +52,8 @@ class Configuration {
   const config::WebConfig& web() const { return web_; }
   /// The external URL of the pages, without a trailing slash.
   std::string url() const;
-  /// Rule file patterns that match no file.
-  const std::vector<std::string>& idle_rules() const { return idle_rules_; }
+  /// Why an entry of `rules.files` has loaded no rules. Empty if all have.
+  const std::string& missing_rules() const { return missing_rules_; }
   /// Null: none is configured.
   const probes::Reflector* reflector() const { return reflector_.get(); }
   /// The totals since the start; nothing if there has never been a reflector.
@@ -70,7 +70,7 @@ class Configuration {
   Files files_;
   config::Config config_;
   config::WebConfig web_;
-  std::vector<std::string> idle_rules_;
+  std::string missing_rules_;
   unsigned taken_ = 0;                    ///< number of configurations applied
   unsigned changes_ = 0;                  ///< of config_, for any reason
   std::vector<net::HostPort> listening_;  ///< empty before the first configuration

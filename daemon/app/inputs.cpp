@@ -36,6 +36,7 @@ Inputs read_inputs(const std::string& config_file, const std::string& web_config
   auto rules = load_rules(out.config);
   out.rules = std::move(rules.groups);
   out.idle_rules = std::move(rules.idle);
+  out.unreadable_rules = std::move(rules.unreadable);
   add(rules.problems);
   if (!web_config_file.empty()) {
     auto loaded = config::load_web_file(web_config_file);

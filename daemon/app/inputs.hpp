@@ -16,6 +16,7 @@ struct Inputs {
   config::WebConfig web;
   std::vector<config::Problem> problems;       ///< of all files; the rest is usable only when this is empty
   std::vector<config::Problem> warnings = {};  ///< of setting_warnings()
+  std::vector<std::string> unreadable_rules = {};  ///< entries of rules.files that cannot be listed
 };
 
 /// Blocks. Without a configuration file this host is monitored; without a web configuration there are no

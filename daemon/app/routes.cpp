@@ -355,6 +355,7 @@ With `target`, each also has `unmeasured`: the signals that it lacks (`signal`, 
 If no alert has fired and the one for the incident's problem is disabled, `disabled_alert` is its name. Otherwise it is `null`.
 `leader_names` has the `leaders` with the names of their hosts, for display.
 The top-level `delivery_note` is `null` unless this daemon notifies nobody.
+`configuration_warnings` has a `text` for a failed reload, and for rules that are not loaded.
 
 **`/api/v1/ok-to-stop`**: `answer` (`yes`, `no` or `unknown`), `hosts` (`host`, `known`, `members`), `clusters` (`system`, `target`, `answer`, `reason`, `permanent`, `accepted`,
 `failover`, `may_lose_data`), `unaffected` (`system`, `target`) and `note`.

@@ -5,6 +5,7 @@
 #include <glob.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <set>
 #include <string_view>
 
@@ -38,6 +39,20 @@ void add_builtin_rules(LoadedRules& into, RulesFor evaluator) {
   into.groups.insert(into.groups.begin(), groups.begin(), groups.end());
 }
 
+int abort_unless_absent(const char* /*directory*/, int error) {
+  return error == ENOENT || error == ENOTDIR ? 0 : 1;
+}
+
+/// Whether glob() would skip a directory that exists, usually because of its permissions.
+bool has_unreadable_directory(const std::string& pattern) {
+  if (pattern.find_first_of("*?[") == std::string::npos) return false;
+  glob_t found{};
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): only the expansion of "~" is unsafe, and it is off.
+  const int status = ::glob(pattern.c_str(), 0, abort_unless_absent, &found);
+  ::globfree(&found);
+  return status == GLOB_ABORTED;
+}
+
 }  // namespace
 
 std::vector<std::string> expand_pattern(const std::string& pattern) {
@@ -57,7 +72,11 @@ LoadedRules read_rule_files(const std::vector<std::string>& patterns, RulesFor e
   std::set<std::string> seen;
   for (const auto& pattern : patterns) {
     const auto found = expand_pattern(pattern);
-    if (found.empty()) out.idle.push_back(pattern);
+    if (has_unreadable_directory(pattern)) {
+      out.unreadable.push_back(pattern);
+    } else if (found.empty()) {
+      out.idle.push_back(pattern);
+    }
     for (const auto& file : found) {
       // Two patterns may find the same file.
       if (!seen.insert(file).second) continue;
@@ -96,6 +115,13 @@ std::string idle_text(const std::vector<std::string>& idle) {
       "rules.files: no rules found in {}; use an absolute path or one relative to the configuration file, or "
       "remove the entry",
       fmt::join(idle, ", "));
+}
+
+std::string unreadable_text(const std::vector<std::string>& unreadable) {
+  if (unreadable.empty()) return {};
+  return fmt::format(
+      "rules.files: cannot list the files that match {}; allow the daemon's user to read the directories",
+      fmt::join(unreadable, ", "));
 }
 
 std::size_t line_of_rules(const config::Config& config, const std::string& path) {

@@ -16,7 +16,8 @@ struct LoadedRules {
   std::vector<rules::RuleGroup> groups;
   std::vector<std::string> files;
   std::vector<config::Problem> problems;
-  std::vector<std::string> idle;  ///< patterns that no file matches, and files without a rule
+  std::vector<std::string> idle;        ///< patterns that no file matches, and files without a rule
+  std::vector<std::string> unreadable;  ///< patterns with a directory that cannot be listed
 };
 /// Only Prometheus gets the rules about scrapes.
 enum class RulesFor : std::uint8_t { daemon, prometheus };
@@ -36,6 +37,9 @@ std::size_t count_rules(const std::vector<rules::RuleGroup>& groups);
 /// Of `rules.files`, what is wrong where entries load nothing; empty: nothing is. `check` refuses such a
 /// file; a daemon that started with it before goes on to start, and warns.
 std::string idle_text(const std::vector<std::string>& idle);
+/// The error for LoadedRules::unreadable, or an empty string. It fails `check` and a reload, but not the
+/// start, because a daemon without some rules is better than none.
+std::string unreadable_text(const std::vector<std::string>& unreadable);
 /// The line of the configuration that names this file or pattern; 0: it is not found.
 std::size_t line_of_rules(const config::Config& config, const std::string& path);
 

@@ -123,6 +123,16 @@ std::string describe_rules(const Inputs& inputs) {
   return count == 0 ? ", 0 rules" : fmt::format(", {} rule{} ({})", count, count == 1 ? "" : "s", source);
 }
 
+int reject_rule_files(const Inputs& inputs, const std::string& pattern, std::string text) {
+  const config::Problem problem{.file = inputs.config.file,
+                                .line = line_of_rules(inputs.config, pattern),
+                                .column = 1,
+                                .path = "",
+                                .text = std::move(text)};
+  std::cerr << problem.print() << '\n';
+  return kBadUsage;
+}
+
 }  // namespace
 
 int check_command(const Flags& flags) {
@@ -137,15 +147,11 @@ int check_command(const Flags& flags) {
   if (flags.config_file.empty()) inputs.config = {};
   if (!make_all(inputs) || !check_members(inputs.config)) return kBadUsage;
 
-  if (const auto text = idle_text(inputs.idle_rules); !text.empty()) {
-    const config::Problem problem{.file = inputs.config.file,
-                                  .line = line_of_rules(inputs.config, inputs.idle_rules.front()),
-                                  .column = 1,
-                                  .path = "",
-                                  .text = text};
-    std::cerr << problem.print() << '\n';
-    return kBadUsage;
-  }
+  if (!inputs.unreadable_rules.empty())
+    return reject_rule_files(inputs, inputs.unreadable_rules.front(),
+                             unreadable_text(inputs.unreadable_rules));
+  if (!inputs.idle_rules.empty())
+    return reject_rule_files(inputs, inputs.idle_rules.front(), idle_text(inputs.idle_rules));
 
   for (const auto& warning : config::web_warnings(inputs.web))
     std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);

@@ -153,6 +153,8 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   auto text = fmt::format("Health: {}. {}\n", paint(state, tone_of_verdict(state), color),
                           printable_field(verdict, "summary"));
   if (const auto note = printable_field(health, "delivery_note"); !note.empty()) text += note + "\n";
+  for (auto& warning : health.list("configuration_warnings"))
+    text += paint(printable_field(warning, "text"), Tone::bad, color) + "\n";
 
   auto incidents = health.list("incidents");
   auto targets = health.list("targets");

@@ -218,6 +218,9 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
                                                    status::count(incidents.size(), "open incident")));
              });
              write_text_or_null(view.delivery_note, out.key("delivery_note"));
+             out.key("configuration_warnings")
+                 .objects(view.configuration_warnings,
+                          [](const auto& text, JsonStream& entry) { entry.key("text").text(text); });
              out.key("incidents").objects(incidents, [&view](const auto& incident, JsonStream& entry) {
                write_open_incident(incident, view, entry);
              });

@@ -39,6 +39,8 @@ struct View {
   journal::OpenIncidents incidents = std::make_shared<const std::vector<journal::IncidentRecord>>();
   std::string_view delivery_note = {};  ///< a literal that says why this daemon notifies nobody
   std::string alertmanager_url = {};    ///< of the Alertmanager that responded last
+  /// Sentences about files that are not in effect, such as after a failed reload.
+  std::vector<std::string> configuration_warnings = {};
 };
 
 }  // namespace qw::status

@@ -252,7 +252,8 @@ std::string all_clear(const View& view, const TargetId* target) {
   const bool warned = std::ranges::any_of(view.snapshot->rounds, [target](const auto& round) {
     return (target == nullptr || round->target == *target) && !round->facts->warnings.empty();
   });
-  if (warned) return "No faults detected, but some warnings need attention.";
+  if (warned || (target == nullptr && !view.configuration_warnings.empty()))
+    return "No faults detected, but some warnings need attention.";
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
@@ -379,6 +380,7 @@ void write_wrong_now(const View& view, Html& html) {
     write_faults(html, faults, false, view);
   }
   // Below the problems, which must fit on a phone's first screen.
+  for (const auto& warning : view.configuration_warnings) html.leaf("p", {{"class", "notice"}}, warning);
   if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);
   Html notes;
   write_warnings(view, nullptr, notes);
