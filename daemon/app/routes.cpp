@@ -305,7 +305,22 @@ bool allows(const Route& route, std::string_view method) {
   return false;
 }
 
+/// Relative links need the slash at the end of the prefix.
+ServerReply redirect_to_folder(std::string_view prefix) {
+  auto reply = net::text_reply(302, "");
+  reply.headers.emplace_back("Location",
+                             fmt::format("./{}/", percent_encode(prefix.substr(prefix.rfind('/') + 1))));
+  return reply;
+}
+
 }  // namespace
+
+std::string path_prefix_of(std::string_view url) {
+  const auto scheme = url.find("://");
+  url = url.substr(0, url.find_first_of("?#"));
+  const auto path = scheme == std::string_view::npos ? scheme : url.find('/', scheme + 3);
+  return path == std::string_view::npos ? "" : percent_decode_leniently(url.substr(path));
+}
 
 std::span<const Route> routes() {
   return kRoutes;
@@ -320,7 +335,12 @@ const Route* find_route(std::string_view path) {
 Task<ServerReply> answer(Responders& by, ServerRequest request) {
   auto refusal = co_await by.site.refuse(request);
   if (refusal) co_return std::move(*refusal);
-  const auto* const route = find_route(request.path);
+  const auto* route = find_route(request.path);
+  // A reverse proxy may pass the path of the external URL on, or remove it. Scrapes and peers never send it.
+  if (const auto prefix = route ? "" : path_prefix_of(by.configuration.url()); !prefix.empty()) {
+    if (request.path == prefix) co_return redirect_to_folder(prefix);
+    if (request.path.starts_with(prefix)) route = find_route(request.path.erase(0, prefix.size()));
+  }
   if (!route) co_return net::text_reply(404, "not found\n");
   if (!allows(*route, request.method)) co_return method_not_allowed(*route);
   auto reply = co_await route->answer(by, std::move(request));
@@ -382,7 +402,8 @@ group or alert), `what` (a stable identifier), `text` and `evidence` (pairs of a
 std::string print_routes() {
   std::string out =
       "# HTTP API\n\nWords in capitals are placeholders. Unknown paths return 404 and unsupported methods "
-      "return 405. If the web\nconfiguration defines users, every path requires authentication.\n\n| Path | "
+      "return 405. If the web\nconfiguration defines users, every path requires authentication. If "
+      "`rules.external_url` has a path, every route is also served below it.\n\n| Path | "
       "Methods | Description |\n|---|---|---|\n";
   for (const auto& route : kRoutes)
     out += fmt::format("| `{}` | {} | {} |\n", route.path, route.methods, route.what);

@@ -47,6 +47,9 @@ struct Route {
   Task<net::ServerReply> (*answer)(Responders& by, net::ServerRequest request);
 };
 
+/// "/quorumwatch" for "https://example.org/quorumwatch", decoded. Empty if the URL has no path.
+std::string path_prefix_of(std::string_view url);
+
 /// All routes, in the order of the reference.
 std::span<const Route> routes();
 /// Null if no route serves `path`.
