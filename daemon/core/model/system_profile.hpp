@@ -24,13 +24,16 @@ struct AlarmProfile {
   bool is_partial = false;  ///< only some streams or indices reject writes
 };
 
-/// Why a signal can be missing from a target, and how to get it. For each empty field, a general text
-/// applies.
+/// Why a signal can be missing from a target, and how to get it. Unless a comment says otherwise, a general
+/// text applies for an empty field.
 struct UnmeasuredAdvice {
   std::string_view leader = {};  ///< for elections and split brain
   std::string_view replication_lag = {};
-  std::string_view consumer_lag = {};
+  std::string_view consumer_lag = {};  ///< empty if the system has no consumers
   std::string_view member_rtt = {};
+  std::string_view election_timeout = {};  ///< empty unless the user can supply an unknown timeout
+  bool has_leader = true;
+  bool has_replicas = true;  ///< whose lag can be measured
 };
 
 /// The constant traits and advice of a system, from profile.hpp in the directory of its probe.

@@ -81,26 +81,25 @@ std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, std::span<c
   const auto& advice = profile.unmeasured;
   std::vector<UnmeasuredSignal> out;
 
-  if (facts.claims.empty() && facts.grants.empty()) {
+  if (advice.has_leader && facts.claims.empty() && facts.grants.empty()) {
     const auto text = advice_or(advice.leader, "No member reports a leader.");
     out.push_back({.id = "leader_elections", .title = "leader elections", .advice = text});
     // The sides of a cluster without a leader are compared instead.
     if (std::ranges::none_of(facts.views, [](const auto& view) { return view.accepts_writes.has_value(); }))
       out.push_back({.id = "split_brain", .title = "split brain", .advice = text});
   }
-  if (!has_any_sample(round, {metric::kReplicationLagSeconds, metric::kReplicationLagBytes,
+  if (advice.has_replicas &&
+      !has_any_sample(round, {metric::kReplicationLagSeconds, metric::kReplicationLagBytes,
                               metric::kReplicationLagEntries}))
     out.push_back({.id = "replication_lag",
                    .title = "replication lag",
                    .advice = advice_or(advice.replication_lag,
                                        "No replica can be compared with its leader. If the cluster has "
                                        "replicas, list them and the leader as members.")});
-  if (!has_any_sample(round, {metric::kConsumerLagMessages, metric::kConsumerStatus}))
-    out.push_back({.id = "consumer_lag",
-                   .title = "consumer lag",
-                   .advice = advice_or(advice.consumer_lag,
-                                       "The system has no consumer groups or queues. If an application "
-                                       "reports a backlog, add an `application` target with `backlog`.")});
+  if (!advice.consumer_lag.empty() &&
+      !has_any_sample(round, {metric::kConsumerLagMessages, metric::kConsumerStatus}))
+    out.push_back(
+        {.id = "consumer_lag", .title = "consumer lag", .advice = std::string(advice.consumer_lag)});
   if (!has_any_sample(round, {metric::kMemberRttSeconds}))
     out.push_back({.id = "member_rtt",
                    .title = "round-trip time between members",

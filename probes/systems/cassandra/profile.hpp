@@ -3,9 +3,6 @@
 
 namespace qw::profiles::cassandra {
 
-inline constexpr SystemProfile kProfile{
-    .unmeasured = {
-        .leader = "Cassandra has no leader, and both sides of a partition accept writes by design.",
-        .replication_lag = "Cassandra's replicas have no position in a common log."}};
+inline constexpr SystemProfile kProfile{.unmeasured = {.has_leader = false, .has_replicas = false}};
 
 }  // namespace qw::profiles::cassandra

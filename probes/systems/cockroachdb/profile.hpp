@@ -9,9 +9,7 @@ inline constexpr ProblemProfile kProblems[] = {
      .metric = metric::kCockroachdbUnavailableRanges,
      .first_step = "Do not decommission any node in the meantime."}};
 
-inline constexpr SystemProfile kProfile{
-    .problems = kProblems,
-    .unmeasured = {.leader = "Each range has its own leader, which the daemon does not follow.",
-                   .replication_lag = "The daemon counts under-replicated ranges instead."}};
+inline constexpr SystemProfile kProfile{.problems = kProblems,
+                                        .unmeasured = {.has_leader = false, .has_replicas = false}};
 
 }  // namespace qw::profiles::cockroachdb

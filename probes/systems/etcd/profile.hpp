@@ -17,6 +17,8 @@ inline constexpr SystemProfile kProfile{
     .roles = {.observer = "learner"},
     .alarms = kAlarms,
     .unmeasured = {.member_rtt = "It needs two readings of each member's /metrics, so a daemon has it after "
-                                 "about a minute, and `once` never does."}};
+                                 "about a minute, and `once` never does.",
+                   .election_timeout =
+                       "Set `election_timeout` to the members' --election-timeout, which is 1s by default."}};
 
 }  // namespace qw::profiles::etcd

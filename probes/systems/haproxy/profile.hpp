@@ -7,6 +7,6 @@ inline constexpr SystemProfile kProfile{
     .unmeasured = {
         .leader = "No monitored backend is expected to have exactly one server up. Set `expect: one_up` in "
                   "`backends`.",
-        .replication_lag = "HAProxy does not replicate data. Add a target for the servers behind it."}};
+        .has_replicas = false}};
 
 }  // namespace qw::profiles::haproxy

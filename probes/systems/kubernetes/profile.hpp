@@ -10,9 +10,6 @@ inline constexpr ProblemProfile kProblems[] = {
 
 inline constexpr SystemProfile kProfile{
     .problems = kProblems,
-    .unmeasured = {
-        .leader = "No monitored Lease has a holder.",
-        .replication_lag =
-            "Leases have no replicas. Add an `etcd` target for the store behind the API servers."}};
+    .unmeasured = {.leader = "No monitored Lease has a holder.", .has_replicas = false}};
 
 }  // namespace qw::profiles::kubernetes

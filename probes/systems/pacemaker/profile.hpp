@@ -12,9 +12,6 @@ inline constexpr ProblemProfile kProblems[] = {
     {.code = ProblemCode::member_without_quorum, .metric = metric::kPacemakerQuorate}};
 
 inline constexpr SystemProfile kProfile{
-    .problems = kProblems,
-    .has_clients = false,
-    .unmeasured = {.replication_lag =
-                       "Pacemaker does not replicate data. Add a target for the database that it manages."}};
+    .problems = kProblems, .has_clients = false, .unmeasured = {.has_replicas = false}};
 
 }  // namespace qw::profiles::pacemaker

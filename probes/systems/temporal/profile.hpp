@@ -3,10 +3,8 @@
 
 namespace qw::profiles::temporal {
 
-inline constexpr SystemProfile kProfile{
-    .unmeasured = {
-        .leader = "Temporal has no leader of its own. Add a target for its database.",
-        .replication_lag = "Temporal keeps its data in a database. Add a target for that database.",
-        .consumer_lag = "No monitored task queue was found."}};
+inline constexpr SystemProfile kProfile{.unmeasured = {.consumer_lag = "No monitored task queue was found.",
+                                                       .has_leader = false,
+                                                       .has_replicas = false}};
 
 }  // namespace qw::profiles::temporal

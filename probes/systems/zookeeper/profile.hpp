@@ -3,6 +3,10 @@
 
 namespace qw::profiles::zookeeper {
 
-inline constexpr SystemProfile kProfile{.serves_without_leader = false};
+inline constexpr SystemProfile kProfile{
+    .serves_without_leader = false,
+    .unmeasured = {
+        .election_timeout =
+            "Allow the `conf` command, or set `election_timeout` to tickTime multiplied by syncLimit."}};
 
 }  // namespace qw::profiles::zookeeper
