@@ -42,7 +42,7 @@ std::vector<PeerEntry> hosts_of_targets(std::span<const RoundPtr> rounds,
   return out;
 }
 
-std::size_t DerivedPeers::leave_out_unknown(Facts& facts, std::span<const Peer> peers) {
+std::vector<std::string> DerivedPeers::leave_out_unknown(Facts& facts, std::span<const Peer> peers) {
   const auto before = std::exchange(replied_, {});
   for (const auto& peer : peers) {
     if (before.contains(peer.name) || std::ranges::count(facts.responded, peer.name, &Responded::member) > 0)
@@ -51,7 +51,11 @@ std::size_t DerivedPeers::leave_out_unknown(Facts& facts, std::span<const Peer> 
   const auto is_unknown = [this](const auto& fact) { return !replied_.contains(fact.member); };
   std::erase_if(facts.trains, is_unknown);
   std::erase_if(facts.unanswered, is_unknown);
-  return peers.size() - replied_.size();
+  std::vector<std::string> unknown;
+  for (const auto& peer : peers) {
+    if (!replied_.contains(peer.name)) unknown.push_back(peer.name);
+  }
+  return unknown;
 }
 
 }  // namespace qw::probes

@@ -17,8 +17,8 @@ std::vector<PeerEntry> hosts_of_targets(std::span<const RoundPtr> rounds,
 /// judged only after its first reply.
 class DerivedPeers {
  public:
-  /// Removes the peers that have never replied from one round, and returns their number.
-  std::size_t leave_out_unknown(Facts& facts, std::span<const Peer> peers);
+  /// Removes the peers that have never replied from one round, and returns their names.
+  std::vector<std::string> leave_out_unknown(Facts& facts, std::span<const Peer> peers);
 
  private:
   std::set<std::string> replied_;

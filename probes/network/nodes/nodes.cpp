@@ -8,10 +8,13 @@
 // loss at most 2000 packets more for all peers of the target together, 100 a second in the long run
 // (signals/burst_budget), and never more than 1000 a second to one address.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
 #include "daemon/core/base/log.hpp"
+#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/node_name.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -122,7 +125,8 @@ class Nodes final : public Probe {
     keep_ways(peers, question, facts);
     // One slow peer must not use up the time for the checks of the others.
     co_await send_round(deadline - (deadline - start) / 8, facts);
-    const auto unknown = options_.from_targets ? kept_->derived.leave_out_unknown(facts, peers) : 0;
+    const auto unknown =
+        options_.from_targets ? kept_->derived.leave_out_unknown(facts, peers) : std::vector<std::string>();
     report_plan(unknown, facts);
     // An unreachable peer may have left the list.
     if (!facts.unanswered.empty())
@@ -133,7 +137,8 @@ class Nodes final : public Probe {
     add_zones(peers, own_member, facts);
     // A node without peers to probe has not failed, and neither has a mesh of two nodes that has lost the
     // other one. A failed round has no readings.
-    const bool is_pair = !own_member.empty() && peers.size() - unknown == 1 && facts.unanswered.size() == 1;
+    const bool is_pair =
+        !own_member.empty() && peers.size() - unknown.size() == 1 && facts.unanswered.size() == 1;
     if (facts.responded.empty() && (facts.unanswered.empty() || is_pair)) facts.responded.emplace_back();
     if (facts.responded.empty()) facts.readings.clear();
     // Where clocks are compared, this node's own has a vote.
@@ -185,9 +190,14 @@ class Nodes final : public Probe {
   }
 
   /// The `unknown` peers have never replied, and must not look like a lost part of the mesh.
-  void report_plan(std::size_t unknown, Facts& facts) const {
+  void report_plan(const std::vector<std::string>& unknown_peers, Facts& facts) const {
+    const auto unknown = unknown_peers.size();
     facts.readings.push_back(
         {&kPeers, {}, static_cast<double>(plan_->peers - std::min(unknown, plan_->peers))});
+    if (unknown > 0)
+      facts.readings.back().detail = fmt::format(
+          "No probe of {} has ever been answered. Run a daemon with a reflector there, and open UDP port {}.",
+          name_some(unknown_peers), options_.port);
     facts.readings.push_back(
         {&kProbed, {}, static_cast<double>(plan_->probed.size() - std::min(unknown, plan_->probed.size()))});
     facts.readings.push_back({&kZonePairs, {}, plan_->zone_pairs_covered_ratio()});
