@@ -17,6 +17,7 @@
 #include "daemon/alerting/pipeline/backlog_checks.hpp"
 #include "daemon/app/configuration.hpp"
 #include "daemon/app/heartbeat.hpp"
+#include "daemon/app/machine_finder.hpp"
 #include "daemon/app/node_alerts.hpp"
 #include "daemon/app/reflecting.hpp"
 #include "daemon/app/reloads.hpp"
@@ -140,6 +141,7 @@ struct App::Impl {
   StateCopies state_copies{
       {.clock = &clock, .pool = &workers.http, .peers = &targets.placing().daemons(), .rules = &rules}};
   NodeAlerts node_alerts;
+  MachineFinder machine_finder{clock, resolver, &workers.http};
   exporting::Site site;
   WeekKeeper week;
   net::HttpServer http;
@@ -212,7 +214,9 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
                .on_bug = bug_sink(),
                .storage = state_directory}),
       site(store, rules.index(), self, workers.http,
-           {.refresh = [this] { refresh(); }, .view = [this] { return view(); }}),
+           {.refresh = [this] { refresh(); },
+            .view = [this] { return view(); },
+            .machines = [this] { return machine_finder.machines(); }}),
       week({.clock = &clock,
             .pool = &workers.http,
             .disk = &workers.disk,
@@ -312,6 +316,7 @@ bool App::Impl::start() {
   tasks.spawn("state copies", state_copies.run());
   tasks.spawn("node alerts", node_alerts.run(clock, workers.http, targets.placing().daemons()));
   tasks.spawn("members", targets.run_members([this] { return configuration.update_targets(); }));
+  tasks.spawn("machines", machine_finder.run(&store, &configuration.config()));
   tasks.spawn("recording", recorder.run());
   tasks.spawn("bookmarks", probes::Bookmarks::remove_unused_daily(&clock, &workers.disk, state_directory));
   tasks.spawn("status page", site.keep_page_live());
@@ -508,6 +513,7 @@ status::View App::Impl::view() const {
   out.placement = targets.placement();
   out.causes = targets.causes();
   out.week = week.week();
+  out.machines = machine_finder.machines();
   if (!reload_error.empty())
     out.configuration_warnings.push_back(
         "The last reload failed, so the previous configuration is still in effect: " + reload_error);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/app/host_lookups.hpp"
 #include "daemon/app/stop_report.hpp"
 #include "daemon/app/stopped_hosts.hpp"
 #include "daemon/core/model/fact_members.hpp"
@@ -18,8 +19,6 @@ namespace qw {
 namespace {
 
 constexpr Nanoseconds kStopCheckPoll = std::chrono::milliseconds(250);
-constexpr Nanoseconds kStopCheckLookup = std::chrono::seconds(3);
-constexpr std::size_t kStopLookupBatch = 32;
 
 StopOutcome unknown_outcome(std::string reason) {
   return {.answer = StopAnswer::unknown, .reason = std::move(reason)};
@@ -60,7 +59,7 @@ class StopCheck {
     probes::PeerClient client(by_->targets.net(), by_->clock, directory->api, directory->address_of(*found),
                               kMaxStopReportBytes);
     const auto path = "/api/v1/ok-to-stop?local=1&" + query;
-    const auto reply = co_await client.get(path, began_ + kMaxStopCheckWait + kStopCheckLookup);
+    const auto reply = co_await client.get(path, began_ + kMaxStopCheckWait + kHostLookupTimeout);
     co_return reply ? StopReport::parse(reply->body).value_or(StopReport()) : StopReport();
   }
 
@@ -84,52 +83,24 @@ class StopCheck {
     }
   }
 
-  /// Returns the names that have not been looked up yet. The keys of `hosts` are only labels.
+  /// Returns the names that have not been looked up yet.
   HostSet update_evidence() {
-    evidence_.configured = configured_ ? *configured_ : HostNames();
-    for (const auto& pods : pods_) {
-      for (const auto& pod : *pods) {
-        if (pod.node.empty()) continue;
-        auto& addresses = evidence_.nodes[pod.node];
-        if (!pod.node_address.empty()) addresses.insert(normalise_host(pod.node_address));
-      }
-    }
-
-    HostSet names(hosts_.begin(), hosts_.end()), out;
+    add_configured_hosts(configured_.get(), pods_, evidence_);
+    HostSet names(hosts_.begin(), hosts_.end());
     for (const auto& [id, risks] : risks_) {
       if (!risks) continue;
       for (const auto& [member, host] : risks->hosts) names.insert(host);
     }
-    for (const auto& [address, machine] : evidence_.configured) names.erase(machine);
-    for (const auto& [address, machine] : evidence_.configured) names.insert(address);
-    for (const auto& name : names) {
-      const auto host = normalise_host(name);
-      if (!host.empty() && !is_ip_address(host) && !evidence_.lookups.contains(host)) out.insert(host);
-    }
-    return out;
-  }
-
-  Task<bool> resolve_name(std::string name, SteadyTime deadline) {
-    const auto addresses = co_await by_->targets.net().resolver().resolve(name, deadline);
-    auto& found = evidence_.lookups[name];
-    if (!addresses) {
-      if (addresses.error().kind() == ErrorKind::timeout) timed_out_ = name;
-      co_return false;
-    }
-    for (const auto& address : *addresses) found.insert(address.to_string());
-    co_return true;
+    return names_to_look_up(evidence_, std::move(names));
   }
 
   Task<void> resolve_names() {
     HostSet names;
     co_await async::run_borrowed(&by_->pool, [&] { names = update_evidence(); });
-    const auto deadline = by_->clock.steady() + kStopCheckLookup;
-    for (auto name = names.begin(); name != names.end();) {
-      std::vector<Task<bool>> lookups;
-      while (name != names.end() && lookups.size() < kStopLookupBatch)
-        lookups.push_back(resolve_name(*name++, deadline));
-      co_await async::all(std::move(lookups));
-    }
+    const auto deadline = by_->clock.steady() + kHostLookupTimeout;
+    auto timed_out =
+        co_await look_up_hosts(&by_->targets.net().resolver(), std::move(names), deadline, &evidence_);
+    if (!timed_out.empty()) timed_out_ = std::move(timed_out);
   }
 
   StoppedHosts identify_hosts(StopReport& report) const {
@@ -235,7 +206,7 @@ class StopCheck {
   HostEvidence evidence_;
   std::string timed_out_;  ///< a name whose lookup timed out
   std::shared_ptr<const HostNames> configured_;
-  std::vector<std::shared_ptr<const std::vector<Pod>>> pods_;
+  PodLists pods_;
   std::vector<std::string> target_names_;
   store::SnapshotPtr snapshot_;
   std::vector<members::Standing> discovery_;

@@ -17,8 +17,11 @@
 #include "daemon/app/commands/round_table.hpp"
 #include "daemon/app/commands/signal_tables.hpp"
 #include "daemon/app/commands/threshold_table.hpp"
+#include "daemon/app/machine_finder.hpp"
+#include "daemon/core/base/log.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/unmeasured_signals.hpp"
 #include "daemon/history/journal/event.hpp"
 #include "daemon/history/journal/watch.hpp"
 #include "daemon/peers/peer_daemons.hpp"
@@ -83,6 +86,20 @@ Result<std::vector<Round>> measure_all(const std::vector<config::TargetConfig>& 
   measure(true);
   if (!bug.empty()) return fail(ErrorKind::internal, bug);
   return rounds;
+}
+
+Machines find_machines(const std::vector<RoundPtr>& rounds, const config::Config& config,
+                       std::span<const config::TargetConfig> targets) {
+  asio::io_context io(1);
+  const SystemClock clock;
+  net::Resolver resolver(io.get_executor(), {});
+  MachineFinder finder(clock, resolver, nullptr);
+  async::TaskGroup tasks(io.get_executor(), [](std::string_view task, const std::string& what) {
+    log::error("an internal task failed (this is a bug)", {{"task", std::string(task)}, {"what", what}});
+  });
+  tasks.spawn("machines", finder.update(rounds, config.causes.hosts, pods_of(targets)));
+  while (tasks.size() > 0) io.run_one();
+  return *finder.machines();
 }
 
 /// "probe failed for 2 of 300 targets: etcd a, redis b"; empty: all did.
@@ -161,13 +178,16 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
     std::vector<std::string> notes;
     std::vector<RoundPtr> all;
     for (const auto& round : *rounds) all.emplace_back(RoundPtr(), &round);
+    const auto machines = find_machines(all, config, found.targets);
+    const auto with_clocks = hosts_with_clocks(all, machines);
     for (std::size_t i = 0; i < all.size(); ++i)
       out << (i == 0 ? "" : "\n") << print_round(*all[i], conditions[i], color, notes)
           << print_member_rtts(*all[i], color) << print_threshold_table(*all[i], color)
-          << print_unmeasured_signals(*all[i], all, color, notes);
+          << print_unmeasured_signals(*all[i], with_clocks, color, notes);
     const bool many = rounds->size() > 1;
     if (many && !notes.empty()) out << '\n';
     out << print_notes(notes, color);
+    for (const auto& advice : machines.advice()) out << '\n' << sanitize(advice, advice.size()) << '\n';
     if (many && !silent.empty()) out << '\n' << silent << '\n';
     print_causes(causes, out);
   }

@@ -26,11 +26,11 @@ std::string print_member_rtts(const Round& round, bool color) {
   return out;
 }
 
-std::string print_unmeasured_signals(const Round& round, std::span<const RoundPtr> all, bool color,
+std::string print_unmeasured_signals(const Round& round, const HostSet& with_clocks, bool color,
                                      std::vector<std::string>& notes) {
   constexpr std::size_t kMaxNoteBytes = 1000;
   std::vector<std::string_view> titles;
-  for (const auto& signal : unmeasured_signals(round, all)) {
+  for (const auto& signal : unmeasured_signals(round, with_clocks)) {
     titles.push_back(signal.title);
     auto note =
         sanitize(fmt::format("{} ({}): {}", signal.title, round.target.system, signal.advice), kMaxNoteBytes);

@@ -37,27 +37,27 @@ std::string member_rtt_advice(const Facts& facts, const UnmeasuredAdvice& advice
   return fmt::format("The servers do not report it. To measure it, {}.", kRunMeshAdvice);
 }
 
-/// The hosts of responding members, unless some target measures their clocks.
-std::vector<std::string> hosts_without_clock(const Round& round, std::span<const RoundPtr> all) {
-  std::set<std::string_view> hosts;
-  for (const auto& responded : round.facts->responded)
-    hosts.insert(machine_of(round.tuning.get(), responded.member));
+void add_clock_hosts(const Round& round, HostSet& into) {
+  const auto* tuning = round.tuning.get();
+  for (const auto& clock : round.facts->clocks) into.emplace(machine_of(tuning, clock.member));
+  for (const auto& state : round.facts->clock_states) {
+    if (state.offset && state.source != "kernel") into.emplace(machine_of(tuning, state.member));
+  }
+}
 
-  const auto remove_measured = [&hosts](const Round& from) {
-    for (const auto& clock : from.facts->clocks) hosts.erase(machine_of(from.tuning.get(), clock.member));
-    for (const auto& state : from.facts->clock_states) {
-      if (state.offset && state.source != "kernel") hosts.erase(machine_of(from.tuning.get(), state.member));
-    }
-  };
-  remove_measured(round);
+/// The hosts of responding members, unless some target measures their clocks.
+std::vector<std::string> hosts_without_clock(const Round& round, const HostSet& with_clocks) {
+  HostSet own;
+  add_clock_hosts(round, own);
   // Some probes do not read the clocks in every round.
   for (const auto& [series, value] : round.samples) {
     if (series->family->name == metric::kClockOffsetSeconds)
-      hosts.erase(machine_of(round.tuning.get(), series->labels.get("member")));
+      own.emplace(machine_of(round.tuning.get(), series->labels.get("member")));
   }
-  for (const auto& other : all) {
-    if (hosts.empty()) break;
-    remove_measured(*other);
+  std::set<std::string_view> hosts;
+  for (const auto& responded : round.facts->responded) {
+    const auto host = machine_of(round.tuning.get(), responded.member);
+    if (!own.contains(host) && !with_clocks.contains(host)) hosts.insert(host);
   }
   return {hosts.begin(), hosts.end()};
 }
@@ -74,7 +74,19 @@ std::string clock_advice(std::vector<std::string> hosts, const Traits& traits) {
 
 }  // namespace
 
-std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, std::span<const RoundPtr> all) {
+HostSet hosts_with_clocks(std::span<const RoundPtr> all, const Machines& machines) {
+  HostSet out;
+  for (const auto& round : all) add_clock_hosts(*round, out);
+  for (const auto& [label, name] : machines.names) {
+    if (out.contains(label)) out.insert(name);
+  }
+  for (const auto& [label, name] : machines.names) {
+    if (out.contains(name)) out.insert(label);
+  }
+  return out;
+}
+
+std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, const HostSet& with_clocks) {
   const auto& profile = system_profile(round.target.system);
   if (!round.success || !profile.is_cluster) return {};
   const auto& facts = *round.facts;
@@ -104,7 +116,7 @@ std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, std::span<c
     out.push_back({.id = "member_rtt",
                    .title = "round-trip time between members",
                    .advice = member_rtt_advice(facts, advice)});
-  if (auto hosts = hosts_without_clock(round, all); !hosts.empty())
+  if (auto hosts = hosts_without_clock(round, with_clocks); !hosts.empty())
     out.push_back(
         {.id = "clock_skew", .title = "clock skew", .advice = clock_advice(std::move(hosts), facts.traits)});
   return out;

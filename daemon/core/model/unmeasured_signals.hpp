@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/core/model/machines.hpp"
 #include "daemon/core/model/round.hpp"
 
 namespace qw {
@@ -15,8 +16,11 @@ struct UnmeasuredSignal {
   std::string advice;      ///< sentences that give the reason, and how to get the signal
 };
 
-/// Empty for a failed round, and for a target that is not a cluster. `all` has the last rounds of all
-/// targets, because another target may measure the clock of a member's host.
-std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, std::span<const RoundPtr> all);
+/// The hosts whose clock any of the rounds measures, under all of their labels.
+HostSet hosts_with_clocks(std::span<const RoundPtr> all, const Machines& machines = {});
+
+/// Empty for a failed round, and for a target that is not a cluster. Signals that cannot apply to the system
+/// are omitted. `with_clocks` is the result of hosts_with_clocks().
+std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, const HostSet& with_clocks);
 
 }  // namespace qw

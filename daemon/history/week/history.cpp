@@ -105,7 +105,7 @@ void add_value(History::Values& values, const std::optional<double>& value) {
   if (value) values.back() = std::max(values.back(), static_cast<float>(std::clamp(*value, 0.0, kLargest)));
 }
 
-TargetSample read_round(const Round& round, HostSamples& hosts) {
+TargetSample read_round(const Round& round, const Machines& machines, HostSamples& hosts) {
   TargetSample out;
   if (!round.success) out.service = Reach::none;
   for (const auto& [series, value] : round.samples) {
@@ -113,7 +113,7 @@ TargetSample read_round(const Round& round, HostSamples& hosts) {
     const auto family = series->family->name;
     const auto& labels = series->labels;
     const auto host = [&]() -> HostSample& {
-      return hosts[machine_of(round.tuning.get(), labels.get("member"))];
+      return hosts[machines.name_of(machine_of(round.tuning.get(), labels.get("member")))];
     };
     const auto cluster_has = [&](Leaders leaders) {
       if (labels.get("scope").empty()) out.leaders = std::max(out.leaders, leaders);
@@ -223,7 +223,8 @@ History::Target::Target() {
   lag_seconds.fill(kUnknown);
 }
 
-History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now) {
+History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now,
+                    const Machines& machines) {
   History out = before != nullptr ? *before : History();
   const auto end = next_tick(now, History::kSlot);
   if (before == nullptr) {
@@ -233,11 +234,13 @@ History with_sample(const History* before, const store::Snapshot& snapshot, Stea
   }
   out.end = end;
   out.truncated = false;
+  // These were sampled before their machine was known.
+  for (const auto& [label, name] : machines.names) out.hosts.erase(label);
   HostSamples samples;
   auto verdicts = read_verdicts(snapshot);
   for (const auto& round : snapshot.rounds) {
     const auto& id = round->target;
-    add_target(out, id, read_round(*round, samples), verdicts[{id.system, id.name}]);
+    add_target(out, id, read_round(*round, machines, samples), verdicts[{id.system, id.name}]);
   }
   for (const auto& [name, sample] : samples) add_host(out, name, sample);
   return out;

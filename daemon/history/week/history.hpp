@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/core/base/time.hpp"
+#include "daemon/core/model/machines.hpp"
 #include "daemon/core/series/store.hpp"
 
 namespace qw::status {
@@ -63,6 +64,7 @@ struct History {
 using HistoryPtr = std::shared_ptr<const History>;
 
 /// `before`, which may be null, with the snapshot added as the sample at `now`.
-History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now);
+History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now,
+                    const Machines& machines = {});
 
 }  // namespace qw::status

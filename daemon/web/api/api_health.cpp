@@ -116,11 +116,12 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
 
 void write_unmeasured(const Round& round, const status::View& view, JsonStream& out) {
   out.key("unmeasured")
-      .objects(unmeasured_signals(round, view.snapshot->rounds), [](const auto& signal, JsonStream& entry) {
-        entry.key("signal").text(signal.id);
-        entry.key("title").text(signal.title);
-        entry.key("advice").text(signal.advice);
-      });
+      .objects(unmeasured_signals(round, hosts_with_clocks(view.snapshot->rounds, *view.machines)),
+               [](const auto& signal, JsonStream& entry) {
+                 entry.key("signal").text(signal.id);
+                 entry.key("title").text(signal.title);
+                 entry.key("advice").text(signal.advice);
+               });
 }
 
 /// Of the incident's worst alert; empty if that is not firing.

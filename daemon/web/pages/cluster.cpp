@@ -94,7 +94,7 @@ const ClusterMember* Cluster::find(std::string_view name) const {
   return found != members.end() ? &*found : nullptr;
 }
 
-Cluster cluster_of(const Round& round) {
+Cluster cluster_of(const Round& round, const Machines& machines) {
   Cluster out{.system = round.target.system,
               .words = role_words(round.target.system),
               .members = {},
@@ -123,7 +123,7 @@ Cluster cluster_of(const Round& round) {
 
   members.erase("");
   for (auto& [name, member] : members) {
-    member.host = machine_of(round.tuning.get(), name);
+    member.host = machines.name_of(machine_of(round.tuning.get(), name));
     out.members.push_back(std::move(member));
   }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/core/model/leaders.hpp"
+#include "daemon/core/model/machines.hpp"
 #include "daemon/core/model/probe_failure.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/role_words.hpp"
@@ -58,7 +59,8 @@ struct Cluster {
     return whole && (whole->unfenced == 1.0 || whole->fenced == 1.0 || whole->leaders > 1.0);
   }
 };
-Cluster cluster_of(const Round& round);
+/// The names of hosts may point into `machines`.
+Cluster cluster_of(const Round& round, const Machines& machines = {});
 
 /// "no lag", "12s behind (3.1kB)" or "lag unknown".
 std::string describe_replica_lag(const ReplicaRow& replica);

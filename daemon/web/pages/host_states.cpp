@@ -28,20 +28,20 @@ void worsen(HealthState& state, Severity severity, std::string_view word) {
   if (!word.empty() && health > state.health) state = {.health = health, .word = std::string(word)};
 }
 
-CellsByMember add_members(const Round& round, HostMap& hosts) {
+CellsByMember add_members(const Round& round, const Machines& machines, HostMap& hosts) {
   std::map<std::string_view, ProbeFailure> failures;
   for (const auto& failed : round.facts->unanswered) failures[failed.member] = failure_of(failed.error);
 
   for (const auto& shared : round.facts->observations) {
     if (shared.system == "host" && shared.step == Step::write && shared.failed() && !shared.host.empty())
-      worsen(hosts[shared.host].state, Severity::warning, "disk fault");
+      worsen(hosts[machines.name_of(shared.host)].state, Severity::warning, "disk fault");
   }
 
   CellsByMember out;
   for (const auto& [series, value] : round.samples) {
     if (series->family->name != metric::kMemberUp) continue;
     const auto member = series->labels.get("member");
-    const auto host = machine_of(round.tuning.get(), member);
+    const auto host = machines.name_of(machine_of(round.tuning.get(), member));
     if (host.empty()) continue;
     auto& cell = hosts[host].cells[round.target];
     ++cell.members;
@@ -133,7 +133,8 @@ void conclude(HostState& host, bool isolated) {
 std::vector<HostState> host_states(const View& view) {
   HostMap hosts;
   std::map<TargetId, CellsByMember> targets;
-  for (const auto& round : view.snapshot->rounds) targets[round->target] = add_members(*round, hosts);
+  for (const auto& round : view.snapshot->rounds)
+    targets[round->target] = add_members(*round, *view.machines, hosts);
   for (const auto& condition : view.conditions) {
     const auto target = targets.find(condition.target);
     if (target != targets.end() && condition.severity != Severity::info)
@@ -152,8 +153,9 @@ std::vector<HostState> host_states(const View& view) {
   for (const auto& cause : view.causes) {
     const auto* incident = journal::incident_of(*view.incidents, cause);
     const auto severity = incident == nullptr ? Severity::warning : incident->current_severity();
-    for (const auto* host : {&cause.host, &cause.peer}) add_cause(cause, severity, *host, hosts);
-    for (const auto& host : cause.hosts) add_cause(cause, severity, host, hosts);
+    for (const auto* host : {&cause.host, &cause.peer})
+      add_cause(cause, severity, view.machines->name_of(*host), hosts);
+    for (const auto& host : cause.hosts) add_cause(cause, severity, view.machines->name_of(host), hosts);
   }
   const bool isolated = std::ranges::any_of(view.causes, [](const causes::Cause& cause) {
     return std::ranges::any_of(cause.affected, &causes::Affected::blind) ||

@@ -137,20 +137,6 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
   return out;
 }
 
-/// The rules put commands in backquotes.
-void write_step_text(Html& html, std::string_view text) {
-  bool is_code = false;
-  for (const auto part : std::views::split(text, '`')) {
-    if (is_code) {
-      html.leaf("code", std::string_view(part));
-    } else {
-      html.verbatim(std::string_view(part));
-    }
-    is_code = !is_code;
-  }
-  html.text(" ");
-}
-
 void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bool has_ended) {
   if (steps.empty()) return;
   const auto section =
@@ -159,7 +145,7 @@ void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bo
   std::set<std::string_view> written{""};
   for (const auto& step : steps | std::views::take(kMaxIncidentSteps)) {
     const auto item = html.in("li");
-    if (written.insert(step.text).second) write_step_text(html, step.text);
+    if (written.insert(step.text).second) write_with_code(html, std::string(step.text) + " ");
     if (is_web_link(step.runbook)) {
       html.leaf("a", {{"href", step.runbook}, {"rel", "noreferrer"}},
                 fmt::format("Follow the runbook for {}.", step.alert));

@@ -32,6 +32,7 @@ using journal::Severity;
 
 constexpr RowList::Limits kListRows{.rows = 400, .bytes = 150'000};
 constexpr RowList::Limits kFoundConsumers{.rows = 50, .bytes = 20'000};
+constexpr RowList::Limits kHostAdvice{.rows = 5, .bytes = 4'000};
 constexpr std::size_t kMaxTeams = 50, kMaxTargetsOfHost = 12;
 constexpr std::array<std::string_view, 4> kListNames{"clusters", "hosts", "alerts", "search"};
 
@@ -46,15 +47,42 @@ std::string list_url(const ListQuery& query, std::string_view team) {
   return url;
 }
 
-using HostOutcomes = std::vector<std::pair<const TargetId*, const StopOutcome*>>;
+using HostOutcomes = std::vector<std::pair<const TargetId*, StopOutcome>>;
+using ClustersByLabel = std::map<std::string_view, std::vector<const Round*>>;
 
 /// Covers the clusters of all teams, because they all stop with the host.
-std::map<std::string_view, HostOutcomes> outcomes_by_host(const View& view) {
-  std::map<std::string_view, HostOutcomes> out;
+ClustersByLabel clusters_by_label(const View& view) {
+  ClustersByLabel out;
   for (const auto& round : view.snapshot->rounds) {
     if (!round->risks) continue;
-    for (const auto& [host, outcome] : round->risks->by_host)
-      out[host].emplace_back(&round->target, &outcome);
+    for (const auto& [label, outcome] : round->risks->by_host) out[label].push_back(round.get());
+  }
+  return out;
+}
+
+/// The outcome for a cluster that has members under several labels of one machine.
+StopOutcome predict_for_labels(const View& view, const Risks& cluster, const HostSet& labels) {
+  const auto stores = stores_of(cluster.requirements, [&view](const TargetId& id) {
+    const auto found = std::ranges::find(view.snapshot->rounds, id, &Round::target);
+    return found == view.snapshot->rounds.end() ? nullptr : (*found)->risks;
+  });
+  return predict_stop(cluster, labels, stores).value_or(StopOutcome());
+}
+
+HostOutcomes outcomes_of_host(const View& view, const ClustersByLabel& clusters, std::string_view host) {
+  const auto labels = view.machines->labels_of(host);
+  HostOutcomes out;
+  for (const auto& label : labels) {
+    const auto found = clusters.find(label);
+    if (found == clusters.end()) continue;
+    for (const auto* round : found->second) {
+      const auto known = std::ranges::find(out, &round->target, &HostOutcomes::value_type::first);
+      if (known == out.end()) {
+        out.emplace_back(&round->target, round->risks->by_host.at(label));
+      } else {
+        known->second = predict_for_labels(view, *round->risks, labels);
+      }
+    }
   }
   return out;
 }
@@ -136,34 +164,36 @@ class ListWriter {
   }
 
   bool write_hosts() {
+    // A link from an alert has the label, which may be an alias.
+    const auto wanted = view_->machines->name_of(query_->text);
     auto hosts = host_states(*view_);
-    std::erase_if(hosts, [this](const HostState& host) {
-      return !matches(host.name) || std::ranges::none_of(host.cells, [this](const auto& cell) {
-        return rounds_.contains(cell.first);
-      });
+    std::erase_if(hosts, [&](const HostState& host) {
+      return (host.name != wanted && !matches(host.name)) ||
+             std::ranges::none_of(host.cells,
+                                  [this](const auto& cell) { return rounds_.contains(cell.first); });
     });
     if (hosts.empty()) return false;
-    names_host_ = std::ranges::count(hosts, std::string_view(query_->text), &HostState::name) > 0;
+    names_host_ = std::ranges::count(hosts, wanted, &HostState::name) > 0;
     // The page of db-1 must not show the answer for db-10.
-    if (is_host_page())
-      std::erase_if(hosts, [this](const HostState& host) { return host.name != query_->text; });
+    if (is_host_page()) std::erase_if(hosts, [wanted](const HostState& host) { return host.name != wanted; });
     sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
     const auto section =
         is_host_page() ? begin_section(*html_, "hosts", "State") : begin_section(*html_, "hosts", "Hosts");
-    auto outcomes = outcomes_by_host(*view_);
+    write_host_advice(names_host_ ? wanted : "");
+    const auto clusters = clusters_by_label(*view_);
     const auto best = locates_all_clusters(*view_) ? StopAnswer::yes : StopAnswer::unknown;
     write_rows(hosts, {"host", "state", "members of", "can be stopped"}, kListRows,
                [&](Html& row, const HostState& host) {
                  write_host_cells(row, host);
                  auto worst = best;
-                 for (const auto& [target, outcome] : outcomes[host.name])
-                   worst = std::max(worst, outcome->answer);
+                 for (const auto& [target, outcome] : outcomes_of_host(*view_, clusters, host.name))
+                   worst = std::max(worst, outcome.answer);
                  const auto cell = row.in("td", {{"data-n", "can be stopped"}});
                  write_stop_answer(row, worst);
-                 if (host.name != query_->text)
+                 if (host.name != wanted)
                    row.leaf("a", {{"href", "/hosts?q=" + percent_encode(host.name)}}, "why");
                });
-    if (names_host_) write_maintenance(query_->text, outcomes[query_->text]);
+    if (names_host_) write_maintenance(wanted, outcomes_of_host(*view_, clusters, wanted));
     return true;
   }
 
@@ -241,6 +271,18 @@ class ListWriter {
     });
   }
 
+  void write_host_advice(std::string_view host) {
+    const auto advice = view_->machines->advice(host);
+    RowList lines(*html_, kHostAdvice);
+    for (const auto& text : advice) {
+      lines.add([&text](Html& row) {
+        const auto line = row.in("p", {{"class", "notice"}});
+        write_with_code(row, text);
+      });
+    }
+    lines.finish(*html_, advice.size(), " names to add to the configuration");
+  }
+
   void write_maintenance(std::string_view host, const HostOutcomes& outcomes) {
     html_->leaf("h3", fmt::format("Stopping {}", host));
     write_rows(outcomes, {"target", "can be stopped", "reason"}, kListRows,
@@ -251,10 +293,10 @@ class ListWriter {
                  }
                  {
                    const auto cell = row.in("td", {{"data-n", "can be stopped"}});
-                   write_stop_answer(row, entry.second->answer);
+                   write_stop_answer(row, entry.second.answer);
                  }
                  row.leaf("td", {{"data-n", "reason"}},
-                          with_host_names(find_tuning(*view_, *entry.first), entry.second->reason));
+                          with_host_names(find_tuning(*view_, *entry.first), entry.second.reason));
                });
     if (!locates_all_clusters(*view_))
       html_->leaf("p", "Only clusters that this daemon probes and can assign to hosts are shown.");

@@ -26,7 +26,7 @@ void write_member_rtts(const Round& round, Html& html) {
 }
 
 void write_unmeasured_signals(const View& view, const Round& round, Html& html) {
-  const auto signals = unmeasured_signals(round, view.snapshot->rounds);
+  const auto signals = unmeasured_signals(round, hosts_with_clocks(view.snapshot->rounds, *view.machines));
   if (signals.empty()) return;
   const auto section = begin_section(html, "unmeasured", "Not measured");
   const auto list = html.in("dl");

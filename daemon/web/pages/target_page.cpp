@@ -48,7 +48,7 @@ void write_target_details(Html& html, const Round& round) {
 }
 
 void write_cluster_parts(Html& html, const View& view, const Round& round, std::string_view range) {
-  const auto cluster = cluster_of(round);
+  const auto cluster = cluster_of(round, *view.machines);
   write_part(html, "part-wrong", [&] { write_conditions_of(view, round.target, html); });
   write_part(html, "part-topology", [&] {
     const auto& system = round.target.system;

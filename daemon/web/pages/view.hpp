@@ -8,6 +8,7 @@
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/core/base/time.hpp"
+#include "daemon/core/model/machines.hpp"
 #include "daemon/core/series/store.hpp"
 #include "daemon/history/journal/incident_record.hpp"
 #include "daemon/peers/placement/placement.hpp"
@@ -41,6 +42,7 @@ struct View {
   std::string alertmanager_url = {};    ///< of the Alertmanager that responded last
   /// Sentences about files that are not in effect, such as after a failed reload.
   std::vector<std::string> configuration_warnings = {};
+  MachinesPtr machines = std::make_shared<const Machines>();
 };
 
 }  // namespace qw::status

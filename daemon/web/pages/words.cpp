@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <ranges>
 #include <utility>
 
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 
 namespace qw::status {
@@ -86,6 +88,20 @@ void write_target(Html& html, const TargetId& target) {
 bool is_web_link(std::string_view url) {
   return url.starts_with("https://") || url.starts_with("http://") ||
          (url.starts_with("/") && !url.starts_with("//"));
+}
+
+void write_with_code(Html& html, std::string_view text) {
+  constexpr std::size_t kMaxBytes = 2'000;
+  bool is_code = false;
+  const auto shown = shorten(text, kMaxBytes);
+  for (const auto part : std::views::split(shown, '`')) {
+    if (is_code) {
+      html.leaf("code", std::string_view(part));
+    } else {
+      html.verbatim(std::string_view(part));
+    }
+    is_code = !is_code;
+  }
 }
 
 void write_severity(Html& html, journal::Severity severity) {

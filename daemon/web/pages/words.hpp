@@ -24,6 +24,8 @@ std::string path_of(const journal::IncidentRecord& incident);
 void write_target(Html& html, const TargetId& target);
 /// Whether a link from an annotation is an HTTP URL or a path of the daemon, and so safe to offer.
 bool is_web_link(std::string_view url);
+/// A text in which commands and configuration keys are in backquotes.
+void write_with_code(Html& html, std::string_view text);
 /// A mark and the word itself: "critical", "warning".
 void write_severity(Html& html, journal::Severity severity);
 

@@ -99,6 +99,7 @@ struct LivePage::Impl {
   store::Store& store;
   async::WorkerPool& pool;
   Source source;
+  MachinesSource machines;
   status::HistoryPtr history;
   SharedBuilds builds;
   SharedBuilds targets;
@@ -118,8 +119,10 @@ struct LivePage::Impl {
   async::ConditionVariable opened;  ///< a stream was opened
 };
 
-LivePage::LivePage(store::Store& store, async::WorkerPool& pool, Source source)
-    : impl_(std::make_unique<Impl>(store, pool, std::move(source))) {}
+LivePage::LivePage(store::Store& store, async::WorkerPool& pool, Source source, MachinesSource machines)
+    : impl_(std::make_unique<Impl>(store, pool, std::move(source))) {
+  impl_->machines = std::move(machines);
+}
 LivePage::~LivePage() = default;
 
 status::View LivePage::Impl::view() {
@@ -241,8 +244,10 @@ Task<void> LivePage::run() {
 
 Task<void> LivePage::sample() {
   auto& impl = *impl_;
-  auto job = [before = impl.history, snapshot = impl.store.snapshot(), now = impl.clock.steady()] {
-    return std::make_shared<const status::History>(status::with_sample(before.get(), *snapshot, now));
+  auto job = [before = impl.history, snapshot = impl.store.snapshot(), now = impl.clock.steady(),
+              machines = impl.machines ? impl.machines() : std::make_shared<const Machines>()] {
+    return std::make_shared<const status::History>(
+        status::with_sample(before.get(), *snapshot, now, *machines));
   };
   const auto rows = impl.history ? impl.history->hosts.size() + impl.history->targets.size() : 0;
   const bool small = impl.store.series() + rows <= kSampledOnLoop;

@@ -22,9 +22,11 @@ class LivePage {
   using Body = std::shared_ptr<const std::string>;
   /// What the page shows besides the store: called on the loop.
   using Source = std::function<status::View()>;
+  /// A part of the same, which is cheaper to get.
+  using MachinesSource = std::function<MachinesPtr()>;
   static constexpr std::size_t kMostStreams = 256;
 
-  LivePage(store::Store& store, async::WorkerPool& pool, Source source);
+  LivePage(store::Store& store, async::WorkerPool& pool, Source source, MachinesSource machines = nullptr);
   ~LivePage();
 
   /// Keeps the page new while somebody looks, until it is cancelled; spawned once.

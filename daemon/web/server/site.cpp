@@ -146,7 +146,7 @@ struct Site::Impl {
         auth(pool),
         builds(pool),
         queries(store_, index, pool),
-        live(store_, pool, sources.view) {}
+        live(store_, pool, sources.view, sources.machines) {}
 
   Task<ServerReply> page(Page which, ServerRequest request);
   SharedBuilds::Plan plan(Page which, bool compressed);

@@ -30,6 +30,8 @@ class Site {
     std::function<void()> refresh = nullptr;
     /// What the status page shows besides the store. Null: nothing.
     std::function<status::View()> view = nullptr;
+    /// For the history, which is sampled without a view. May be null.
+    std::function<MachinesPtr()> machines = nullptr;
   };
   /// `index` is the one of the rules, for the queries.
   Site(store::Store& store, promql::StoreIndex& index, SelfMetrics& self, async::WorkerPool& pool,

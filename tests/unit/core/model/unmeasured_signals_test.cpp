@@ -52,11 +52,11 @@ TEST(UnmeasuredSignals, AnotherTargetCanMeasureTheClocks) {
   round.samples = samples.take();
 
   std::vector others{round_with_clock_of("ntp://a")};
-  const auto signals = unmeasured_signals(round, others);
+  const auto signals = unmeasured_signals(round, hosts_with_clocks(others));
   ASSERT_THAT(signals, ElementsAre(is_signal("clock_skew")));
   EXPECT_THAT(signals[0].advice, HasSubstr("The clock is not measured on b."));
   others.push_back(round_with_clock_of("b"));
-  EXPECT_TRUE(unmeasured_signals(round, others).empty());
+  EXPECT_TRUE(unmeasured_signals(round, hosts_with_clocks(others)).empty());
 }
 
 TEST(UnmeasuredSignals, AManagedServiceGetsNoAdviceAboutItsHosts) {
