@@ -370,6 +370,7 @@ fault and their `dependents`.
 
 **`/api/v1/health`**: `verdict` (`state` and `summary`), `incidents` (`id`, `severity`, `headline`, `targets`, `start`, `duration_seconds`, `notified`, `paged`, `cause`,
 `first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`, `unlisted_voters`).
+A target's `blind_spots` (`kind`, `title`, `advice`) are [what the daemon knows that it cannot observe](status-page.md#blind-spots).
 With `target`, each also has `unmeasured`: the signals that it lacks (`signal`, `title`, `advice`). A state is `healthy`, `unknown`, `warning` or `critical`.
 `notified` means that an alert fired, and `paged` that it was critical. While it fires, the incident's `delivery` says in words whether Alertmanager accepted it.
 If no alert has fired and the one for the incident's problem is disabled, `disabled_alert` is its name. Otherwise it is `null`.

@@ -173,7 +173,8 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
   const auto conditions = conditions_in(*rounds, causes);
   if (flags.json) {
     for (std::size_t i = 0; i < rounds->size(); ++i)
-      out << exporting::round_json((*rounds)[i], exporting::verdict_json(conditions[i])) << '\n';
+      out << exporting::round_json((*rounds)[i], exporting::verdict_json((*rounds)[i], conditions[i]))
+          << '\n';
   } else {
     std::vector<std::string> notes;
     std::vector<RoundPtr> all;

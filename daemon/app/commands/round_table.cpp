@@ -16,6 +16,7 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/blind_spots.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/leaders.hpp"
@@ -148,6 +149,7 @@ class Printer {
       out += leader_line();
       out += findings(conditions);
       out += write_check_line();
+      out += blind_spot_lines();
     }
     if (!members_.empty()) out += member_table();
     out += print_scopes(round_.samples, color_);
@@ -230,6 +232,17 @@ class Printer {
     std::erase_if(writes, [](const auto& one) { return one.operation != Operation::write; });
     const auto succeeded = [](const auto& one) { return one.outcome == ServiceOutcome::succeeded; };
     return !writes.empty() && std::ranges::all_of(writes, succeeded) ? "  writes: verified\n" : "";
+  }
+
+  std::string blind_spot_lines() const {
+    std::string out;
+    for (const auto& spot : blind_spots(round_)) {
+      // write_check_line() and findings() have printed these.
+      if (spot.kind == BlindSpot::Kind::unverified_writes || spot.kind == BlindSpot::Kind::unlisted_voters)
+        continue;
+      out += fmt::format("  blind spot: {}\n", shorten(spot.advice, 500));
+    }
+    return out;
   }
 
   std::string quorum_line() const {

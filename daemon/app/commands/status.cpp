@@ -66,8 +66,18 @@ std::string incident_paragraph(wire::JsonReader& incident, std::string_view url,
   return out;
 }
 
+std::string blind_spot_titles(wire::JsonReader& target) {
+  std::vector<std::string> titles;
+  for (auto& spot : target.list("blind_spots")) titles.push_back(printable_field(spot, "title"));
+  return name_some(titles, 2);
+}
+
 std::string target_table(std::span<wire::JsonReader> targets, bool color) {
-  TextTable table({"TARGET", "SYSTEM", "STATE", "UP", "LEADER", "PROBLEM"});
+  const bool has_blind_spots =
+      std::ranges::any_of(targets, [](auto& target) { return !blind_spot_titles(target).empty(); });
+  std::vector<Cell> columns{"TARGET", "SYSTEM", "STATE", "UP", "LEADER", "PROBLEM"};
+  if (has_blind_spots) columns.insert(columns.end() - 1, "BLIND SPOTS");
+  TextTable table(std::move(columns));
   const auto or_dash = [](const std::string& text) { return text.empty() ? "-" : text; };
   for (auto& target : targets) {
     const auto state = printable_field(target, "state");
@@ -75,10 +85,12 @@ std::string target_table(std::span<wire::JsonReader> targets, bool color) {
     const auto up = target.if_count("members_up");
     auto leaders = target.names("leader_names");
     if (leaders.empty()) leaders = target.names("leaders");
-    table.add({printable_field(target, "name"), printable_field(target, "system"),
-               Cell(state, tone_of_verdict(state)),
-               members > 0 && up ? fmt::format("{}/{}", *up, members) : "-", or_dash(name_some(leaders, 2)),
-               or_dash(printable_field(target, "summary"))});
+    std::vector<Cell> row{
+        printable_field(target, "name"),     printable_field(target, "system"),
+        Cell(state, tone_of_verdict(state)), members > 0 && up ? fmt::format("{}/{}", *up, members) : "-",
+        or_dash(name_some(leaders, 2)),      or_dash(printable_field(target, "summary"))};
+    if (has_blind_spots) row.insert(row.end() - 1, or_dash(blind_spot_titles(target)));
+    table.add(std::move(row));
   }
   return targets.empty() ? "" : "\n" + table.print(color);
 }
@@ -93,6 +105,23 @@ std::string unlisted_voter_lines(std::span<wire::JsonReader> targets, std::size_
         fmt::format("\n{} {}: {}.", printable_field(target, "system"), printable_field(target, "name"), text);
   }
   if (count > most) out += fmt::format(" {} targets omit voters.", count);
+  return out.empty() ? out : out + "\n";
+}
+
+/// Most targets have unverified writes, so only `status TARGET` explains them.
+std::string blind_spot_lines(std::span<wire::JsonReader> targets, std::size_t most) {
+  std::string out;
+  std::size_t count = 0;
+  for (auto& target : targets) {
+    for (auto& spot : target.list("blind_spots")) {
+      const auto kind = printable_field(spot, "kind");
+      if (kind == "unlisted_voters" || (kind == "unverified_writes" && targets.size() > 1) || ++count > most)
+        continue;
+      out += fmt::format("\n{} {}: {}", printable_field(target, "system"), printable_field(target, "name"),
+                         printable_field(spot, "advice"));
+    }
+  }
+  if (count > most) out += fmt::format(" Use --json to list all {} blind spots.", count);
   return out.empty() ? out : out + "\n";
 }
 
@@ -167,6 +196,7 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
 
   text += target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color);
   text += unlisted_voter_lines(targets, is_brief ? 1 : targets.size());
+  text += blind_spot_lines(targets, is_brief ? 1 : kMaxTargetsInFull);
   text += refused_write_lines(targets, is_brief ? 1 : targets.size());
   auto recent = health.list("recent");
   text += recent_event_lines(recent, is_brief ? 1 : kMaxRecentOnScreen);

@@ -37,6 +37,15 @@ std::string member_rtt_advice(const Facts& facts, const UnmeasuredAdvice& advice
   return fmt::format("The servers do not report it. To measure it, {}.", kRunMeshAdvice);
 }
 
+/// No other server's role is known, and the server cannot rule out a second leader by itself.
+bool sees_one_server(const Facts& facts) {
+  const auto is_of_first = [&facts](const LeadershipClaim& claim) {
+    return claim.member == facts.claims.front().member;
+  };
+  return facts.traits.fencing == Fencing::unfenced && facts.responded.size() + facts.unanswered.size() == 1 &&
+         !facts.claims.empty() && facts.grants.empty() && std::ranges::all_of(facts.claims, is_of_first);
+}
+
 void add_clock_hosts(const Round& round, HostSet& into) {
   const auto* tuning = round.tuning.get();
   for (const auto& clock : round.facts->clocks) into.emplace(machine_of(tuning, clock.member));
@@ -99,6 +108,11 @@ std::vector<UnmeasuredSignal> unmeasured_signals(const Round& round, const HostS
     // The sides of a cluster without a leader are compared instead.
     if (std::ranges::none_of(facts.views, [](const auto& view) { return view.accepts_writes.has_value(); }))
       out.push_back({.id = "split_brain", .title = "split brain", .advice = text});
+  } else if (sees_one_server(facts)) {
+    out.push_back({.id = "split_brain",
+                   .title = "split brain",
+                   .advice = "The target has only one member, so a second leader would go unnoticed. If the "
+                             "cluster has more, list all of them."});
   }
   if (advice.has_replicas &&
       !has_any_sample(round, {metric::kReplicationLagSeconds, metric::kReplicationLagBytes,

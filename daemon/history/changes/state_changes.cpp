@@ -1,4 +1,5 @@
 #include "daemon/alerting/health/survey.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "daemon/history/changes/details.hpp"
 #include "daemon/history/changes/finders.hpp"
 
@@ -15,6 +16,8 @@ bool is_faulty(const Sample& sample) {
 std::vector<Detail> details_of(const Round& round) {
   std::vector<Detail> out;
   for (const auto& reading : round.facts->readings) {
+    // The views show the peers that have never replied as a blind spot.
+    if (reading.family->name == metric::kMeshPeers) continue;
     const auto when = reading.family->fault.when;
     if (!reading.detail.empty() && (when == FaultWhen::never || when == FaultWhen::rises))
       out.push_back({subject_of(health::journal_subject(reading)), reading.detail});

@@ -10,6 +10,7 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/blind_spots.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
@@ -67,6 +68,15 @@ void write_verdict(const TargetVerdict& target, JsonStream& out) {
   out.key("summary").text(status::with_host_names(target.tuning(), target.summary));
 }
 
+void write_blind_spots(const Round* round, JsonStream& out) {
+  const auto spots = round != nullptr ? blind_spots(*round) : std::vector<BlindSpot>();
+  out.key("blind_spots").objects(spots, [](const BlindSpot& spot, JsonStream& entry) {
+    entry.key("kind").text(spot.id());
+    entry.key("title").text(spot.title());
+    entry.key("advice").text(spot.advice);
+  });
+}
+
 void write_refusing_replicas(const TargetVerdict& target, JsonStream& out) {
   if (target.round == nullptr) return;
   for (const auto& reading : target.round->facts->readings) {
@@ -93,6 +103,7 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
   out.key("name").text(target.id.name);
   out.key("system").text(target.id.system);
   write_verdict(target, out);
+  write_blind_spots(target.round, out);
   const auto members = target.round != nullptr ? status::cluster_of(*target.round).members
                                                : std::vector<status::ClusterMember>();
   out.key("leaders").array([&] {
@@ -233,12 +244,15 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
            }) + '\n');
 }
 
-std::string verdict_json(std::vector<journal::Condition> conditions) {
+std::string verdict_json(const Round& round, std::vector<journal::Condition> conditions) {
   status::View view;
   view.conditions = std::move(conditions);
   TargetVerdict verdict{.id = {}, .is_known = true};
   for (const auto& problem : status::problems_by_target(view)) verdict.add(problem);
-  return json_object([&verdict](JsonStream& out) { write_verdict(verdict, out); });
+  return json_object([&](JsonStream& out) {
+    write_verdict(verdict, out);
+    write_blind_spots(&round, out);
+  });
 }
 
 }  // namespace qw::exporting

@@ -12,7 +12,8 @@ namespace qw::exporting {
 net::ServerReply health_reply(const status::View& view, const std::vector<TargetId>& probed,
                               std::string_view wanted);
 
-/// The `state`, `impact` and `summary` of a target with these conditions, for `quorumwatch once`.
-std::string verdict_json(std::vector<journal::Condition> conditions);
+/// The `state`, `impact`, `summary` and `blind_spots` of a target with these conditions, for `quorumwatch
+/// once`.
+std::string verdict_json(const Round& round, std::vector<journal::Condition> conditions);
 
 }  // namespace qw::exporting

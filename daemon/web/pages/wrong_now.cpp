@@ -6,6 +6,7 @@
 
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/blind_spots.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/service_checks.hpp"
@@ -307,6 +308,19 @@ std::string what_else(const View& view) {
   return out;
 }
 
+/// what_else() counts the usual ones.
+void write_blind_spots(const View& view, Html& html) {
+  std::vector<std::string> found;
+  for (const auto& round : view.snapshot->rounds) {
+    for (const auto& spot : blind_spots(*round)) {
+      if (!spot.is_usual())
+        found.push_back(fmt::format("{} {} ({})", round->target.system, round->target.name, spot.title()));
+    }
+  }
+  if (!found.empty())
+    html.leaf("p", {{"class", "behind part"}}, fmt::format("Not fully observed: {}.", name_some(found, 3)));
+}
+
 /// The title of the worst problem that the target has now. That of its notification is preferred.
 std::string verdict_of(const Problem& problem) {
   if (auto title = current_headline(problem)) return std::move(*title);
@@ -379,6 +393,7 @@ void write_wrong_now(const View& view, Html& html) {
     if (!unexplained.empty()) write_cards(html, unexplained, view);
     write_faults(html, faults, false, view);
   }
+  if (fine) write_blind_spots(view, html);
   // Below the problems, which must fit on a phone's first screen.
   for (const auto& warning : view.configuration_warnings) html.leaf("p", {{"class", "notice"}}, warning);
   if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);

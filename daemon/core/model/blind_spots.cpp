@@ -1,0 +1,112 @@
+#include "daemon/core/model/blind_spots.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/facts.hpp"
+#include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/service_checks.hpp"
+#include "daemon/core/model/system_profile.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
+
+namespace qw {
+namespace {
+
+struct BlindSpotNames {
+  std::string_view id, title;
+};
+/// In the order of BlindSpot::Kind.
+constexpr std::array<BlindSpotNames, 5> kBlindSpotNames{
+    {{.id = "unlisted_replicas", .title = "unlisted replica"},
+     {.id = "unlisted_voters", .title = "unlisted voter"},
+     {.id = "silent_hosts", .title = "host never replied"},
+     {.id = "unknown_election_timeout", .title = "unknown election timeout"},
+     {.id = "unverified_writes", .title = "unverified writes"}}};
+
+/// Only a replica that could accept writes beside its leader matters here.
+std::string describe_unlisted_replicas(const Facts& facts) {
+  if (facts.traits.fencing == Fencing::fenced) return {};
+  std::set<std::string_view> reported, unmatched;
+  for (const auto& position : facts.positions) {
+    if (position.role == Role::replica && position.reported_by != position.member)
+      reported.insert(position.member);
+  }
+  auto unlisted = reported;
+  for (const auto& fact : facts.responded) unlisted.erase(fact.member);
+
+  // The leader may know a listed member by another name.
+  for (const auto& fact : facts.unanswered) {
+    unlisted.erase(fact.member);
+    if (!reported.contains(fact.member)) unmatched.insert(fact.member);
+  }
+  for (const auto& position : facts.positions) {
+    if (position.reported_by != position.member) continue;
+    unlisted.erase(position.member);
+    if (position.role == Role::replica && position.link != Link::down && !reported.contains(position.member))
+      unmatched.insert(position.member);
+  }
+  if (unlisted.size() <= unmatched.size()) return {};
+
+  const auto count = unlisted.size() - unmatched.size();
+  return fmt::format(
+      "The target does not list {}the replica{} {}, so a promotion or a split brain would go unnoticed. Add "
+      "{} to "
+      "`members`.",
+      unmatched.empty() ? "" : fmt::format("{} of ", count), unlisted.size() == 1 ? "" : "s",
+      name_some(unlisted), count == 1 ? "its address" : "their addresses");
+}
+
+std::string describe_voters(const Facts& facts) {
+  const auto hint = describe_unlisted_voters(facts.warnings);
+  return hint.empty() ? "" : fmt::format("Not every voter is probed: {}.", hint);
+}
+
+std::string describe_silent_hosts(const Facts& facts) {
+  for (const auto& reading : facts.readings) {
+    if (reading.family->name == metric::kMeshPeers) return reading.detail;
+  }
+  return {};
+}
+
+std::string describe_election_timeout(const Round& round) {
+  const auto& facts = *round.facts;
+  const auto advice = system_profile(round.target.system).unmeasured.election_timeout;
+  if (advice.empty() || facts.traits.election_timeout || facts.responded.size() < 2) return {};
+  return fmt::format("The election timeout is unknown, so it is not compared with the round-trip time. {}",
+                     advice);
+}
+
+std::string describe_unverified_writes(const Facts& facts) {
+  const auto reason = why_unverified(facts, Operation::write);
+  return reason.empty() ? "" : fmt::format("Writes are not verified: {}.", reason);
+}
+
+}  // namespace
+
+std::string_view BlindSpot::id() const {
+  return kBlindSpotNames.at(std::to_underlying(kind)).id;
+}
+
+std::string_view BlindSpot::title() const {
+  return kBlindSpotNames.at(std::to_underlying(kind)).title;
+}
+
+std::vector<BlindSpot> blind_spots(const Round& round) {
+  if (!round.success) return {};
+  using enum BlindSpot::Kind;
+  const auto& facts = *round.facts;
+  std::vector<BlindSpot> out{{.kind = unlisted_replicas, .advice = describe_unlisted_replicas(facts)},
+                             {.kind = unlisted_voters, .advice = describe_voters(facts)},
+                             {.kind = silent_hosts, .advice = describe_silent_hosts(facts)},
+                             {.kind = unknown_election_timeout, .advice = describe_election_timeout(round)},
+                             {.kind = unverified_writes, .advice = describe_unverified_writes(facts)}};
+  std::erase_if(out, [](const BlindSpot& spot) { return spot.advice.empty(); });
+  return out;
+}
+
+}  // namespace qw
