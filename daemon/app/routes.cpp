@@ -122,11 +122,12 @@ Reply placed_alerts(Responders& by, ServerRequest request) {
 
 constexpr Route kRoutes[] = {
     {"/", kGet,
-     "Status page: causes, current problems, hosts, the last 30 minutes, alerts and recent events. "
+     "Status page: open incidents, the six signals of each target, hosts, the last 30 minutes, alerts and "
+     "recent events. "
      "Updates live.",
      [](Responders& by, ServerRequest request) { return by.site.status_page(std::move(request)); }},
     {"/clusters", kGet,
-     "All targets with their state, leader and lag. Parameters of this page and the next three: `q`, `team`.",
+     "All targets with their state and signals. Parameters of this page and the next three: `q`, `team`.",
      [](Responders& by, ServerRequest request) {
        return by.site.list_page(status::List::clusters, std::move(request));
      }},

@@ -68,9 +68,10 @@ struct TargetSample {
   std::optional<double> lag;
 };
 
-template <class Value>
-void shift(History::Slots<Value>& slots, std::size_t by, Value empty) {
-  const auto kept = std::shift_left(slots.begin(), slots.end(), static_cast<std::ptrdiff_t>(by));
+template <class Value, std::size_t Size>
+void shift(std::array<Value, Size>& slots, std::size_t by, Value empty) {
+  const auto kept =
+      std::shift_left(slots.begin(), slots.end(), static_cast<std::ptrdiff_t>(std::min(by, Size)));
   std::fill(kept, slots.end(), empty);
 }
 
@@ -90,6 +91,7 @@ void advance(History& history, std::size_t by) {
     shift(target.service, by, Reach::unknown);
     shift(target.leader, by, History::Leader());
     shift(target.lag_seconds, by, History::kUnknown);
+    for (auto& trend : target.signals) shift(trend, by, History::kUnknown);
   }
   std::erase_if(history.hosts, [](const auto& entry) { return is_all(entry.second.reach, Reach::unknown); });
   std::erase_if(history.targets,
@@ -100,7 +102,8 @@ void keep_largest(std::optional<double>& kept, double value) {
   kept = std::max(kept.value_or(value), value);
 }
 
-void add_value(History::Values& values, const std::optional<double>& value) {
+template <std::size_t Size>
+void add_value(std::array<float, Size>& values, const std::optional<double>& value) {
   constexpr double kLargest = 1e30;
   if (value) values.back() = std::max(values.back(), static_cast<float>(std::clamp(*value, 0.0, kLargest)));
 }
@@ -181,7 +184,20 @@ void backdate_outage(History::Target& target, double level, SteadyTime end) {
   }
 }
 
-void add_target(History& history, const TargetId& id, const TargetSample& sample,
+void add_signals(History::Target& target, const SignalValues& values) {
+  for (std::size_t i = 0; i < kSignalCount; ++i) {
+    if (!values[i]) continue;
+    auto& trend = target.signals[i];
+    auto value = std::abs(values[i].value);
+    if (static_cast<SignalId>(i) == SignalId::leader_elections) {
+      const auto before = std::exchange(target.elections, value).value_or(value);
+      value = std::max(static_cast<double>(trend.back()), 0.0) + std::max(value - before, 0.0);
+    }
+    add_value(trend, value);
+  }
+}
+
+void add_target(History& history, const TargetId& id, const TargetSample& sample, const SignalValues& values,
                 const VerdictLevels& verdict) {
   auto* target = find_or_add(history.targets, id, History::kMaxTargets);
   if (target == nullptr) {
@@ -191,6 +207,7 @@ void add_target(History& history, const TargetId& id, const TargetSample& sample
   target->service.back() = std::max(target->service.back(), availability(sample.service, verdict));
   backdate_outage(*target, verdict.outage, history.end);
   add_value(target->lag_seconds, sample.lag);
+  add_signals(*target, values);
   if (sample.leaders < target->leader.back().count) return;
   History::Leader leader{.count = sample.leaders};
   if (sample.leaders == Leaders::one) leader.name = index_of(std::string(sample.leader), *target);
@@ -221,6 +238,7 @@ History::Host::Host() {
 
 History::Target::Target() {
   lag_seconds.fill(kUnknown);
+  for (auto& trend : signals) trend.fill(kUnknown);
 }
 
 History with_sample(const History* before, const store::Snapshot& snapshot, SteadyTime now,
@@ -238,9 +256,11 @@ History with_sample(const History* before, const store::Snapshot& snapshot, Stea
   for (const auto& [label, name] : machines.names) out.hosts.erase(label);
   HostSamples samples;
   auto verdicts = read_verdicts(snapshot);
-  for (const auto& round : snapshot.rounds) {
-    const auto& id = round->target;
-    add_target(out, id, read_round(*round, machines, samples), verdicts[{id.system, id.name}]);
+  const auto values = signal_values(snapshot.rounds, machines);
+  for (std::size_t i = 0; i < snapshot.rounds.size(); ++i) {
+    const auto& round = *snapshot.rounds[i];
+    const auto& id = round.target;
+    add_target(out, id, read_round(round, machines, samples), values[i], verdicts[{id.system, id.name}]);
   }
   for (const auto& [name, sample] : samples) add_host(out, name, sample);
   return out;

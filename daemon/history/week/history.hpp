@@ -10,6 +10,7 @@
 
 #include "daemon/core/base/time.hpp"
 #include "daemon/core/model/machines.hpp"
+#include "daemon/core/model/signal_values.hpp"
 #include "daemon/core/series/store.hpp"
 
 namespace qw::status {
@@ -20,7 +21,9 @@ struct History {
   static constexpr Nanoseconds kSampleEvery = std::chrono::seconds(5);
   static constexpr Nanoseconds kSlot = std::chrono::seconds(15);
   static constexpr std::size_t kSlots = 120;
-  /// Each takes less than 2 kB.
+  /// The trends of the six signals cover 15 minutes, as the alerts about elections do.
+  static constexpr std::size_t kTrendSlots = 60;
+  /// Each takes less than 3 kB.
   static constexpr std::size_t kMaxHosts = 2000, kMaxTargets = 1000;
   /// Less than any measured value.
   static constexpr float kUnknown = -1;
@@ -39,6 +42,7 @@ struct History {
   template <class Value>
   using Slots = std::array<Value, kSlots>;
   using Values = Slots<float>;
+  using SignalTrend = std::array<float, kTrendSlots>;
 
   struct Host {
     Host();
@@ -53,6 +57,9 @@ struct History {
     Slots<Leader> leader{};
     std::vector<std::string> leader_names;
     Values lag_seconds;  ///< of the slowest replica or consumer
+    /// By SignalId. The slots of elections have the number of new ones, and those of clocks have no sign.
+    std::array<SignalTrend, kSignalCount> signals{};
+    std::optional<double> elections;  ///< the last known total
   };
 
   SteadyTime began;  ///< the first sample

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
-#include <ranges>
 #include <tuple>
 
 #include "daemon/core/model/consumers.hpp"
@@ -26,11 +24,6 @@ struct Consumer {
   ConsumerRow row;
   std::optional<double> exceeded;  ///< the highest lag threshold that the consumer is past
 };
-struct Consumers {
-  std::vector<Consumer> behind;
-  std::vector<Consumer> special;  ///< queues that are not plain work queues
-  std::size_t all = 0;
-};
 
 std::optional<double> exceeded_threshold(const Round& round, const ConsumerRow& row) {
   const auto set = round.tuning ? round.tuning->thresholds_of(row.group, row.topic) : Thresholds();
@@ -41,29 +34,6 @@ std::optional<double> exceeded_threshold(const Round& round, const ConsumerRow& 
   if (own_pace && !set[Threshold::consumer_lag]) return std::nullopt;
   const double warning = set.effective(Threshold::consumer_lag);
   return row.seconds > warning ? std::optional(warning) : std::nullopt;
-}
-
-Consumers find_consumers(const store::Snapshot& snapshot) {
-  Consumers out;
-  for (const auto& round : snapshot.rounds) {
-    for (auto& row : consumers_of(round->samples)) {
-      ++out.all;
-      const auto exceeded = exceeded_threshold(*round, row);
-      if (row.queue && (row.purpose_inferred || row.purpose != purpose_name(QueueUse::work)))
-        out.special.push_back({.round = round.get(), .row = row, .exceeded = std::nullopt});
-      if (row.status < ConsumerStatus::parked || exceeded)
-        out.behind.push_back({.round = round.get(), .row = std::move(row), .exceeded = exceeded});
-    }
-  }
-  // There may be thousands, so only those that are shown are sorted.
-  const auto shown = std::min(out.behind.size(), kConsumers.rows);
-  const auto end = out.behind.begin() + static_cast<std::ptrdiff_t>(shown);
-  std::ranges::partial_sort(out.behind, end, {}, [](const Consumer& consumer) {
-    const auto& row = consumer.row;
-    return std::tuple<ConsumerStatus, double, const TargetId&, const std::string&, const std::string&>(
-        row.status, -row.seconds.value_or(0), consumer.round->target, row.group, row.topic);
-  });
-  return out;
 }
 
 SeriesPtr series_of(const Consumer& consumer) {
@@ -78,22 +48,22 @@ std::string describe_purpose(const ConsumerRow& row) {
 
 void write_purpose(Html& html, const Consumer& queue) {
   const auto line = html.in("tr");
-  {
-    const auto cell = html.in("th", {{"scope", "row"}});
-    write_target(html, queue.round->target);
-    html.leaf("div", {{"class", "member"}}, name_consumer(queue.row.group, queue.row.topic));
-  }
+  html.leaf("th", {{"scope", "row"}, {"class", "member"}}, name_consumer(queue.row.group, queue.row.topic));
   html.leaf("td", {{"data-n", "purpose"}}, describe_purpose(queue.row));
   html.leaf("td", {{"data-n", "messages"}, {"class", "number"}}, number(queue.row.messages));
 }
 
 /// The longest first, because a wrong guess matters most where messages wait.
 void write_purposes(std::vector<Consumer> queues, Html& html) {
+  std::erase_if(queues, [](const Consumer& queue) {
+    return !queue.row.queue ||
+           (!queue.row.purpose_inferred && queue.row.purpose == purpose_name(QueueUse::work));
+  });
   if (queues.empty()) return;
   const auto end = queues.begin() + static_cast<std::ptrdiff_t>(std::min(queues.size(), kPurposes.rows));
   std::ranges::partial_sort(queues, end, {}, [](const Consumer& queue) {
-    return std::tuple<double, const TargetId&, const std::string&, const std::string&>(
-        -queue.row.messages.value_or(0), queue.round->target, queue.row.topic, queue.row.group);
+    return std::tuple<double, const std::string&, const std::string&>(-queue.row.messages.value_or(0),
+                                                                      queue.row.topic, queue.row.group);
   });
   const auto section = begin_section(html, "purposes", "Queue purposes");
   html.leaf("p", {{"class", "soft"}},
@@ -102,53 +72,6 @@ void write_purposes(std::vector<Consumer> queues, Html& html) {
   const TableLayout layout{
       .columns = {"queue", "purpose", "messages"}, .limits = kPurposes, .more = " queues"};
   write_table(html, layout, queues, write_purpose);
-}
-
-void write_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled, const View& view) {
-  const auto& row = consumer.row;
-  const auto line = html.in("tr");
-  {
-    const auto cell = html.in("th", {{"scope", "row"}});
-    write_target(html, consumer.round->target);
-    html.leaf("div", {{"class", "member"}}, name_consumer(row.group, row.topic));
-    if (row.queue) html.leaf("p", {{"class", "soft"}}, "purpose: " + describe_purpose(row));
-  }
-  {
-    const auto cell = html.in("td", {{"data-n", "lag"}, {"class", "number"}});
-    html.text(describe_consumer_lag(row));
-    html.leaf("p", {{"class", "soft"}}, number(row.messages) + " messages");
-  }
-  const auto* trend = trend_of(view, series_of(consumer));
-  write_trend(html, trend);
-  write_catch_up(html, row.catch_up_seconds);
-  const auto cell = html.in("td", {{"data-n", "reason"}});
-  const bool only_lags = row.status == ConsumerStatus::ok;
-  html.leaf("span", {{"class", "bad"}}, only_lags ? "lagging" : name(row.status));
-  html.text(only_lags ? ": " : ": " + describe(row) + (consumer.exceeded ? "; " : ""));
-  if (consumer.exceeded) html.text("lag exceeds the threshold of " + duration(consumer.exceeded));
-  const auto owners = describe_owners(stalled.of(row.group, row.topic));
-  if (!owners.empty()) html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
-}
-
-void write_consumer_lag(const Consumers& found, const View& view, Html& html) {
-  if (found.all == 0) return;
-  if (found.behind.empty())
-    return write_healthy_section(html, "consumers", "Consumer lag",
-                                 count(found.all, "consumer") + " keeping up.");
-  const auto section = begin_section(html, "consumers", "Consumer lag");
-  if (found.all > found.behind.size()) {
-    html.leaf(
-        "p", {{"class", "soft"}},
-        fmt::format("{} of {} keeping up.", found.all - found.behind.size(), count(found.all, "consumer")));
-  }
-  std::map<const Round*, StalledOwners> stalled;
-  const TableLayout layout{.columns = {"group and topic", "lag", "trend", "time to catch up", "reason"},
-                           .limits = kConsumers,
-                           .more = " lagging consumers"};
-  write_table(html, layout, found.behind, [&](Html& row, const auto& consumer) {
-    const auto& owners = stalled.try_emplace(consumer.round, *consumer.round).first->second;
-    write_consumer(row, consumer, owners, view);
-  });
 }
 
 /// Those with a problem first, and then by lag. Only the first kConsumers.rows are in order.
@@ -168,7 +91,8 @@ std::vector<Consumer> consumers_by_lag(const Round& round) {
   return out;
 }
 
-void write_target_consumer(Html& html, const Consumer& consumer, const View& view) {
+void write_target_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled,
+                           const View& view) {
   const auto& row = consumer.row;
   const auto line = html.in("tr");
   html.leaf("th", {{"scope", "row"}, {"class", "member"}}, name_consumer(row.group, row.topic));
@@ -183,10 +107,17 @@ void write_target_consumer(Html& html, const Consumer& consumer, const View& vie
   }
   const auto cell = html.in("td", {{"data-n", "status"}});
   const bool is_fine = row.status >= ConsumerStatus::parked;
-  if (is_fine && consumer.exceeded) return html.leaf("span", {{"class", "bad"}}, "! lagging");
-  html.leaf("span", {{"class", is_fine ? "good" : "bad"}},
-            fmt::format("{} {}", is_fine ? "\xE2\x9C\x93" : "!", name(row.status)));
+  if (is_fine && consumer.exceeded) {
+    html.leaf("span", {{"class", "bad"}}, "! lagging");
+  } else {
+    html.leaf("span", {{"class", is_fine ? "good" : "bad"}},
+              fmt::format("{} {}", is_fine ? "\xE2\x9C\x93" : "!", name(row.status)));
+  }
   if (!is_fine) html.leaf("p", {{"class", "soft"}}, describe(row));
+  if (consumer.exceeded)
+    html.leaf("p", {{"class", "soft"}}, "lag exceeds the threshold of " + duration(consumer.exceeded));
+  if (const auto owners = describe_owners(stalled.of(row.group, row.topic)); !owners.empty())
+    html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
 }
 
 }  // namespace
@@ -196,15 +127,20 @@ std::string describe_consumer_lag(const ConsumerRow& row) {
 }
 
 void write_target_consumers(const View& view, const Round& round, Html& html) {
-  const auto consumers = consumers_by_lag(round);
+  auto consumers = consumers_by_lag(round);
   if (consumers.empty()) return;
-  const auto section = begin_section(html, "consumers", "Consumers");
-  const TableLayout layout{
-      .columns = {"group and topic", "lag", "messages", "trend", "time to catch up", "status"},
-      .limits = {.rows = kConsumers.rows, .bytes = 40'000},
-      .more = "; the search finds any of them by name"};
-  write_table(html, layout, consumers,
-              [&](Html& row, const auto& consumer) { write_target_consumer(row, consumer, view); });
+  {
+    const StalledOwners stalled(round);
+    const auto section = begin_section(html, "consumers", "Consumers");
+    const TableLayout layout{
+        .columns = {"group and topic", "lag", "messages", "trend", "time to catch up", "status"},
+        .limits = {.rows = kConsumers.rows, .bytes = 40'000},
+        .more = "; the search finds any of them by name"};
+    write_table(html, layout, consumers, [&](Html& row, const auto& consumer) {
+      write_target_consumer(row, consumer, stalled, view);
+    });
+  }
+  write_purposes(std::move(consumers), html);
 }
 
 std::vector<SeriesPtr> wanted_trends(const Round& round) {
@@ -213,21 +149,6 @@ std::vector<SeriesPtr> wanted_trends(const Round& round) {
   std::vector<SeriesPtr> out;
   for (const auto& consumer : consumers) {
     if (auto series = series_of(consumer)) out.push_back(std::move(series));
-  }
-  return out;
-}
-
-void write_consumers(const View& view, Html& html) {
-  auto found = find_consumers(*view.snapshot);
-  write_consumer_lag(found, view, html);
-  write_purposes(std::move(found.special), html);
-}
-
-std::vector<SeriesPtr> wanted_consumer_trends(const store::Snapshot& snapshot) {
-  const auto behind = find_consumers(snapshot).behind;
-  std::vector<SeriesPtr> out;
-  for (const auto& one : behind | std::views::take(kConsumers.rows)) {
-    if (auto series = series_of(one)) out.push_back(std::move(series));
   }
   return out;
 }

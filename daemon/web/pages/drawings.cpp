@@ -54,15 +54,4 @@ void write_sparkline(Html& html, const Trend& trend, std::string_view what) {
   const auto line = html.in("path", {{"d", path}});
 }
 
-std::optional<double> seconds_to_zero(const Trend& trend) {
-  constexpr auto kLookBack = std::chrono::minutes(1);
-  if (trend.size() < 2) return std::nullopt;
-  const auto& last = trend.back();
-  const auto first =
-      std::ranges::find_if(trend, [&](const auto& point) { return point.at >= last.at - kLookBack; });
-  const double passed = seconds(last.at - first->at);
-  if (passed <= 0 || last.value >= first->value) return std::nullopt;
-  return last.value / ((first->value - last.value) / passed);
-}
-
 }  // namespace qw::status

@@ -23,14 +23,14 @@
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/signal_table.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::status {
 namespace {
 
-using journal::Severity;
-
 constexpr RowList::Limits kListRows{.rows = 400, .bytes = 150'000};
+constexpr RowList::Limits kClusterRows{.rows = 1'000, .bytes = 1'500'000};
 constexpr RowList::Limits kFoundConsumers{.rows = 50, .bytes = 20'000};
 constexpr RowList::Limits kHostAdvice{.rows = 5, .bytes = 4'000};
 constexpr std::size_t kMaxTeams = 50, kMaxTargetsOfHost = 12;
@@ -145,21 +145,15 @@ class ListWriter {
 
   /// Each of these returns whether it found anything.
   bool write_clusters() {
-    std::map<TargetId, Severity> severities;
-    for (const auto& problem : problems_by_target(*view_)) severities[problem.target] = problem.severity;
-    std::vector<std::pair<Severity, const Round*>> found;
+    std::vector<const Round*> found;
     for (const auto& [id, round] : rounds_) {
-      if (matches(id.system + " " + id.name) || has_matching_member(*round))
-        found.emplace_back(severities.contains(id) ? severities.at(id) : Severity::info, round);
+      if (matches(id.system + " " + id.name) || has_matching_member(*round)) found.push_back(round);
     }
     if (found.empty()) return false;
-    std::ranges::sort(found, {}, [](const auto& entry) {
-      return std::tuple<int, const TargetId&>(-static_cast<int>(entry.first), entry.second->target);
-    });
     const auto section = begin_section(*html_, "clusters", "Clusters");
-    write_rows(found, {"target", "state", "leader", "members up", "largest replication lag", "team"},
-               kListRows,
-               [](Html& row, const auto& entry) { write_cluster_cells(row, *entry.second, entry.first); });
+    if (const auto shown = write_signal_table(*view_, found, kClusterRows, *html_); shown < found.size())
+      html_->leaf("p", {{"class", "more"}},
+                  fmt::format("and {} more; search to narrow the list", found.size() - shown));
     return true;
   }
 
@@ -310,33 +304,6 @@ class ListWriter {
       html_->verbatim(maintenance_commands(host, view_->alertmanager_url));
     }
     html_->leaf("button", {{"type", "button"}, {"aria-live", "polite"}}, "Copy");
-  }
-
-  static void write_cluster_cells(Html& html, const Round& round, Severity severity) {
-    const auto cluster = cluster_of(round);
-    {
-      const auto cell = html.in("th", {{"scope", "row"}});
-      write_target(html, round.target);
-    }
-    {
-      const auto cell = html.in("td", {{"data-n", "state"}});
-      if (severity != Severity::info) {
-        write_severity(html, severity);
-      } else {
-        html.leaf("span", {{"class", round.success ? "good" : "bad"}},
-                  round.success ? "\xE2\x9C\x93 no problem found" : "\xE2\x9C\x95 all probes failed");
-      }
-    }
-    html.leaf("td", {{"data-n", "leader"}},
-              cluster.whole ? with_host_names(round.tuning.get(), name_leaders(*cluster.whole)) : "");
-    const auto probed =
-        std::ranges::count_if(cluster.members, [](const auto& member) { return member.is_up.has_value(); });
-    const auto up =
-        std::ranges::count_if(cluster.members, [](const auto& member) { return member.is_up == true; });
-    html.leaf("td", {{"data-n", "members up"}}, probed == 0 ? "" : fmt::format("{} of {}", up, probed));
-    const auto replicas = replicas_of(round.samples);
-    html.leaf("td", {{"data-n", "lag"}}, replicas.empty() ? "" : describe_replica_lag(replicas.front()));
-    html.leaf("td", {{"data-n", "team"}}, team_of(round));
   }
 
   static void write_host_cells(Html& html, const HostState& host) {

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/signal_table.hpp"
 
 namespace qw::status {
 namespace {
@@ -16,12 +16,8 @@ struct Writer {
   void (*write)(const View& view, Html& html);
 };
 constexpr Writer kWriters[] = {
-    {"part-wrong", write_wrong_now},         {"part-hosts", write_hosts},
-    {"part-history", write_history},         {"part-leaders", write_who_leads},
-    {"part-replicas", write_replicas},       {"part-consumers", write_consumers},
-    {"part-round-trips", write_round_trips}, {"part-clocks", write_clock_offsets},
-    {"part-details", write_details},         {"part-alerts", write_alert_list},
-    {"part-targets", write_target_list},     {"part-placement", write_placement},
+    {"part-wrong", write_wrong_now},   {"part-targets", write_signals},   {"part-hosts", write_hosts},
+    {"part-history", write_history},   {"part-alerts", write_alert_list}, {"part-placement", write_placement},
     {"part-timeline", write_timeline},
 };
 
@@ -37,12 +33,6 @@ std::vector<Section> sections(const View& view) {
     }
     out.push_back({std::string(id), html.take()});
   }
-  return out;
-}
-
-std::vector<SeriesPtr> wanted_trends(const store::Snapshot& snapshot) {
-  auto out = wanted_replica_trends(snapshot);
-  std::ranges::move(wanted_consumer_trends(snapshot), std::back_inserter(out));
   return out;
 }
 

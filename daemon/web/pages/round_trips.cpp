@@ -21,14 +21,12 @@ struct Way {
   WireRow row;
 };
 
-std::vector<Way> find_ways(const View& view) {
+std::vector<Way> find_ways(const Round& round) {
   std::vector<Way> out;
-  for (const auto& round : view.snapshot->rounds) {
-    for (auto& row : wires_of(round->samples)) out.push_back({round.get(), std::move(row)});
-  }
+  for (auto& row : wires_of(round.samples)) out.push_back({&round, std::move(row)});
   std::ranges::sort(out, {}, [](const Way& way) {
-    return std::tuple<bool, const TargetId&, std::string, const std::string&>(
-        !in_trouble(way.row), way.round->target, numeric_order(way.row.member), way.row.method);
+    return std::tuple<bool, std::string, const std::string&>(!in_trouble(way.row),
+                                                             numeric_order(way.row.member), way.row.method);
   });
   return out;
 }
@@ -47,7 +45,7 @@ void write_way(Html& html, const Way& way) {
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     html.leaf("strong", with_host_names(way.round->tuning.get(), row.member));
-    html.leaf("div", {{"class", "soft"}}, fmt::format("{}, via {}", way.round->target.name, row.method));
+    html.leaf("div", {{"class", "soft"}}, "via " + row.method);
   }
   html.leaf("td", {{"data-n", "RTT"}, {"class", heat_of(row.seconds)}}, rounded_time(row.seconds));
   html.leaf("td", {{"data-n", "loss"}, {"class", heat_of_loss(row.loss_ratio)}},
@@ -66,26 +64,15 @@ void write_way(Html& html, const Way& way) {
 
 }  // namespace
 
-void write_round_trips(const View& view, Html& html) {
-  const auto ways = find_ways(view);
+void write_target_paths(const Round& round, Html& html) {
+  const auto ways = find_ways(round);
   if (ways.empty()) return;
-  const auto partition = std::ranges::find(view.causes, causes::Kind::host_partitioned, &causes::Cause::kind);
-  const bool partitioned = partition != view.causes.end();
   const auto unhealthy = std::ranges::count_if(ways, [](const Way& way) { return in_trouble(way.row); });
-  auto verdict = fmt::format("{} of {} unhealthy.", unhealthy, count(ways.size(), "path"));
-  auto style = LineStyle::problem;
-  if (unhealthy == 0) {
-    style = partitioned ? LineStyle::neutral : LineStyle::healthy;
-    verdict = partitioned ? fmt::format(
-                                "The partition between {} and its peers is not visible here, because only "
-                                "paths from this daemon are measured.",
-                                partition->host)
-                          : fmt::format("Healthy on {} from this daemon.", count(ways.size(), "path"));
-  }
-  const auto section = begin_folded(html, "round-trips", "Network latency and loss", verdict, style);
+  const auto section = begin_folded(html, "round-trips", "Paths from this daemon",
+                                    fmt::format("{} of {} unhealthy.", unhealthy, count(ways.size(), "path")),
+                                    unhealthy == 0 ? LineStyle::neutral : LineStyle::problem);
   html.leaf("p", {{"class", "soft"}},
-            "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute. "
-            "The page of a mesh also has the paths between its peers.");
+            "Round-trip time (RTT) from this host to each peer, and packet loss in the last minute.");
   const TableLayout layout{.columns = {"peer", "RTT", "loss", "forward loss", "return loss", "state"},
                            .limits = kRows,
                            .more = " paths (unhealthy ones are listed first)",

@@ -13,15 +13,7 @@ void write_wrong_now(const View& view, Html& html);
 void write_hosts(const View& view, Html& html);
 /// The plots of the last 30 minutes.
 void write_history(const View& view, Html& html);
-void write_who_leads(const View& view, Html& html);
-void write_replicas(const View& view, Html& html);
-void write_consumers(const View& view, Html& html);
-void write_round_trips(const View& view, Html& html);
-void write_clock_offsets(const View& view, Html& html);
-/// Events, certificates, names and paths, in the words of their probes.
-void write_details(const View& view, Html& html);
 void write_alert_list(const View& view, Html& html);
-void write_target_list(const View& view, Html& html);
 /// Who asks the targets that one daemon at a time asks.
 void write_placement(const View& view, Html& html);
 void write_timeline(const View& view, Html& html);
@@ -32,6 +24,10 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html);
 void write_target_history(const View& view, const TargetId& id, std::string_view range, Html& html);
 /// All consumers of one target, with the largest lag first.
 void write_target_consumers(const View& view, const Round& round, Html& html);
+/// The leader, the epoch and the elections of one target and its scopes.
+void write_target_leaders(const View& view, const Round& round, Html& html);
+/// The paths from this daemon to the peers of a `nodes` target, with their loss in each direction.
+void write_target_paths(const Round& round, Html& html);
 /// The thresholds that apply to one target, and the entries of `consumers` that apply to nothing.
 void write_target_thresholds(const Round& round, Html& html);
 /// The last probe round of one target, with its facts and samples as they are.
@@ -58,12 +54,7 @@ void write_warnings(const View& view, const TargetId* target, Html& html);
 /// enough to be a trouble. Empty: none is.
 std::string replicas_behind(const View& view);
 
-/// The series whose history the sections want to draw: the lag of what is behind, as line prefixes.
-std::vector<SeriesPtr> wanted_trends(const store::Snapshot& snapshot);
-/// Its two parts.
-std::vector<SeriesPtr> wanted_replica_trends(const store::Snapshot& snapshot);
-std::vector<SeriesPtr> wanted_consumer_trends(const store::Snapshot& snapshot);
-/// The same for the page of one target.
+/// The series whose history the page of one target draws.
 std::vector<SeriesPtr> wanted_trends(const Round& round);
 
 /// "at least 40 s", "unknown".

@@ -1,7 +1,6 @@
 #include "daemon/web/pages/signal_sections.hpp"
 
 #include "daemon/core/model/member_rtts.hpp"
-#include "daemon/core/model/unmeasured_signals.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -23,17 +22,6 @@ void write_member_rtts(const Round& round, Html& html) {
     row.leaf("td", {{"data-n", "usually"}, {"class", "number"}}, duration(pair.baseline_seconds));
     row.leaf("td", {{"data-n", "source"}}, pair.source);
   });
-}
-
-void write_unmeasured_signals(const View& view, const Round& round, Html& html) {
-  const auto signals = unmeasured_signals(round, hosts_with_clocks(view.snapshot->rounds, *view.machines));
-  if (signals.empty()) return;
-  const auto section = begin_section(html, "unmeasured", "Not measured");
-  const auto list = html.in("dl");
-  for (const auto& signal : signals) {
-    html.leaf("dt", signal.title);
-    html.leaf("dd", signal.advice);
-  }
 }
 
 }  // namespace qw::status

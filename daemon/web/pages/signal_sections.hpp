@@ -7,7 +7,5 @@ namespace qw::status {
 
 /// The round-trip times between the members, with the slowest first.
 void write_member_rtts(const Round& round, Html& html);
-/// The signals that the target lacks, and how to get each.
-void write_unmeasured_signals(const View& view, const Round& round, Html& html);
 
 }  // namespace qw::status

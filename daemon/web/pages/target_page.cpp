@@ -9,6 +9,7 @@
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/signal_sections.hpp"
+#include "daemon/web/pages/signal_table.hpp"
 #include "daemon/web/pages/topology.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -56,13 +57,15 @@ void write_cluster_parts(Html& html, const View& view, const Round& round, std::
     if (system == "nodes") write_mesh_map(round, html);
     write_target_clocks(round, html);
   });
+  write_part(html, "part-signals", [&] { write_target_signals(view, round, html); });
   write_part(html, "part-consumers", [&] { write_target_consumers(view, round, html); });
   write_part(html, "part-members", [&] { write_member_table(html, cluster); });
   write_part(html, "part-member-rtts", [&] { write_member_rtts(round, html); });
-  write_part(html, "part-unmeasured", [&] { write_unmeasured_signals(view, round, html); });
   write_part(html, "part-week", [&] { write_target_history(view, round.target, range, html); });
   write_part(html, "part-thresholds", [&] { write_target_thresholds(round, html); });
   write_part(html, "part-details", [&] { write_target_details(html, round); });
+  write_part(html, "part-leaders", [&] { write_target_leaders(view, round, html); });
+  write_part(html, "part-paths", [&] { write_target_paths(round, html); });
   write_part(html, "part-timeline", [&] {
     const auto section = begin_folded(html, "timeline", "Timeline", "The latest events.", LineStyle::neutral);
     write_events(view, &round.target, 40, 20'000, html);

@@ -42,31 +42,27 @@ bool is_healthy(const Cluster& cluster) {
   return cluster.wrong.empty() && cluster.silent.empty();
 }
 
-std::vector<Cluster> find_clusters(const View& view) {
-  std::map<std::pair<TargetId, std::string_view>, const journal::Event*> last;
+std::vector<Cluster> find_clusters(const View& view, const Round& round) {
+  std::map<std::string_view, const journal::Event*> last;
   if (view.events) {
     for (const auto& event : *view.events) {
       // Not that members disagreed, or that nobody led for a while: an election.
       const bool elected = event.kind == journal::Kind::election &&
                            event.change == journal::Change::happened && event.what != "no_leader";
-      if (elected) last[{event.target, journal::evidence_named(event, "scope")}] = &event;
+      if (elected && event.target == round.target) last[journal::evidence_named(event, "scope")] = &event;
     }
   }
   std::vector<Cluster> out;
-  for (const auto& round : view.snapshot->rounds) {
-    for (auto& row : leaderships_of(round->samples)) {
-      const auto change = last.find({round->target, row.scope});
-      auto wrong = describe(row);
-      out.push_back(
-          {round.get(), std::move(row), std::move(wrong), change == last.end() ? nullptr : change->second});
-      out.back().silent = silent_members(*round, out.back().row);
-    }
+  for (auto& row : leaderships_of(round.samples)) {
+    const auto change = last.find(row.scope);
+    auto wrong = describe(row);
+    out.push_back(
+        {&round, std::move(row), std::move(wrong), change == last.end() ? nullptr : change->second});
+    out.back().silent = silent_members(round, out.back().row);
   }
-  // The scopes of one target must not push the other clusters off the page.
   std::ranges::sort(out, {}, [](const Cluster& cluster) {
-    return std::tuple<bool, bool, bool, const TargetId&, const std::string&>(
-        cluster.wrong.empty(), cluster.silent.empty(), !cluster.row.scope.empty(), cluster.round->target,
-        cluster.row.scope);
+    return std::tuple<bool, bool, const std::string&>(cluster.wrong.empty(), cluster.silent.empty(),
+                                                      cluster.row.scope);
   });
   return out;
 }
@@ -126,11 +122,7 @@ void write_change(Html& html, const Cluster& cluster, WallTime now) {
 void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
   const auto& row = cluster.row;
   const auto line = html.in("tr");
-  {
-    const auto cell = html.in("th", {{"scope", "row"}});
-    write_target(html, cluster.round->target);
-    if (!row.scope.empty()) html.leaf("div", {{"class", "member"}}, row.scope);
-  }
+  html.leaf("th", {{"scope", "row"}, {"class", "member"}}, row.scope.empty() ? "the cluster" : row.scope);
   html.leaf("td", {{"data-n", "leader"}}, with_host_names(cluster.round->tuning.get(), name_leaders(row)));
   html.leaf("td", {{"data-n", "epoch"}, {"class", "number"}}, number(row.epoch));
   write_state(html, cluster);
@@ -138,33 +130,16 @@ void write_cluster(Html& html, const Cluster& cluster, WallTime now) {
   html.leaf("td", {{"data-n", "elections"}}, elections_of(row));
 }
 
-/// A target that is unreachable has no row, and may be a cluster.
-std::pair<std::string, LineStyle> summarize_leaders(const View& view, const std::vector<Cluster>& clusters) {
-  std::set<const Round*> all, wrong, unverified;
-  for (const auto& cluster : clusters) {
-    all.insert(cluster.round);
-    if (!is_healthy(cluster)) (cluster.wrong.empty() ? unverified : wrong).insert(cluster.round);
-  }
-  for (const auto& round : view.snapshot->rounds) {
-    if (!round->success) unverified.insert(round.get());
-  }
-  if (!wrong.empty())
-    return {fmt::format("Problems in {}.", count(wrong.size(), "target")), LineStyle::problem};
-  if (!unverified.empty())
-    return {fmt::format("Not verified in {}.", count(unverified.size(), "target")), LineStyle::problem};
-  return {fmt::format("Healthy in {}.", count(all.size(), "target")), LineStyle::healthy};
-}
-
 }  // namespace
 
-void write_who_leads(const View& view, Html& html) {
-  const auto clusters = find_clusters(view);
+void write_target_leaders(const View& view, const Round& round, Html& html) {
+  const auto clusters = find_clusters(view, round);
   if (clusters.empty()) return;
-  const auto [line, style] = summarize_leaders(view, clusters);
-  const auto section = begin_folded(html, "leaders", "Leaders", line, style);
-  const TableLayout layout{.columns = {"cluster", "leader", "epoch", "state", "last election", "elections"},
+  const auto section =
+      begin_folded(html, "leaders", "Elections", "Epochs, and the causes of elections.", LineStyle::neutral);
+  const TableLayout layout{.columns = {"scope", "leader", "epoch", "state", "last election", "elections"},
                            .limits = kRows,
-                           .more = " clusters (unhealthy ones are listed first)"};
+                           .more = " scopes (unhealthy ones are listed first)"};
   write_table(html, layout, clusters,
               [&](Html& row, const auto& cluster) { write_cluster(row, cluster, view.wall); });
 }

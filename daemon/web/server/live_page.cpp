@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
-#include <unordered_set>
 #include <utility>
 
 #include "daemon/core/async/condition_variable.hpp"
 #include "daemon/core/base/gzip.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/series/track.hpp"
 #include "daemon/history/week/history.hpp"
 #include "daemon/web/metrics/page.hpp"
@@ -33,7 +31,6 @@ constexpr Nanoseconds kSendAllEvery = std::chrono::seconds(5);
 /// Who hears nothing for longer thinks that we are gone (the script: 25 s).
 constexpr Nanoseconds kBeatEvery = std::chrono::seconds(10);
 constexpr Nanoseconds kTrendLength = std::chrono::minutes(10);
-constexpr std::string_view kTrendFamilies[] = {metric::kReplicationLagSeconds, metric::kConsumerLagSeconds};
 /// The history of so few series is sampled in less time than it takes to wake a worker.
 constexpr std::size_t kSampledOnLoop = 2'000;
 
@@ -42,7 +39,6 @@ struct Built {
   explicit Built(std::uint64_t number_) : number(number_) {}
   const std::uint64_t number;
   std::vector<status::Section> sections;
-  std::vector<SeriesPtr> wanted;  ///< whose history the next build should have
   WallTime at;
   std::atomic<bool> done = false;  ///< all of it is the worker's until then
 };
@@ -92,8 +88,6 @@ struct LivePage::Impl {
                                  const std::vector<SeriesPtr>& drawn, bool compressed);
   std::shared_ptr<DrawnSeries> drawn_in(const RoundPtr& round);
   void release(bool all);
-  status::Trends trends();
-  void find_tracks();
 
   SystemClock clock;
   store::Store& store;
@@ -107,10 +101,6 @@ struct LivePage::Impl {
   std::vector<std::shared_ptr<Built>> builds_begun;  ///< and not yet released
   SteadyTime sent_all, sent;
   std::shared_ptr<PageHub> hub = std::make_shared<PageHub>();
-  /// The series that the newest build wanted to draw, as the store has them until its tracks change.
-  std::vector<SeriesPtr> wanted;
-  std::vector<const store::Track*> tracks;
-  std::uint64_t tracks_version = 0;
   /// The number by which `targets` knows a target; given once.
   std::map<TargetId, unsigned> keys;
   std::map<TargetId, std::shared_ptr<DrawnSeries>> drawn_by_target;
@@ -128,31 +118,9 @@ LivePage::~LivePage() = default;
 status::View LivePage::Impl::view() {
   auto out = source ? source() : status::View();
   out.snapshot = store.snapshot();
-  out.trends = trends();
   out.history = history;
   out.wall = clock.wall();
   out.now = clock.steady();
-  return out;
-}
-
-void LivePage::Impl::find_tracks() {
-  tracks.clear();
-  tracks_version = store.tracks_version();
-  if (wanted.empty()) return;
-  const std::unordered_set<SeriesPtr, SameSeries, SameSeries> all(wanted.begin(), wanted.end());
-  for (const auto family : kTrendFamilies) {
-    const store::Matcher named{.label = "__name__", .value = std::string(family)};
-    for (const auto* track : store.find(std::span(&named, 1))) {
-      if (all.contains(track->series())) tracks.push_back(track);
-    }
-  }
-}
-
-status::Trends LivePage::Impl::trends() {
-  if (tracks_version != store.tracks_version()) find_tracks();
-  status::Trends out;
-  const auto now = clock.steady();
-  for (const auto* track : tracks) out[track->series()] = trend_in(*track, now);
   return out;
 }
 
@@ -164,7 +132,6 @@ SharedBuilds::Plan LivePage::Impl::plan(bool compressed) {
   built->at = taken->wall;
   return {generation, [built = std::move(built), taken = std::move(taken), compressed] {
             built->sections = status::sections(*taken);
-            built->wanted = status::wanted_trends(*taken->snapshot);
             built->done = true;
             auto page = join(*built, taken->wall);
             return compressed ? gzip(page) : page;
@@ -182,10 +149,6 @@ void LivePage::Impl::release(bool all) {
   }
   if (!newest) return;
   const auto now = clock.steady();
-  if (newest->wanted != wanted) {
-    wanted = newest->wanted;
-    find_tracks();
-  }
   all = all || now - sent_all >= kSendAllEvery;
   bool tell = hub->take(newest->number, newest->sections, all, newest->at);
   if (all) sent_all = now;

@@ -29,7 +29,9 @@ bool PageHub::take(std::uint64_t number, const std::vector<status::Section>& sec
   for (std::size_t i = 0; i < sections.size(); ++i) {
     auto& sent = sections_[i];
     const auto& section = sections[i];
-    const bool may_wait = !is_urgent(section) && !all && sent.number > 0;
+    // The table follows the problems above it, so that the two agree.
+    const bool follows = changed && section.id == "part-targets";
+    const bool may_wait = !is_urgent(section) && !follows && !all && sent.number > 0;
     if (may_wait || sent.html == section.html) continue;
     sent = {.html = section.html, .event = event_of(section), .number = number};
     changed = true;
