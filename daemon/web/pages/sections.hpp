@@ -7,7 +7,7 @@
 /// tell. `write_wrong_now` always writes one.
 namespace qw::status {
 
-/// The causes with their symptoms, and a card for each target with other problems, the most severe first.
+/// The headline, a card for each open incident, and notes about the daemon and recent events.
 void write_wrong_now(const View& view, Html& html);
 /// The grid of hosts by targets.
 void write_hosts(const View& view, Html& html);

@@ -1,19 +1,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "daemon/core/base/name_some.hpp"
-#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/blind_spots.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
-#include "daemon/web/pages/disabled_alert.hpp"
-#include "daemon/web/pages/host_names.hpp"
+#include "daemon/web/pages/incident_cards.hpp"
+#include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -22,231 +20,11 @@
 namespace qw::status {
 namespace {
 
-using journal::Condition;
 using journal::Severity;
 
-constexpr RowList::Limits kCards{.rows = 24, .bytes = 9'000};
-/// Of one target; the rest is on its own page.
+/// On a target's page; the others are folded.
 constexpr std::size_t kMostLines = 4;
 constexpr RowList::Limits kFaults{.rows = 6, .bytes = 16'000};
-/// Shared by the causes that are shown. The page of each target has all its symptoms.
-constexpr std::size_t kSymptomBytes = 7'000;
-constexpr std::size_t kMostEvidence = 4, kMostTargetsNamed = 6;
-
-void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime now) {
-  if (!since) return;
-  const auto note = html.in("span", {{"class", "unknown"}});
-  html.text(" \xE2\x80\x93 unknown since ");
-  write_time(html, *since, now);
-}
-
-void write_incident_link(Html& html, const journal::IncidentRecord* incident, const View& view) {
-  if (incident == nullptr) return;
-  const auto note = html.in("span", {{"class", "since"}});
-  html.text(" ");
-  const auto link = html.in("a", {{"href", path_of(*incident)}});
-  html.leaf("span", {{"class", "optional"}}, "View incident ");
-  html.text(fmt::format("({})", describe_notification(*incident, view.conditions)));
-}
-
-void write_condition(Html& html, const Condition& condition, const View& view) {
-  const auto line = html.in("p", {{"class", "what"}});
-  html.text(with_host_names(
-      find_tuning(view, condition.target),
-      condition.subject.empty() ? sentence(condition.text) : condition.subject + ": " + condition.text));
-  const auto since = html.in("span", {{"class", "since"}});
-  html.text(" since ");
-  write_time(html, condition.since, view.wall);
-  write_unknown(html, condition.unknown_since, view.wall);
-}
-
-/// `others`: as many of the same name, which this line stands for.
-void write_alert(Html& html, const AlertView& alert, bool alone, WallTime now, std::size_t others = 0) {
-  const auto line = html.in("p", {{"class", alone ? "what" : "alerting"}});
-  if (alone) html.text((alert.description.empty() ? alert.summary : alert.description) + " ");
-  html.text("Alert ");
-  html.leaf("b", alert.name);
-  const auto since = html.in("span", {{"class", "since"}});
-  html.text(" firing since ");
-  write_time(html, alert.since, now);
-  if (others > 0) html.text(fmt::format(", and {} more with this name", others));
-  write_unknown(html, alert.unknown_since, now);
-  if (alert.suppression != rules::Suppression::none)
-    html.text(fmt::format(" ({})", rules::suppression_note(alert.suppression)));
-  else if (!alert.delivery.empty())
-    html.leaf("span", {{"class", "optional"}}, fmt::format(" ({})", alert.delivery));
-}
-
-struct SameAlerts {
-  const AlertView* newest;
-  std::size_t count = 1;
-};
-
-/// In the order in which they are first met. Suppressed alerts get their own line.
-std::vector<SameAlerts> by_name(const std::vector<const AlertView*>& alerts) {
-  std::vector<SameAlerts> out;
-  for (const auto* alert : alerts) {
-    const auto known = std::ranges::find_if(out, [&](const SameAlerts& same) {
-      return same.newest->name == alert->name && same.newest->suppression == alert->suppression;
-    });
-    if (known == out.end()) {
-      out.push_back({.newest = alert});
-      continue;
-    }
-    ++known->count;
-    if (alert->since > known->newest->since) known->newest = alert;
-  }
-  return out;
-}
-
-/// No condition of the target is as severe: the alert must say in words what it is about.
-bool says_more(const AlertView& alert, const Problem& trouble) {
-  return std::ranges::none_of(
-      trouble.conditions, [&](const Condition* condition) { return condition->severity >= alert.severity; });
-}
-
-void write_card(Html& html, const Problem& trouble, const View& view) {
-  const auto item = html.in("li", {{"class", fmt::format("card {}", journal::name(trouble.severity))}});
-  const auto alerts = by_name(trouble.alerts);
-  {
-    const auto heading = html.in("h3");
-    write_severity(html, trouble.severity);
-    html.text(" ");
-    if (trouble.target.name.empty()) {
-      html.leaf("strong", trouble.host.empty() ? "quorumwatch itself" : "host " + trouble.host);
-    } else {
-      write_target(html, trouble.target);
-    }
-    write_incident_link(html, trouble.incident, view);
-  }
-  std::size_t lines = 0;
-  const auto write_alerts = [&](bool alone) {
-    for (const auto& same : alerts) {
-      if (says_more(*same.newest, trouble) == alone && lines++ < kMostLines)
-        write_alert(html, *same.newest, alone, view.wall, same.count - 1);
-    }
-  };
-  // The alert that gives the card its severity must not be hidden behind lesser conditions.
-  write_alerts(true);
-  for (const auto* condition : trouble.conditions) {
-    if (lines++ < kMostLines) write_condition(html, *condition, view);
-  }
-  write_alerts(false);
-  if (lines > kMostLines) html.leaf("p", {{"class", "more"}}, fmt::format("and {} more", lines - kMostLines));
-}
-
-void write_cards(Html& html, const std::vector<Problem>& troubles, const View& view) {
-  RowList cards(html, kCards);
-  {
-    const auto list = html.in("ul", {{"class", "cards"}});
-    for (const auto& trouble : troubles) {
-      const auto write = [&](Html& row) { write_card(row, trouble, view); };
-      if (!cards.add(write)) break;
-    }
-  }
-  cards.finish(html, troubles.size(), " unhealthy targets");
-}
-
-bool is_minor(const Problem& problem) {
-  const auto harms = [](const Condition* condition) { return is_damage(*condition); };
-  return problem.severity < Severity::critical && std::ranges::none_of(problem.conditions, harms);
-}
-
-/// Below a cause, other warnings take one line, so that the grid stays near the top.
-void write_cards_below_cause(Html& html, const std::vector<Problem>& troubles, const View& view) {
-  std::vector<Problem> damage, minor;
-  for (const auto& trouble : troubles) (is_minor(trouble) ? minor : damage).push_back(trouble);
-  if (!damage.empty()) write_cards(html, damage, view);
-  if (minor.empty()) return;
-  std::vector<std::string> names;
-  names.reserve(minor.size());
-  for (const auto& one : minor) {
-    const auto without_target = one.host.empty() ? "quorumwatch" : "host " + one.host;
-    names.push_back(one.target.name.empty() ? without_target : one.target.system + " " + one.target.name);
-  }
-  const auto line = "Other warnings: " + name_some(names, kMostTargetsNamed);
-  const auto details = html.in("details", {{"id", "other-warnings"}});
-  html.leaf("summary", {{"class", "behind part"}}, line);
-  write_cards(html, minor, view);
-}
-
-void write_affected(Html& html, const Fault& fault, const View& view) {
-  const auto now = view.wall;
-  const auto& cause = *fault.cause;
-  const auto line = html.in("p", {{"class", "soft"}});
-  html.text("Since ");
-  write_time(html, fault.incident != nullptr ? std::max(fault.incident->since, cause.since) : cause.since,
-             now);
-  const auto named = std::min(cause.affected.size(), kMostTargetsNamed);
-  for (std::size_t i = 0; i < named; ++i) {
-    html.text(i == 0 ? ". Affects " : ", ");
-    write_target(html, cause.affected[i].target);
-  }
-  if (named < cause.affected.size()) html.text(fmt::format(" and {} more", cause.affected.size() - named));
-  html.text(".");
-  write_incident_link(html, fault.incident, view);
-}
-
-void write_symptoms(Html& html, const Fault& fault, std::size_t most_bytes, const View& view) {
-  const auto& cause = *fault.cause;
-  std::size_t symptoms = 0;
-  for (const auto& trouble : fault.symptoms) symptoms += trouble.conditions.size() + trouble.alerts.size();
-  if (symptoms == 0 && cause.evidence.empty()) return;
-  // The script keeps the element open across updates by its ID.
-  const auto id =
-      fmt::format("{}-{:x}", causes::name(cause.kind), stable_hash(cause.host + cause.peer + cause.member));
-  const auto details = html.in("details", {{"id", id}});
-  html.leaf("summary", symptoms == 0 ? "Evidence" : "Evidence and " + count(symptoms, "symptom"));
-  for (std::size_t i = 0; i < std::min(cause.evidence.size(), kMostEvidence); ++i)
-    html.leaf("p", {{"class", "what"}}, sentence(cause.evidence[i]) + ".");
-  RowList lines(html, {.rows = 40, .bytes = most_bytes});
-  for (const auto& trouble : fault.symptoms) {
-    bool first = true;
-    const auto add = [&](const auto& write) {
-      lines.add([&](Html& row) {
-        if (std::exchange(first, false)) {
-          const auto heading = row.in("h4");
-          write_target(row, trouble.target);
-        }
-        write(row);
-      });
-    };
-    for (const auto* condition : trouble.conditions)
-      add([&](Html& row) { write_condition(row, *condition, view); });
-    for (const auto* alert : trouble.alerts)
-      add([&](Html& row) { write_alert(row, *alert, says_more(*alert, trouble), view.wall); });
-  }
-  lines.finish(html, symptoms);
-}
-
-/// `in_headline`: the summary of the cause is directly above.
-void write_fault(Html& html, const Fault& fault, bool in_headline, std::size_t symptom_bytes,
-                 const View& view) {
-  const auto item = html.in(
-      "div",
-      {{"class", in_headline ? "cause" : fmt::format("cause card {}", journal::name(fault.severity))}});
-  if (!in_headline) {
-    const auto heading = html.in("h3");
-    write_severity(html, fault.severity);
-    html.text(" " + fault.cause->summary);
-  }
-  write_affected(html, fault, view);
-  for (const auto& same : by_name(fault.alerts))
-    write_alert(html, *same.newest, false, view.wall, same.count - 1);
-  write_symptoms(html, fault, symptom_bytes, view);
-}
-
-void write_faults(Html& html, const std::vector<Fault>& faults, bool first_in_headline, const View& view) {
-  RowList rows(html, kFaults);
-  for (const auto& fault : faults) {
-    const auto write = [&](Html& row) {
-      write_fault(row, fault, first_in_headline && rows.rows() == 0,
-                  kSymptomBytes / std::min(faults.size(), kFaults.rows), view);
-    };
-    if (!rows.add(write)) break;
-  }
-  rows.finish(html, faults.size(), " causes");
-}
 
 /// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
 std::string all_clear(const View& view, const TargetId* target) {
@@ -348,10 +126,10 @@ void write_target_problems(Html& html, const Problem& problem, const View& view)
   std::vector<const AlertView*> described, named;
   for (const auto* alert : problem.alerts) (says_more(*alert, problem) ? described : named).push_back(alert);
   for (const auto* alert : described)
-    add(true, [&](Html& row) { write_alert(row, *alert, true, view.wall); });
+    add(true, [&](Html& row) { write_alert_line(row, *alert, true, view.wall); });
   for (const auto& same : by_name(named))
     add(same.newest->severity == problem.severity,
-        [&](Html& row) { write_alert(row, *same.newest, false, view.wall, same.count - 1); });
+        [&](Html& row) { write_alert_line(row, *same.newest, false, view.wall, same.count - 1); });
   if (others == 0) return;
   const auto details = html.in("details", {{"id", "other-problems"}});
   html.leaf("summary", fmt::format("{} more", others));
@@ -362,11 +140,13 @@ void write_target_problems(Html& html, const Problem& problem, const View& view)
 }  // namespace
 
 void write_wrong_now(const View& view, Html& html) {
-  auto [faults, unexplained] = find_problems(view);
+  const auto problems = find_problems(view);
+  const auto& faults = problems.faults;
   const auto worst = overall_severity(view);
   // A minor fault must not take the headline from an unrelated outage.
   const bool cause_first = !faults.empty() && faults.front().severity >= worst;
   const bool fine = worst == Severity::info;
+  const auto title = cause_first ? faults.front().cause->summary : headline(view);
   const auto section = html.in(
       "section",
       {{"id", "wrong"}, {"class", fine ? "good" : journal::name(worst)}, {"aria-labelledby", "wrong-title"}});
@@ -374,25 +154,12 @@ void write_wrong_now(const View& view, Html& html) {
     // What changes in here is read out; the script leaves it alone while it stays the same.
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
-    html.text(cause_first ? faults.front().cause->summary : headline(view));
+    html.text(title);
   }
-  if (cause_first) {
-    write_faults(html, faults, true, view);
-  } else {
-    html.leaf("p", {{"class", "soft"}}, what_else(view));
-  }
-  const auto behind = replicas_behind(view);
-  if (!behind.empty()) html.leaf("p", {{"class", "behind"}}, behind);
-  if (cause_first) {
-    // The cause already links to its incident.
-    for (auto& problem : unexplained) {
-      if (problem.incident == faults.front().incident) problem.incident = nullptr;
-    }
-    write_cards_below_cause(html, unexplained, view);
-  } else {
-    if (!unexplained.empty()) write_cards(html, unexplained, view);
-    write_faults(html, faults, false, view);
-  }
+  if (!cause_first) html.leaf("p", {{"class", "soft"}}, what_else(view));
+  write_incident_cards(view, problems, title, html);
+  if (const auto behind = replicas_behind(view); !behind.empty())
+    html.leaf("p", {{"class", "behind"}}, behind);
   if (fine) write_blind_spots(view, html);
   // Below the problems, which must fit on a phone's first screen.
   for (const auto& warning : view.configuration_warnings) html.leaf("p", {{"class", "notice"}}, warning);

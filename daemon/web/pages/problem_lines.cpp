@@ -1,0 +1,85 @@
+#include "daemon/web/pages/problem_lines.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/web/pages/disabled_alert.hpp"
+#include "daemon/web/pages/host_names.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+void write_unknown(Html& html, const std::optional<WallTime>& since, WallTime now) {
+  if (!since) return;
+  const auto note = html.in("span", {{"class", "unknown"}});
+  html.text(" \xE2\x80\x93 unknown since ");
+  write_time(html, *since, now);
+}
+
+}  // namespace
+
+void write_incident_link(Html& html, const journal::IncidentRecord* incident, const View& view) {
+  if (incident == nullptr) return;
+  const auto note = html.in("span", {{"class", "since"}});
+  html.text(" ");
+  const auto link = html.in("a", {{"href", path_of(*incident)}});
+  html.leaf("span", {{"class", "optional"}}, "View incident ");
+  html.text(fmt::format("({})", describe_notification(*incident, view.conditions)));
+}
+
+std::string describe_condition(const journal::Condition& condition, const View& view) {
+  return with_host_names(
+      find_tuning(view, condition.target),
+      condition.subject.empty() ? sentence(condition.text) : condition.subject + ": " + condition.text);
+}
+
+void write_condition(Html& html, const journal::Condition& condition, const View& view) {
+  const auto line = html.in("p", {{"class", "what"}});
+  html.text(describe_condition(condition, view));
+  const auto since = html.in("span", {{"class", "since"}});
+  html.text(" since ");
+  write_time(html, condition.since, view.wall);
+  write_unknown(html, condition.unknown_since, view.wall);
+}
+
+void write_alert_line(Html& html, const AlertView& alert, bool alone, WallTime now, std::size_t others) {
+  const auto line = html.in("p", {{"class", alone ? "what" : "alerting"}});
+  if (alone) html.text((alert.description.empty() ? alert.summary : alert.description) + " ");
+  html.text("Alert ");
+  html.leaf("b", alert.name);
+  const auto since = html.in("span", {{"class", "since"}});
+  html.text(" firing since ");
+  write_time(html, alert.since, now);
+  if (others > 0) html.text(fmt::format(", and {} more with this name", others));
+  write_unknown(html, alert.unknown_since, now);
+  if (alert.suppression != rules::Suppression::none)
+    html.text(fmt::format(" ({})", rules::suppression_note(alert.suppression)));
+  else if (!alert.delivery.empty())
+    html.leaf("span", {{"class", "optional"}}, fmt::format(" ({})", alert.delivery));
+}
+
+std::vector<SameAlerts> by_name(const std::vector<const AlertView*>& alerts) {
+  std::vector<SameAlerts> out;
+  for (const auto* alert : alerts) {
+    const auto known = std::ranges::find_if(out, [&](const SameAlerts& same) {
+      return same.newest->name == alert->name && same.newest->suppression == alert->suppression;
+    });
+    if (known == out.end()) {
+      out.push_back({.newest = alert});
+      continue;
+    }
+    ++known->count;
+    if (alert->since > known->newest->since) known->newest = alert;
+  }
+  return out;
+}
+
+bool says_more(const AlertView& alert, const Problem& problem) {
+  return std::ranges::none_of(problem.conditions, [&](const journal::Condition* condition) {
+    return condition->severity >= alert.severity;
+  });
+}
+
+}  // namespace qw::status
