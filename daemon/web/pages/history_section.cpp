@@ -179,15 +179,16 @@ void write_history(const View& view, Html& html) {
   write_quantities(html, history, axis);
   write_axis();
 
-  std::string note =
-      "Times are UTC. Each plot shows the worst value of every 15 seconds, and a gap means no data.";
-  if (history.end - history.began < History::kSlot * History::kSlots)
-    note += fmt::format(" The daemon started at {}.",
-                        format_time_of_day(view.wall - (view.now - history.began)).substr(0, 5));
+  const auto note = html.in("p", {{"class", "more"}});
+  html.text("Each plot shows the worst value of every 15 seconds, and a gap means no data.");
+  if (history.end - history.began < History::kSlot * History::kSlots) {
+    html.text(" The daemon started at ");
+    write_time_of_day(html, view.wall - (view.now - history.began));
+    html.text(".");
+  }
   if (history.truncated)
-    note +=
-        fmt::format(" Only {} hosts and {} targets are plotted.", History::kMaxHosts, History::kMaxTargets);
-  html.leaf("p", {{"class", "more"}}, note);
+    html.text(
+        fmt::format(" Only {} hosts and {} targets are plotted.", History::kMaxHosts, History::kMaxTargets));
 }
 
 }  // namespace qw::status

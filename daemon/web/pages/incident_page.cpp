@@ -178,8 +178,11 @@ void write_problem_row(Html& html, const journal::Incident& problem, WallTime no
       now);
   if (problem.times > 1) html.text(fmt::format(", {} times", problem.times));
   // The journal has only some of the values of a growing figure.
-  if (!has_ended || !alert.empty())
-    html.leaf("p", {{"class", "soft"}}, "described as of " + format_time_of_day(event.at));
+  if (!has_ended || !alert.empty()) {
+    const auto note = html.in("p", {{"class", "soft"}});
+    html.text("described as of ");
+    write_time_of_day(html, event.at);
+  }
 }
 
 void write_problem_table(Html& html, const IncidentProblems& problems, bool alerts, WallTime now) {

@@ -102,7 +102,10 @@ std::string page_head(std::string_view title, std::string_view path, std::string
     html.text("as of ");
     const auto full = format_time(now);
     html.leaf("time", {{"id", "as-of"}, {"datetime", full}}, format_time_of_day(now));
-    html.text(" UTC ");
+    html.text(" ");
+    // The script enables it.
+    html.leaf("button", {{"id", "zone"}, {"type", "button"}, {"disabled", ""}}, "UTC");
+    html.text(" ");
     html.leaf("span", {{"id", "connection"}, {"role", "status"}}, "");
   }
   return out + html.take() + R"(</header><main id="main" tabindex="-1">)";
@@ -117,7 +120,7 @@ std::string page_tail() {
     html.leaf("a", {{"href", "/api/v1/targets"}}, "targets as JSON");
     html.leaf("a", {{"href", "/api/v1/alerts"}}, "alerts as JSON");
     html.leaf("a", {{"href", "/api/v1/rules"}}, "rules as JSON");
-    html.leaf("span", {{"class", "soft"}}, "all times are UTC");
+    html.leaf("span", {{"id", "zone-note"}, {"class", "soft"}}, "all times are UTC");
   }
   return "</main>" + html.take() + "</body></html>\n";
 }

@@ -83,7 +83,8 @@ TimeAxis time_axis(WallTime end, Nanoseconds span, Nanoseconds step) {
   for (auto at = left - left.time_since_epoch() % step + step; at < right; at += step) {
     out.ticks.push_back({.at = seconds(at - left) / seconds(span),
                          .label = step < std::chrono::days(1) ? format_time_of_day(at).substr(0, 5)
-                                                              : format_time(at).substr(5, 5)});
+                                                              : format_time(at).substr(5, 5),
+                         .time = at});
   }
   return out;
 }
@@ -91,10 +92,13 @@ TimeAxis time_axis(WallTime end, Nanoseconds span, Nanoseconds step) {
 void write_time_axis(Html& html, const TimeAxis& axis) {
   // A label near an edge would be cut off, or overlap "now".
   constexpr double kLeftmost = 0.05, kRightmost = 0.86;
-  const auto svg = html.in("svg", {{"class", "times"}, {"role", "img"}, {"aria-label", "time axis in UTC"}});
+  const auto svg = html.in("svg", {{"class", "times"}, {"role", "img"}, {"aria-label", "time axis"}});
   for (const auto& tick : axis.ticks) {
     if (tick.at < kLeftmost || tick.at > kRightmost) continue;
-    html.leaf("text", {{"x", share(tick.at)}, {"y", "12"}, {"text-anchor", "middle"}}, tick.label);
+    html.leaf(
+        "text",
+        {{"x", share(tick.at)}, {"y", "12"}, {"text-anchor", "middle"}, {"data-at", format_time(tick.time)}},
+        tick.label);
   }
   html.leaf("text", {{"x", "100%"}, {"y", "12"}, {"text-anchor", "end"}}, "now");
 }

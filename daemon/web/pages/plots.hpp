@@ -14,6 +14,7 @@ struct TimeAxis {
   struct Tick {
     double at;  ///< 0 at the left edge, 1 at the right
     std::string label;
+    WallTime time = {};
   };
   std::size_t slots = 0;  ///< how many of the newest slots are shown
   std::vector<Tick> ticks;

@@ -59,6 +59,11 @@ void write_time(Html& html, WallTime at, WallTime now) {
             past < std::chrono::seconds(10) ? " (just now)" : fmt::format(" ({} ago)", age(past)));
 }
 
+void write_time_of_day(Html& html, WallTime at) {
+  html.leaf("time", {{"datetime", format_time(std::chrono::floor<std::chrono::seconds>(at))}},
+            format_time_of_day(at));
+}
+
 void write_period(Html& html, const journal::Period& period, WallTime now) {
   write_time(html, period.since, now);
   if (!period.ended) {

@@ -15,6 +15,8 @@ namespace qw::status {
 std::string age(Nanoseconds duration);
 /// <time>: the time of day, or the date where it was not today, and the age in brackets.
 void write_time(Html& html, WallTime at, WallTime now);
+/// <time> with only the time of day. The script can show any <time> in the browser's time zone.
+void write_time_of_day(Html& html, WallTime at);
 /// The start, followed by "ongoing" or "ended after 1m 10s".
 void write_period(Html& html, const journal::Period& period, WallTime now);
 /// "/target/redis/sessions", percent-encoded.

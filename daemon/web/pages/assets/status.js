@@ -12,6 +12,49 @@
   };
   const news = (text) => { heard = Date.now(); say(text, false); };
 
+  // The server writes UTC. The choice of the browser's time zone is remembered for all pages.
+  const zone = document.getElementById('zone');
+  let local = false;
+  try { local = localStorage.getItem('quorumwatch-time') === 'local'; } catch { /* storage is blocked */ }
+  // "2026-01-31T12:00:00", in the chosen time zone.
+  const stamp = (time) => {
+    const date = new Date(time);
+    return new Date(date - (local ? date.getTimezoneOffset() * 60000 : 0)).toISOString().slice(0, 19);
+  };
+  const showTimes = (root) => {
+    for (const time of root.querySelectorAll('time[datetime]')) {
+      const text = stamp(time.dateTime), today = text.slice(0, 10) === stamp(document.getElementById('as-of').dateTime).slice(0, 10);
+      time.textContent = today ? text.slice(11) : text.slice(5, 10) + ' ' + text.slice(11, 16);
+    }
+    for (const tick of root.querySelectorAll('text[data-at]')) {
+      const text = stamp(tick.dataset.at), hour = text.slice(11, 16);
+      if (!tick.textContent.includes('-')) {
+        tick.textContent = hour;
+        continue;
+      }
+      // The ticks of days are at midnight UTC, which is another hour in most time zones.
+      tick.textContent = text.slice(5, 10);
+      if (hour === '00:00') continue;
+      const suffix = document.createElementNS(tick.namespaceURI, 'tspan');
+      suffix.textContent = ' ' + hour;
+      tick.append(suffix);
+    }
+  };
+  const showZone = () => {
+    const name = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    zone.textContent = local ? 'local' : 'UTC';
+    zone.title = `Show times in ${local ? 'UTC' : name}`;
+    document.getElementById('zone-note').textContent = local ? `times are in ${name}, except within messages` : 'all times are UTC';
+    showTimes(document);
+  };
+  zone.disabled = false;
+  zone.addEventListener('click', () => {
+    local = !local;
+    try { localStorage.setItem('quorumwatch-time', local ? 'local' : 'utc'); } catch { /* it lasts for this page */ }
+    showZone();
+  });
+  showZone();
+
   // How to find the element that has the focus in the new tree.
   const keyOf = (root) => {
     const at = document.activeElement;
@@ -35,7 +78,9 @@
   };
   const swap = (next) => {
     const now = next && document.getElementById(next.id);
-    if (!now || now.innerHTML === next.innerHTML) return;
+    if (!now) return;
+    showTimes(next);
+    if (now.innerHTML === next.innerHTML) return;
     const key = keyOf(now);
     const open = [...now.querySelectorAll('details[open][id]')].map((one) => one.id);
     keepStatus(now, next);
@@ -47,7 +92,7 @@
   const setTime = (iso) => {
     const time = document.getElementById('as-of');
     time.dateTime = iso;
-    time.textContent = iso.slice(11, 19);
+    time.textContent = stamp(iso).slice(11);
   };
 
   const poll = async () => {
@@ -83,7 +128,7 @@
   };
   const watch = () => {
     if (Date.now() - heard > kSilence) {
-      say('no update since ' + new Date(heard).toISOString().slice(11, 19) + ': this page may be stale', true);
+      say('no update since ' + stamp(heard).slice(11) + ': this page may be stale', true);
     }
   };
 
@@ -113,7 +158,7 @@
     const [from, to, slots] = plot.dataset.period.split(' ').map(Number);
     let left = share * slots;
     const text = runs.find(([width]) => (left -= width) < 0)?.[1] || 'no data';
-    const time = new Date((from + share * (to - from)) * 1000).toISOString();
+    const time = stamp((from + share * (to - from)) * 1000);
     return `${to - from > 86400 ? time.slice(5, 10) + ' ' : ''}${time.slice(11, 16)}: ${text}`;
   };
   const tip = Object.assign(document.createElement('div'), { id: 'tip', hidden: true });
