@@ -188,7 +188,7 @@ void add_signals(History::Target& target, const SignalValues& values) {
   for (std::size_t i = 0; i < kSignalCount; ++i) {
     if (!values[i]) continue;
     auto& trend = target.signals[i];
-    auto value = std::abs(values[i].value);
+    auto value = std::abs(values[i].value) - values[i].error;
     if (static_cast<SignalId>(i) == SignalId::leader_elections) {
       const auto before = std::exchange(target.elections, value).value_or(value);
       value = std::max(static_cast<double>(trend.back()), 0.0) + std::max(value - before, 0.0);

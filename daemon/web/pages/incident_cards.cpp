@@ -33,6 +33,16 @@ struct IncidentCard {
   std::vector<const Problem*> problems = {};  ///< the most severe first, and damage before symptoms
 };
 
+/// The target that the incident's first step is about. The card's sentence must be about the same one.
+TargetId target_of_step(const journal::IncidentRecord* incident, const View& view) {
+  if (incident == nullptr || incident->ongoing.empty()) return {};
+  const auto step = incident->first_step(view.conditions);
+  for (const auto& event : incident->ongoing) {
+    if (!step.empty() && evidence_named(event, "first_step") == step) return event.target;
+  }
+  return incident->ongoing.front().target;
+}
+
 std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
   std::vector<IncidentCard> cards;
   std::map<const journal::IncidentRecord*, std::size_t> places;
@@ -52,7 +62,10 @@ std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
     for (const auto* fault : card.faults) {
       for (const auto& symptom : fault->symptoms) card.problems.push_back(&symptom);
     }
-    sort_stably(card.problems, [](const Problem* problem) { return -static_cast<int>(problem->severity); });
+    const auto first = target_of_step(card.incident, view);
+    sort_stably(card.problems, [&first](const Problem* problem) {
+      return std::pair(-static_cast<int>(problem->severity), problem->target != first);
+    });
   }
   sort_stably(cards, [](const IncidentCard& card) { return -static_cast<int>(card.severity); });
   return cards;

@@ -85,10 +85,14 @@ class CellMaker {
       const auto index =
           static_cast<std::size_t>(std::ranges::find(kSignalIds, signal.id) - kSignalIds.begin());
       auto& into = cells_.at(index);
-      into.advice = std::move(signal.advice);
-      // A single member's gauge for split brain is always 0.
-      if (into.state != CellState::measured || static_cast<SignalId>(index) == SignalId::split_brain)
-        into = {.state = CellState::not_measured, .advice = std::move(into.advice)};
+      // A single member's gauge for split brain is always 0, so its value says nothing.
+      const bool is_split = static_cast<SignalId>(index) == SignalId::split_brain;
+      if (into.state == CellState::measured && !is_split) {
+        into.advice = std::move(signal.advice);
+      } else if (is_split || into.trend == nullptr || std::ranges::max(*into.trend) < 0) {
+        // A signal that had a value recently stays unknown, because a fault has interrupted it.
+        into = {.state = CellState::not_measured, .advice = std::move(signal.advice)};
+      }
     }
   }
 
@@ -222,9 +226,14 @@ class CellMaker {
   void add_clock_skew() {
     const auto& worst = values_->of(SignalId::clock_skew);
     if (!worst) return;
-    auto note = worst.error > 0 ? "\xC2\xB1 " + duration(worst.error) : "";
-    if (worst.lender != nullptr) note += " via " + worst.lender->target.name;
-    set(SignalId::clock_skew, (worst.value < 0 ? "-" : "+") + duration(worst.value), std::move(note));
+    const auto source = worst.lender != nullptr ? "via " + worst.lender->target.name : "";
+    // An offset within its error is only noise, so the bound says more.
+    if (std::abs(worst.value) <= worst.error)
+      return set(SignalId::clock_skew, "\xE2\x89\xA4 " + duration(std::abs(worst.value) + worst.error),
+                 source);
+    set(SignalId::clock_skew, (worst.value < 0 ? "-" : "+") + duration(worst.value),
+        fmt::format("\xC2\xB1 {} {}", duration(worst.error),
+                    source.empty() ? "on " + name_in(worst, "member") : source));
   }
 
   const View* view_;

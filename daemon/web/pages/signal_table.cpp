@@ -39,16 +39,15 @@ struct SignalRow {
 std::string describe_trend(SignalId signal, float peak) {
   if (signal == SignalId::leader_elections || signal == SignalId::split_brain)
     return peak > 0 ? "occurred in the last 15m" : "none in the last 15m";
-  return "peak " + duration(static_cast<double>(peak));
+  return (signal == SignalId::clock_skew ? "confirmed peak " : "peak ") + duration(static_cast<double>(peak));
 }
 
 /// A step line with a gap where the value is unknown. It stretches over the time since the first value.
 void write_signal_trend(Html& html, SignalId signal, const History::SignalTrend& trend) {
-  constexpr std::ptrdiff_t kFewestSlots = 8;
   const float peak = std::ranges::max(trend);
   if (peak < 0) return;
   const auto known = std::ranges::find_if(trend, [](float value) { return value >= 0; });
-  const std::span slots(std::min(known, trend.end() - kFewestSlots), trend.end());
+  const std::span slots(known, trend.end());
   const float top = std::max(peak, kSmallestTops.at(std::to_underlying(signal)));
   const auto level = [top](float value) {
     return value < 0 ? -1 : kTrendHeight - std::lround(value / top * static_cast<float>(kTrendHeight));
@@ -98,8 +97,8 @@ void write_signal_cell(Html& html, const TargetId& target, SignalId signal, cons
   } else {
     html.leaf("b", cell.value);
   }
+  if (!cell.note.empty() && cell.note != title) html.leaf("small", cell.note);
   if (cell.trend != nullptr) write_signal_trend(html, signal, *cell.trend);
-  if (!cell.note.empty()) html.leaf("small", cell.note);
   if (cell.state == measured && !cell.advice.empty())
     write_disclosure(html, target, title, "partly measured", cell.advice);
 }
