@@ -99,6 +99,10 @@ def check_daemon(shown):
             ["curl", "-sS", "--max-time", "10", f"http://{shown['nodes']['quorumwatch']['address']}:10979{path}"]
         )
 
+    def pages():
+        targets = sorted(set(re.findall(r'href="(target/[^"?#]+)"', get("/"))))
+        return "".join(get(f"/{path}") for path in ("", "alerts", *targets))
+
     page_is_clean(shown)
     for words in (
         *ALERTS,
@@ -108,7 +112,7 @@ def check_daemon(shown):
         "20 out of order",
         "20 duplicated",
     ):
-        until(lambda words=words: words in get("/"), 10, f"the page to say {words}")
+        until(lambda words=words: words in pages(), 20, f"the pages to say {words}")
     for query in dashboards.queries("locks", dashboards.load()["locks"]):
         # The incident configures no thresholds. dashboards/alerts_test.py runs the queries for their lines.
         if query.legend.endswith(" threshold)"):

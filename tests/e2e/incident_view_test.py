@@ -6,6 +6,7 @@ QW_BUILD_DIR=build/release tests/e2e/incident_view_test.py
 
 import json
 import pathlib
+import re
 import signal
 import subprocess
 import tempfile
@@ -87,7 +88,7 @@ class IncidentView(unittest.TestCase):
         }
         pathlib.Path(self.directory, "q.yml").write_text(json.dumps(configuration))
         daemon = self.start_daemon()
-        until(lambda: "keeping up" in self.get("/"), 60, "the replica to connect")
+        until(lambda: re.search(r'data-n="replication lag"><b>', self.get("/")), 60, "the replica to connect")
 
         primary.send_signal(signal.SIGSTOP)
         until(self.incidents, 60, "an incident")

@@ -3,6 +3,7 @@
 
 import json
 import re
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -66,6 +67,33 @@ class StatusCommand(unittest.TestCase):
         misspelled = status(daemon.url, "sesions", "--fail-on=critical")
         self.assertEqual(misspelled.returncode, 1)
         self.assertIn("did you mean 'sessions'?", misspelled.stderr)
+
+    def test_an_unreadable_rules_folder_warns_at_the_start_and_fails_a_reload(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-status-")))
+        rules, readable = folder / "rules", folder / "readable"
+        readable.mkdir()
+        group = {"name": "own", "rules": [{"alert": "OwnAlert", "expr": "vector(0) > 1"}]}
+        (readable / "own.yml").write_text(json.dumps({"groups": [group]}))
+        (folder / "q.yml").write_text(json.dumps({"targets": [], "rules": {"files": ["rules/*.yml"]}}))
+        # Unlike permissions, a link to itself stops root too.
+        rules.symlink_to(rules)
+        daemon = LocalDaemon(folder, folder / "q.yml")
+        self.addCleanup(daemon.stop)
+
+        def reload_with(destination, is_shown):
+            rules.unlink()
+            rules.symlink_to(destination)
+            daemon.process.send_signal(signal.SIGHUP)
+            until(lambda: is_shown(status(daemon.url).stdout), PATIENCE, lambda: status(daemon.url).stdout)
+
+        self.assertIn("rules are not loaded: rules.files: cannot list", status(daemon.url).stdout)
+        daemon.expect_text("rules are not loaded")
+        reload_with(readable, lambda text: text and "rules.files" not in text)
+        reload_with(rules, lambda text: re.search("last reload failed.*cannot list", text))
+        daemon.expect_text("last reload failed")
+        self.assertIn("OwnAlert", daemon.get("/api/v1/rules"))
+        self.assertEqual(status(daemon.url, "--fail-on=warning").returncode, 0)
+        reload_with(readable, lambda text: text and "reload failed" not in text)
 
     def test_no_daemon_is_an_error(self):
         done = status(f"http://127.0.0.1:{free_port()}")

@@ -61,6 +61,7 @@ def main():
         navigates_and_searches(url)
         the_cluster_page_follows_a_failover(url, lab_folder, shown)
         works_without_script(url)
+        offers_the_local_time(url)
         a_fault_is_seen_on_a_phone(url, lab_folder, shown)
         an_unreachable_host_is_one_red_row(url, lab_folder, shown)
         many_open_pages_are_all_updated(url)
@@ -153,18 +154,17 @@ def unfold(page, *sections):
 
 def shows_what_the_api_says(url):
     with browser.Browser() as page:
-        page.open(url + "/#leaders")
-        unfold(page, "targets", "alerts")
+        page.open(url + "/#alerts")
         targets = get(url + "/api/v1/targets")["targets"]
-        listed = page.run("[...document.querySelectorAll('#targets .links a')].map((a) => a.innerText.trim())")
-        assert sorted(name.split(" ", 1)[1] for name in listed) == sorted(target["target"] for target in targets), listed
-        for target in targets:
-            mark = "\u2715" if not target["success"] else "~" if target["facts"].get("unanswered") else "\u2713"
-            assert f"{mark} {target['target']}" in listed, (mark, target["target"], listed)
+        rows = page.run("[...document.querySelectorAll('#targets tbody tr')].map((row) => [...row.cells].map((cell) => cell.innerText))")
+        cells = {row[0].split()[1]: row for row in rows}
+        assert sorted(cells) == sorted(target["target"] for target in targets), rows
+        assert set(list(cells)[:2]) == {"hostile", "sessions"}, f"the unhealthy targets are not first: {rows}"
+        assert all("unknown" in cell for cell in cells["sessions"][2:]), rows
         etcd = next(target for target in targets if target["system"] == "etcd")
-        leaders = {claim["member"] for claim in etcd["facts"]["claims"] if claim["claim"] == "leader"}
-        row = page.text("#leaders tbody tr")
-        assert len(leaders) == 1 and leaders.pop() in row, row
+        (leader,) = {claim["member"].split(":")[0] for claim in etcd["facts"]["claims"] if claim["claim"] == "leader"}
+        _, _, elections, split_brain, _, consumer_lag, *_ = cells["control-plane"]
+        assert leader in elections and split_brain.strip() == "no" and consumer_lag == "", rows
         alerts = get(url + "/api/v1/alerts")["data"]["alerts"]
         rows = page.run("[...document.querySelectorAll('#alerts tbody tr')].map((row) => row.innerText)")
         assert len(rows) == len(alerts), (rows, alerts)
@@ -172,7 +172,7 @@ def shows_what_the_api_says(url):
             assert any(alert["annotations"]["description"] in row and "<b>bold</b>" in row for row in rows), (alert, rows)
         assert page.run("document.querySelector('#alerts a[aria-label^=runbook]').href") == alerts[0]["annotations"]["runbook_url"]
         # What is hostile is text, and nothing of it is an element.
-        assert HOSTILE in page.text("#targets"), page.text("#targets")
+        assert HOSTILE in page.run("document.getElementById('wrong').textContent"), page.text("#wrong")
         assert page.run("document.images.length") == 0
         structure = page.run("""({main: document.querySelectorAll('main').length, lang: document.documentElement.lang,
             titled: [...document.querySelectorAll('section')].every((s) => document.getElementById(s.getAttribute('aria-labelledby'))),
@@ -187,7 +187,7 @@ def shows_what_the_api_says(url):
 def has_a_page_for_each_target(url):
     with browser.Browser() as page:
         page.open(url + "/")
-        paths = page.run("[...document.querySelectorAll('#targets .links a')].map((a) => a.href)")
+        paths = page.run("[...document.querySelectorAll('#targets tbody th a')].map((a) => a.href)")
         for path in paths:
             page.open(path)
             assert page.text("h1") and page.text("#members"), path
@@ -269,7 +269,24 @@ def works_without_script(url):
         document = page.call("DOM.getDocument", depth=-1, pierce=True)["root"]
         text = json.dumps(document)
         assert '"META"' in text and "refresh" in text, "no refresh for those without script"
-        assert '"Leaders"' in text
+        assert '"replication lag"' in text
+
+
+def offers_the_local_time(url):
+    def minutes_ahead(selector):
+        shown, utc = page.run(f"((time) => [time.textContent, time.dateTime])(document.querySelector('{selector}'))")
+        hour, minute = re.search(r"(\d\d):(\d\d)", shown).groups()
+        return ((int(hour) - int(utc[11:13])) * 60 + int(minute) - int(utc[14:16])) % 1440
+
+    with browser.Browser() as page:
+        page.call("Emulation.setTimezoneOverride", timezoneId="Asia/Kolkata")
+        page.open(url + "/")
+        assert minutes_ahead("#as-of") == 0
+        page.run("document.getElementById('zone').click()")
+        assert minutes_ahead("#as-of") == minutes_ahead("#wrong time") == 330
+        page.open(url + "/incident/")
+        assert minutes_ahead("main time") == 330, "the choice is not remembered"
+        no_complaints(page)
 
 
 def a_fault_is_seen_on_a_phone(url, lab_folder, shown):
@@ -319,10 +336,9 @@ def an_unreachable_host_is_one_red_row(url, lab_folder, shown):
             assert page.wait_for(f"document.querySelector('#wrong .cause')?.innerText.match(/Host {host} is (unreachable|down or cut off)[.]/)", 60), page.text("#wrong")
             assert page.wait_for(f"{row}.querySelectorAll('.bad').length === 3"), page.text("#hosts")
             assert page.wait_for(f"""document.querySelector('#history [aria-label^="{host}: all probes failed"]') !== null""", 30), page.text("#history")
-            # The recent events below the faults name the member too, if it won the last election.
-            assert f"{host}:2379" not in page.text("#wrong").split("Last 15 minutes")[0], "a symptom is not folded:\n" + page.text("#wrong")
-            page.run("document.querySelector('#wrong summary').click()")
-            assert f"{host}:2379: probe failed" in page.text("#wrong"), page.text("#wrong")
+            assert "Evidence" in page.text("#wrong .cause summary"), page.text("#wrong")
+            page.run("document.querySelector('#wrong .cause summary').click()")
+            assert f"{host}:2379: probe failed" in page.text("#wrong .cause details"), page.text("#wrong")
             unfold(page, "history")
             edges = page.run("[...document.querySelectorAll('#history .plot > svg')].map((svg) => svg.getBoundingClientRect()).map((box) => [box.left, box.right])")
             assert len(edges) > 4 and all(edge == edges[0] for edge in edges), f"the plots do not share one axis: {edges}"

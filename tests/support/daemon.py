@@ -1,10 +1,12 @@
 """The daemon under test."""
 
+import contextlib
 import functools
 import html
 import json
 import os
 import re
+import urllib.error
 import urllib.parse
 import urllib.request
 from pathlib import Path
@@ -46,9 +48,18 @@ class Daemon:
             for series in json.loads(self.get("/api/v1/query?" + parameters))["data"]["result"]
         )
 
-    def page(self):
-        body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get("/"))
+    def page(self, path="/"):
+        body = re.sub(r"(?s)<(style|script).*?</\1>", "", self.get(path))
         return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", body)).split())
+
+    def pages(self):
+        """The text of the overview, and of the page of each target that it links to."""
+        texts = [self.page()]
+        for path in dict.fromkeys(re.findall(r'href="(target/[^"?#]+)"', self.get("/"))):
+            # The target may have been removed.
+            with contextlib.suppress(urllib.error.HTTPError):
+                texts.append(self.page("/" + html.unescape(path)))
+        return "\n".join(texts)
 
     def expect_values(self, query, *values):
         until(
@@ -59,7 +70,7 @@ class Daemon:
 
     def expect_text(self, words):
         until(
-            lambda: re.search(words, self.page()),
+            lambda: re.search(words, self.page()) or re.search(words, self.pages()),
             PATIENCE,
             lambda: f"the page does not say {words}\n{self.page()[:3000]}",
         )

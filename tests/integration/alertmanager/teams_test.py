@@ -182,7 +182,7 @@ class Teams(Watching):
         self.expect_both_to_fire_for("billing", "nightly-archive")
         until(lambda: len(pages) >= 2, PATIENCE, lambda: f"pages: {pages}")
         self.assertNotIn("nightly-export", [alert["consumer_group"] for alert in self.alerts("daemon", "pending")])
-        eventually(lambda: self.assertIn("lag exceeds the threshold of 2m", self.get("daemon", "/")))
+        eventually(lambda: self.assertIn("lag exceeds the threshold of 2m", self.get("daemon", "/target/redis/jobs")))
         self.assertEqual(
             [
                 line

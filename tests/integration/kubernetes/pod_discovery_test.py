@@ -245,7 +245,7 @@ class PodDiscovery(Watching):
         daemon.expect_alert("MembersNotFound", "API server is unavailable")
         daemon.rounds(2)
         daemon.expect_values('q_member_up{target="orders"}', 0, 1)
-        output = daemon.get("/metrics") + daemon.page() + daemon.get("/api/v1/journal?limit=1000") + refused.stderr
+        output = daemon.get("/metrics") + daemon.pages() + daemon.get("/api/v1/journal?limit=1000") + refused.stderr
         until(lambda: "billing-1" not in self.read("state/pods.state"), PATIENCE, "the Pods to be saved")
         self.lab("kill", "--in-order", "first")
         output += self.read(self.node("first")["log"]) + self.read("state/pods.state")

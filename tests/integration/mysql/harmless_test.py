@@ -100,7 +100,7 @@ class Harmless(Watching):
             before = self.status(address, "Aborted_connects")
             daemon.rounds(14)
             self.assertLessEqual(self.status(address, "Aborted_connects") - before, 7)
-            self.assertIn(error, daemon.page())
+            self.assertIn(error, daemon.pages())
             self.shell(fix)
         daemon.expect_values("q_mysql_writable", 1)
 

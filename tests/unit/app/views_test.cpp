@@ -226,7 +226,7 @@ class ViewsOfRecording {
       }
       EXPECT_EQ(condition.text, same->text);
     }
-    const auto verdict = boost::json::parse(exporting::verdict_json(once));
+    const auto verdict = boost::json::parse(exporting::verdict_json(round, once));
     for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
       if (problem.presence != health::Presence::observed || problem.severity != journal::Severity::critical ||
           problem.is_excused)

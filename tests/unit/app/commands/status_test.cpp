@@ -86,6 +86,23 @@ Last 15 minutes:
 )")) << screen->text;
 }
 
+TEST(StatusScreen, ShowsBlindSpotsAndAFailedReloadBesideHealthy) {
+  const auto screen = status_screen(R"({"verdict": {"state": "healthy", "summary": "All is well."},
+"configuration_warnings": [{"text": "The last reload failed."}],
+"targets": [{"name": "a", "system": "redis", "state": "healthy",
+  "blind_spots": [{"kind": "unlisted_replicas", "title": "unlisted replica", "advice": "Add b:1."}]}]})",
+                                    "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  EXPECT_EQ(screen->text, R"(Health: healthy. All is well.
+The last reload failed.
+
+  TARGET  SYSTEM  STATE    UP  LEADER  BLIND SPOTS       PROBLEM
+  a       redis   healthy  -   -       unlisted replica  -
+
+redis a: Add b:1.
+)");
+}
+
 TEST(StatusScreen, ListsTheUnmeasuredSignalsOfATarget) {
   const auto screen = status_screen(R"({"verdict": {"state": "healthy"}, "targets": [{"name": "events",
 "system": "kafka", "unmeasured": [{"title": "clock skew", "advice": "Add a target."}]}]})",

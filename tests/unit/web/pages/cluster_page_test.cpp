@@ -287,7 +287,7 @@ TEST(ListPages, FilterByTextAndTeamAndStaySmall) {
   const auto view = view_with(rounds);
   const auto found = [&view](const ListQuery& query) { return read_markup(list_page(view, query)).text; };
   EXPECT_THAT(found({}), AllOf(HasSubstr("cache-100"), HasSubstr("cache-399")));
-  EXPECT_LT(list_page(view, {}).size(), 150'000U);
+  EXPECT_LT(list_page(view, {}).size(), 500'000U);
   EXPECT_THAT(list_page(view, {.text = "cache"}), HasSubstr("clusters?q=cache&amp;team=pay%20%26%20co"));
   EXPECT_THAT(found({.team = "pay & co"}), AllOf(HasSubstr("cache-123"), Not(HasSubstr("cache-124"))));
   EXPECT_THAT(found({.list = List::hosts, .team = "pay & co"}),

@@ -100,7 +100,8 @@ TEST_F(StatusHistory, TimeWithoutDataIsAGapAndRemovedTargetsAreForgotten) {
   pass(1min, {round_of({})});
   pass(1min, {});
   EXPECT_THAT(html_in(view, "part-history"),
-              AllOf(HasSubstr("d=\"M0 20V20h12V19h4V20h4V20z\""), HasSubstr("The daemon started at 12:00.")));
+              AllOf(HasSubstr("d=\"M0 20V20h12V19h4V20h4V20z\""),
+                    HasSubstr("The daemon started at <time datetime=\"2024-10-04T12:00:")));
   pass(2h, {}, 1h);
   EXPECT_TRUE(view.history->hosts.empty());
   EXPECT_TRUE(view.history->targets.empty());

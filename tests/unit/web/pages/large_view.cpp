@@ -94,9 +94,6 @@ View large_view() {
   out.wall = kNow;
   out.now = SteadyTime(1000s);
   out.history = std::make_shared<const History>(with_sample(nullptr, *snapshot, out.now));
-  for (const auto& series : wanted_trends(*out.snapshot)) {
-    for (int i = 0; i < 120; ++i) out.trends[series].push_back({SteadyTime(i * 1s), 1.0 * (i % 7)});
-  }
   for (int i = 0; i < 200; ++i) {
     auto& standing = out.placement[{"kafka", fmt::format("cluster-{}", i)}];
     standing = {.decided = true, .here = true};

@@ -97,13 +97,11 @@ TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
   add_alert(view, "QuorumwatchMemberUnanswered", kEtcd, "member", "a:1").cause = view.causes[0].summary;
   add_alert(view, "QuorumwatchHostUnreachable", {}, "host", "a");
   add_incidents(view);
-  EXPECT_THAT(
-      visible_in(view, "part-wrong"),
-      AllOf(StartsWith("! Host a is down or cut off.Since 11:58:00 (2m ago). Affects etcd control, "
-                       "postgres orders. View incident (has not paged yet)Alert QuorumwatchHostUnreachable"),
-            HasSubstr("Evidence and 4 symptoms"), HasSubstr("critical postgres ordersNo known leader"),
-            Not(HasSubstr("probe failed")), Not(HasSubstr("MemberUnanswered")),
-            Not(HasSubstr("quorumwatch itself"))));
+  EXPECT_EQ(visible_in(view, "part-wrong"),
+            "! Host a is down or cut off.postgres orders: No known leader.Since 11:58:00 (2m ago). Affects "
+            "etcd control, "
+            "postgres orders. View incident (has not paged yet)Evidence, problems and alerts");
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("Alert QuorumwatchHostUnreachable"));
   EXPECT_THAT(text_in(view, "part-wrong"),
               AllOf(HasSubstr("Two endpoints time out."), HasSubstr("a:1: probe failed"),
                     HasSubstr("c:1: the link is down")));
@@ -111,15 +109,13 @@ TEST(CauseOnThePage, IsTheHeadlineAndFoldsSymptomsButNotDamage) {
               AllOf(HasSubstr("Host a is down or cut off."), HasSubstr("a:1: probe failed")));
 }
 
-TEST(CauseOnThePage, OtherWarningsTakeOneLineButAMissingLeaderDoesNot) {
+TEST(CauseOnThePage, AnUnrelatedWarningHasItsOwnCard) {
   auto view = dead_host();
   add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader");
   add_condition(view, {"nodes", "mesh"}, Kind::round_trip, "slow_peer", "b", "CPU-starved");
   add_incidents(view);
   EXPECT_THAT(visible_in(view, "part-wrong"),
-              AllOf(HasSubstr("No known leader"), HasSubstr("Other warnings: nodes mesh"),
-                    Not(HasSubstr("CPU-starved"))));
-  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("b: CPU-starved"));
+              testing::ContainsRegex("No known leader.*warning nodes mesh.*b: CPU-starved"));
 }
 
 TEST(CauseOnThePage, FoldsOnlyTheProblemsOfItsIncident) {
@@ -130,7 +126,7 @@ TEST(CauseOnThePage, FoldsOnlyTheProblemsOfItsIncident) {
       {"impact", "blind"}};
   add_incidents(view);
   EXPECT_THAT(visible_in(view, "part-wrong"),
-              AllOf(HasSubstr("jobs: no consumer"), HasSubstr("Evidence and 4 symptoms"),
+              AllOf(HasSubstr("jobs: no consumer"), HasSubstr("Evidence, problems and alerts"),
                     Not(HasSubstr("No known leader"))));
 }
 
@@ -269,7 +265,7 @@ TEST(NamedHosts, AppearOnceBesideTheirMembers) {
   auto view = view_with({round});
   add_condition(view, kEtcd, Kind::replication, "lag", "a:1", "a while behind b:1 on db-2 and c:1.");
   EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("db-1 (a:1): a while behind b:1 on db-2 and c:1."));
-  EXPECT_THAT(text_in(view, "part-leaders"), HasSubstr("db-2 (b:1)"));
+  EXPECT_THAT(read_markup(target_page(view, *round)).text, HasSubstr("db-2 (b:1)"));
 }
 
 TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
@@ -284,49 +280,54 @@ TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
                     HasSubstr("Showing 3 of 303 hosts and 1 of 301 targets. Unhealthy hosts: 1.")));
 }
 
-TEST(FoldedSections, OneLeaderIsNotClaimedWhileAMemberIsUnreachable) {
-  EXPECT_EQ(visible_in(view_with({cluster(kPostgres)}), "part-leaders"), "Leaders ✓ Healthy in 1 target.");
-  EXPECT_EQ(visible_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
-            "Leaders ! Not verified in 1 target.");
-  EXPECT_THAT(text_in(view_with({cluster(kPostgres, "a")}), "part-leaders"),
-              AllOf(HasSubstr("a:1 did not respond and may be acting as leader"),
-                    Not(HasSubstr("one leader")), Not(HasSubstr("✓"))));
+TEST(IncidentCard, ShowsOneSentenceAndTheFirstStep) {
+  auto view = view_with({cluster(kPostgres)});
+  add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader. It was b:1")
+      .evidence.emplace_back("first_step", "Run `pg_isready`.");
+  add_incidents(view);
+  EXPECT_THAT(visible_in(view, "part-wrong"),
+              AllOf(HasSubstr("postgres orders: no leaderNo known leader.First step: Run pg_isready.Since"),
+                    Not(HasSubstr("It was b:1"))));
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("It was b:1"));
 }
 
-TEST(FoldedSections, ClocksAreOneLineUntilOneIsWrong) {
-  static constexpr auto kState = gauge_named("quorumwatch_clock_state");
-  const auto clocks = [](std::string name, std::string_view state) {
-    return RoundBuilder("clocks", std::move(name))
-        .add(kState, 1, {{"member", "a"}, {"state", state}})
-        .build();
-  };
-  const auto good = clocks("good", "proved_in_sync");
-  EXPECT_EQ(visible_in(view_with({good}), "part-clocks"), "Clocks ✓ In sync on 1 member.");
-  EXPECT_EQ(visible_in(view_with({good, clocks("coarse", "cannot_prove")}), "part-clocks"),
-            "Clocks In sync on 1 member, not verified on 1.");
-  EXPECT_THAT(visible_in(view_with({good, clocks("bad", "proved_skewed")}), "part-clocks"),
-              AllOf(HasSubstr("a confirmed skew"), HasSubstr("Other targets: In sync on 1 member.")));
+TEST(IncidentCard, TheSentenceAndTheFirstStepAreAboutTheSameTarget) {
+  auto view = dead_host();
+  auto& split = add_condition(view, kEtcd, Kind::split_brain, "unfenced", "", "two leaders");
+  split.severity = Severity::critical;
+  split.evidence = {{"impact", "data"}, {"first_step", "Choose a side."}};
+  auto& outage = add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader");
+  outage.severity = Severity::critical;
+  outage.since += std::chrono::seconds(20);
+  add_incidents(view);
+  EXPECT_THAT(visible_in(view, "part-wrong"), HasSubstr("Two leaders.First step: Choose a side."));
 }
 
-TEST(FoldedSections, PathsAreNotGreenDuringAPartitionOrAnOutage) {
-  static constexpr auto kRtt = gauge_named("quorumwatch_rtt_seconds");
+TEST(HostGrid, JoinsTheLabelsOfOneMachine) {
+  auto view = view_with({cluster(kEtcd, "a")});
+  view.machines = std::make_shared<const Machines>(Machines{.names = {{"a", "b"}}, .labels = {}});
+  EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("b✕★ 1 of 2 down"));
+}
+
+TEST(Elections, OneLeaderIsNotClaimedWhileAMemberIsUnreachable) {
+  const auto view = view_with({cluster(kPostgres, "a")});
+  EXPECT_THAT(
+      read_markup(target_page(view, *view.snapshot->rounds[0])).text,
+      AllOf(HasSubstr("a:1 did not respond and may be acting as leader"), Not(HasSubstr("one leader"))));
+}
+
+TEST(Paths, TheDirectionOfATotalLossIsUnknown) {
   static constexpr auto kPackets = gauge_named("quorumwatch_rtt_loss_samples");
   static constexpr auto kLoss = gauge_named("quorumwatch_rtt_loss_ratio");
   static constexpr auto kByDirection = gauge_named("quorumwatch_rtt_loss_direction_ratio");
   const Samples::Label peer{"member", "a"};
-  auto view =
-      view_with({RoundBuilder("nodes", "mesh").add(kPackets, 9, {peer}).add(kRtt, 0.001, {peer}).build()});
-  EXPECT_THAT(visible_in(view, "part-round-trips"), HasSubstr("✓ Healthy on 1 path"));
-  view.causes = {cause_on_a(causes::Kind::host_partitioned, "")};
-  EXPECT_THAT(visible_in(view, "part-round-trips"),
-              AllOf(HasSubstr("partition between a and its peers is not visible here"), Not(HasSubstr("✓"))));
   RoundBuilder dead("nodes", "mesh");
   dead.add(kPackets, 9, {peer}).add(kLoss, 1, {peer});
   for (const auto* direction : {"forward", "backward"})
     dead.add(kByDirection, 0, {peer, {"direction", direction}});
-  view = view_with({dead.build()});
-  EXPECT_THAT(visible_in(view, "part-round-trips"), testing::EndsWith("! 1 of 1 path unhealthy."));
-  EXPECT_THAT(text_in(view, "part-round-trips"), HasSubstr("100%unknownunknown"));
+  const auto view = view_with({dead.build()});
+  EXPECT_THAT(read_markup(target_page(view, *view.snapshot->rounds[0])).text,
+              AllOf(HasSubstr("! 1 of 1 path unhealthy."), HasSubstr("100%unknownunknown")));
 }
 
 }  // namespace

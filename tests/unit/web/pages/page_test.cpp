@@ -116,6 +116,10 @@ std::string section(const View& view, std::string_view id) {
   }
   return {};
 }
+/// The page of the view's first target.
+std::string first_target_page(const View& view) {
+  return target_page(view, *view.snapshot->rounds.at(0));
+}
 /// Its text, after a look at its markup.
 std::string text_of(const std::string& html) {
   const auto markup = read_markup(html);
@@ -202,7 +206,6 @@ TEST(WrongNow, WhatHasJustBegunStandsBeforeWhatIsOldAndAsSevere) {
   view.conditions.push_back(condition(other, Severity::warning, "something else"));
   const auto text = text_of(section(view, "part-wrong"));
   EXPECT_TRUE(appear_in_order(text, "Just begun", "Old "));
-  EXPECT_HAS(text, "and 4 more");
   EXPECT_TRUE(appear_in_order(text, "It does not answer", "Just begun"));
   EXPECT_TRUE(appear_in_order(text, "Just begun", "Something else"));
 }
@@ -241,7 +244,7 @@ TEST(WrongNow, AlertsOfOneNameAreOneLine) {
       text,
       "The clock of m3 was set. Alert QuorumwatchClockStepped firing since 09:32:34 (1m ago), and 3 more "
       "with this name");
-  EXPECT_HAS_NOT(text, "The clock of m0");
+  EXPECT_HAS_NOT(text, "The clock of m1");
 }
 
 TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
@@ -291,52 +294,34 @@ TEST(WhoLeads, SaysWhoInWhichEpochSinceWhenAndHow) {
   events->push_back(
       event(kNow, Kind::election, Change::ended, TargetId{"etcd", "control-plane"}, "", "views"));
   view.events = events;
-  const auto text = text_of(section(view, "part-leaders"));
-  EXPECT_HAS(text, "etcd control-plane10.0.0.1:237917");
+  const auto text = text_of(first_target_page(view));
+  EXPECT_HAS(text, "the cluster10.0.0.1:237917");
   EXPECT_HAS(text, "one leader");
   EXPECT_HAS(text, "08:03:34 (1h ago)unplanned: 10.0.0.1:2379 took over from 10.0.0.3:2379");
   EXPECT_HAS(text, "2 unplanned");
-  EXPECT_HAS(text_of(section(view_of({etcd()}), "part-leaders")), "none observed");
-  EXPECT_HAS_NOT(section(view_of({Maker("host", "a").make()}), "part-leaders"), "<section");
+  EXPECT_HAS(text_of(first_target_page(view_of({etcd()}))), "none observed");
+  EXPECT_HAS_NOT(first_target_page(view_of({Maker("host", "a").make()})), "id=\"leaders\"");
 }
 
-TEST(WhoLeads, ProvenOverlapsStandThereAndTroubleStandsFirst) {
+TEST(WhoLeads, ShowsAConfirmedOverlap) {
   Maker redis("redis", "z");
   redis.samples.add(kLeaders, 2);
   redis.samples.add(kSplit, 1, {{"kind", "unfenced"}});
   redis.samples.add(kOverlap, 4.2, {{"bound", "lower"}});
   redis.samples.add(kOverlap, 6, {{"bound", "upper"}});
   for (const std::string_view member : {"a", "b"}) redis.samples.add(kClaim, 1, {{"member", member}});
-  const auto text = text_of(section(view_of({etcd(), redis.make()}), "part-leaders"));
+  const auto text = text_of(first_target_page(view_of({redis.make()})));
   EXPECT_HAS(text, "two leaders at once, both accepting writes");
   EXPECT_HAS(text, "two leaders overlapped for at least 4.2s and at most 6s");
   EXPECT_HAS(text, "a, b");
-  EXPECT_TRUE(appear_in_order(text, "redis", "etcd"));
 }
 
-TEST(Behind, AReplicaWithUnknownLagIsNotKeepingUp) {
-  Maker redis("redis", "sessions");
-  redis.samples.add(kReplicaLag, 0, {{"member", "fine"}});
-  redis.samples.add(kLinkUp, 1, {{"member", "unknown"}});
-  EXPECT_HAS(text_of(section(view_of({redis.make()}), "part-replicas")),
-             "1 of 2 replicas keeping up. The lag of 1 is unknown.");
-}
-
-TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
+TEST(Behind, TheOverviewNamesALaggingReplicaBeforeItIsAProblem) {
   Maker redis("redis", "sessions");
   redis.samples.add(kReplicaLag, 0, {{"member", "fine"}});
   redis.samples.add(kReplicaLag, 30, {{"member", "slow"}});
   redis.samples.add(kLinkUp, 1, {{"member", "slow"}});
   auto view = view_of({redis.make()});
-  const auto wanted = wanted_trends(*view.snapshot);
-  ASSERT_EQ(wanted.size(), 1U);
-  EXPECT_EQ(wanted[0]->labels.get("member"), "slow");
-  auto& trend = view.trends[wanted[0]];
-  // It loses 1 s of 2 s each second.
-  for (int i = 0; i <= 60; ++i) trend.push_back({SteadyTime(seconds(i)), 60 - 0.5 * i});
-  const auto html = section(view, "part-replicas");
-  const auto text = text_of(html);
-  EXPECT_HAS(text, "1 of 2 replicas keeping up.");
   EXPECT_HAS(text_of(section(view, "part-wrong")), "1 replica is lagging: redis sessions slow.");
   auto paused = condition({"redis", "sessions"}, Severity::info, "its replay was paused by somebody");
   paused.kind = Kind::replication;
@@ -346,11 +331,7 @@ TEST(Behind, ShowsOnlyWhatIsBehindWithSparklineAndTimeToCatchUp) {
              "1 replica is lagging: redis sessions slow: its replay was paused by somebody.");
   view.conditions[0].severity = Severity::warning;
   EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "1 replica is lagging") << "it is told as a trouble";
-  EXPECT_HAS(text, "30s behind");
-  EXPECT_HAS(text, "about 1m");
-  EXPECT_HAS(html, "<svg class=\"spark\"");
-  EXPECT_HAS(html, "aria-label=\"lag over the last 1m: now 30s, peak 1m\"");
-  EXPECT_HAS_NOT(text, "fine");
+  EXPECT_HAS(text_of(section(view, "part-targets")), "\xE2\x96\xB2 30s");
 }
 
 TEST(Behind, AConsumerPastItsThresholdIsNotKeepingUp) {
@@ -364,10 +345,11 @@ TEST(Behind, AConsumerPastItsThresholdIsNotKeepingUp) {
     kafka.samples.add(kConsumerStatus, 1, {{"consumer_group", group}, {"topic", "t"}, {"status", "ok"}});
     kafka.samples.add(kConsumerLag, 3600, {{"consumer_group", group}, {"topic", "t"}});
   }
-  const auto text = text_of(section(view_of({kafka.make()}), "part-consumers"));
+  const auto text = text_of(first_target_page(view_of({kafka.make()})));
   EXPECT_HAS(text, "billing on t");
   EXPECT_HAS(text, "lag exceeds the threshold of 10m");
-  EXPECT_HAS_NOT(text, "nightly");
+  EXPECT_TRUE(appear_in_order(text, "! lagging", "nightly on t1h"));
+  EXPECT_EQ(text.find("! lagging"), text.rfind("! lagging"));
 }
 
 TEST(Behind, LabelsALowerBoundOfTheLag) {
@@ -378,7 +360,7 @@ TEST(Behind, LabelsALowerBoundOfTheLag) {
   redis.samples.add(kLagError, std::numeric_limits<double>::infinity(),
                     {{"topic", "jobs"}, {"method", "at_least"}});
   redis.samples.add(kConsumerStatus, 1, {{"topic", "jobs"}, {"status", "slow"}});
-  EXPECT_HAS(text_of(section(view_of({redis.make()}), "part-consumers")), "at least 1m 1s");
+  EXPECT_HAS(text_of(first_target_page(view_of({redis.make()}))), "at least 1m 1s");
 }
 
 TEST(Behind, SaysWhyAConsumerIsBehind) {
@@ -387,9 +369,9 @@ TEST(Behind, SaysWhyAConsumerIsBehind) {
   kafka.samples.add(kCatchUp, 600, {{"consumer_group", "orders"}, {"topic", "paid"}});
   kafka.samples.add(kConsumerStatus, 1,
                     {{"consumer_group", "orders"}, {"topic", "paid"}, {"status", "slow"}});
-  const auto text = text_of(section(view_of({kafka.make()}), "part-consumers"));
+  const auto text = text_of(first_target_page(view_of({kafka.make()})));
   EXPECT_HAS(text, "orders on paid");
-  EXPECT_HAS(text, "slow: messages are produced faster than they are consumed");
+  EXPECT_HAS(text, "slowmessages are produced faster than they are consumed");
   EXPECT_HAS(text, "about 10m");
   EXPECT_HAS(text, "1m 1s");
 }
@@ -403,8 +385,8 @@ TEST(RoundTrips, SayInWordsWhatTheColoursShow) {
   nodes.samples.add(kDirection, 0.02, {of, by, {"direction", "forward"}});
   nodes.samples.add(kDirection, 0, {of, by, {"direction", "backward"}});
   nodes.samples.add(kConfirmed, 1, {of, by, {"direction", "forward"}});
-  const auto html = section(view_of({nodes.make()}), "part-round-trips");
-  EXPECT_HAS(text_of(html), "n1mesh, via stamp120us2%2%0%packet loss on the forward path");
+  const auto html = first_target_page(view_of({nodes.make()}));
+  EXPECT_HAS(text_of(html), "n1via stamp120us2%2%0%packet loss on the forward path");
   EXPECT_HAS(html, "<td data-n=\"RTT\" class=\"number heat h0\">120us</td>");
 }
 
@@ -417,11 +399,10 @@ TEST(ClockOffsets, AreIntervalsOnOneAxisAndText) {
     clocks.samples.add(kClockState, 1,
                        {{"member", member}, {"state", offset < 0 ? "proved_skewed" : "proved_in_sync"}});
   }
-  const auto html = section(view_of({clocks.make()}), "part-clocks");
+  const auto html = first_target_page(view_of({clocks.make()}));
   const auto text = text_of(html);
   EXPECT_HAS(text, "bad confirmed skew: behind by 250ms \xC2\xB1 2ms");
-  EXPECT_HAS(text, "good in sync: ahead by 1ms \xC2\xB1 2ms");
-  EXPECT_HAS(text, "tolerance 100ms");
+  EXPECT_HAS(text, "the threshold of 100ms");
   EXPECT_HAS(text, "\xE2\x9C\x95 bad: -250msgood: +1ms");
   EXPECT_EQ(std::ranges::count(read_markup(html).tags, "circle"), 2);
 }
@@ -452,19 +433,6 @@ TEST(AlertList, LinksTheRunbookAndNothingElse) {
   EXPECT_HAS(html, "href=\"https://example.org/some\"");
   EXPECT_HAS_NOT(html, "href=\"javascript");
   EXPECT_HAS(text_of(section(view_of({}), "part-alerts")), "No alerting rules are loaded");
-}
-
-TEST(TargetList, FailingOnesStandFirstWithTheReason) {
-  Maker down("redis", "down");
-  down.round.success = false;
-  down.round.reason = "redis down: nobody answered";
-  Maker part("etcd", "part");
-  part.round.facts->unanswered.push_back(
-      {.member = "m3", .asked = {}, .error = Error(ErrorKind::timeout, "no answer within 2s")});
-  const auto text = text_of(section(view_of({part.make(), down.make()}), "part-targets"));
-  EXPECT_HAS(text, "all probes failredis down: nobody answered");
-  EXPECT_HAS(text, "some probes failm3: no answer within 2s");
-  EXPECT_TRUE(appear_in_order(text, "redis down", "some probes fail"));
 }
 
 TEST(Timeline, TheNewestEventStandsFirst) {

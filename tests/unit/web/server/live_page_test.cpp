@@ -58,7 +58,7 @@ TEST_F(LivePageTest, AStreamTellsWhatHasChangedSinceThePageAndNothingElse) {
   wait(truly(live_.renew()));
   const auto piece = wait(stream->next());
   EXPECT_NE(piece->find("Nobody leads"), std::string::npos) << *piece;
-  EXPECT_EQ(piece->find("part-targets"), std::string::npos) << *piece;
+  EXPECT_EQ(piece->find("part-timeline"), std::string::npos) << *piece;
   stream->close();
   EXPECT_EQ(wait(stream->next()), nullptr);
   stream = nullptr;

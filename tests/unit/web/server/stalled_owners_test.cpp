@@ -50,7 +50,7 @@ TEST(StalledOwners, AreNamedInTheJournalAndOnThePage) {
   status::View view;
   view.snapshot = snapshot;
   status::Html html;
-  status::write_consumers(view, html);
+  status::write_target_consumers(view, *round, html);
   EXPECT_THAT(html.take(), ::testing::HasSubstr(">Stalled partitions 1, 5 owned by stuck on 10.0.0.7<"));
 }
 
