@@ -6,7 +6,7 @@ import { type Panel, SOURCE, link } from "./panels";
 import { SITE, happened } from "./query";
 
 const TAG = "quorumwatch";
-/** Where the daemon's status page and its runbooks are, unless the viewer says otherwise. */
+/** Where the daemon's status page and its runbooks are, unless the viewer says otherwise. The README's `sed` command replaces it. */
 const STATUS_PAGE = "http://quorumwatch:10979";
 
 export interface Row {
@@ -68,9 +68,14 @@ export function build(board: Board): dashboard.Dashboard {
   return numbered(builder.build());
 }
 
-/** Links to a panel use its id. A panel that is added between others sets an id from 100 up, so that theirs do not change. */
+/** Links to a panel use its id. A panel that is added between others sets an id from 100 up, and one that moves sets its old id, so that theirs do not change. */
 function numbered(board: dashboard.Dashboard): dashboard.Dashboard {
-  (board.panels ?? []).filter((panel) => !panel.id).forEach((panel, index) => (panel.id = index + 1));
+  const panels = board.panels ?? [];
+  let next = 1;
+  for (const panel of panels.filter((one) => !one.id)) {
+    while (panels.some(({ id }) => id === next)) next++;
+    panel.id = next;
+  }
   return board;
 }
 

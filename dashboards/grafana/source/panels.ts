@@ -173,6 +173,40 @@ export function ranking(about: About, words: Word[], columns: string[], expressi
   return panel;
 }
 
+export interface Column {
+  title: string;
+  /** Has one series for each site, system and target. */
+  expression: string;
+  words: Word[];
+  unit?: string;
+}
+
+/** A line for each target and a column for each query, with the highest value of the first column first. */
+export function valueColumns(about: About, columns: Column[]): TableBuilder {
+  // Grafana names the value of each query after its refId.
+  const fields = columns.map((_, index) => `Value #${refId(index)}`);
+  const panel = dressed(new TableBuilder(), about)
+    .targets(columns.map(({ expression }, index) => query(expression, "", index).instant().format(PromQueryFormat.Table)))
+    .mappings(mappings(columns[0].words))
+    .colorScheme(fixed("transparent"))
+    .noValue(UNKNOWN)
+    .withOverride(LABEL_COLUMNS)
+    .withOverride(VALUE_COLUMNS)
+    .withTransformation({ id: "merge", options: {} })
+    .withTransformation({ id: "sortBy", options: { sort: [{ field: fields[0], desc: true }] } })
+    .withTransformation({
+      id: "organize",
+      options: {
+        excludeByName: { Time: true },
+        indexByName: Object.fromEntries([fields[0], "cluster", "system", "target", ...fields.slice(1)].map((name, index) => [name, index])),
+        renameByName: { cluster: "site", ...Object.fromEntries(columns.map(({ title }, index) => [fields[index], title])) },
+      },
+    });
+  for (const { title, words, unit } of columns.slice(1))
+    panel.overrideByName(title, [{ id: "mappings", value: mappings(words) }, ...(unit ? [{ id: "unit", value: unit }] : [])]);
+  return panel;
+}
+
 /** A cell for each pair of two labels. The colour only compares the cells, so it must not suggest good or bad. */
 export function matrix(about: About, row: string, column: string, expression: string): TableBuilder {
   return dressed(new TableBuilder(), about)
@@ -224,9 +258,13 @@ function dressed<P extends Panel>(panel: P, about: About): P {
   return panel;
 }
 
+function refId(index: number): string {
+  return String.fromCharCode("A".charCodeAt(0) + index);
+}
+
 function query(expr: string, legend: string, index: number): DataqueryBuilder {
   return new DataqueryBuilder()
-    .refId(String.fromCharCode("A".charCodeAt(0) + index))
+    .refId(refId(index))
     .datasource(SOURCE)
     .expr(expr)
     .legendFormat(legend);

@@ -5,7 +5,7 @@ import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, link, ranking, 
 import { CHOSEN, labelled, of, worst } from "./query";
 import type { Find } from "./rules";
 
-const STATES: Word[] = [
+export const STATES: Word[] = [
   [0, "healthy", "green"], [1, "unconfirmed", "yellow"], [2, "warning", "orange"], [3, "cause", "blue"], [3.5, "PROBLEM", "purple"],
   [4, "CRITICAL", "red"], [5, "CRITICAL", "red"],
 ];
@@ -21,7 +21,7 @@ const reasons = (chosen: string, severity: Severity): string =>
 const LEVELS = `${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")}`;
 
 /** The place in STATES of each target. */
-const states = (chosen: string): string =>
+export const states = (chosen: string): string =>
   [
     `4 * group by (${TARGET}) (${problems(chosen, "critical")} or ${alerts(chosen, "critical")})`,
     `3.5 * ${unlisted(chosen)}`,
@@ -42,6 +42,10 @@ const incidents = (chosen: string): string =>
     `2 * group by (${TARGET}, text) ${PROBLEMS}`,
     `on () ${labelled(`max(${LEVELS})`, "text", "No current alert.")}`,
   ].join(" or ");
+
+/** Only in a mesh is the time from the daemon to a member a path between members. The fastest method includes the least processing. */
+export const ROUND_TRIPS =
+  `${of("quorumwatch_member_rtt_seconds")} or min by (${TARGET}, instance, member) (${of("quorumwatch_rtt_seconds", 'system=~"nodes"')})`;
 
 /** `withDaemons` includes the alerts about hosts and daemons, which have no target. */
 export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number): Panel[] {
@@ -105,11 +109,11 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
     judgedSignal(
       {
         title: "Max round-trip time", unit: "s",
-        is: "99th percentile round-trip time to the slowest member, by the fastest method.",
-        absent: "no round-trip time is measured.",
+        is: "Round-trip time of the slowest path between two members, as the servers or a mesh measure it. It is not the response time that the daemon observes.",
+        absent: "no selected target reports it, and no mesh covers the hosts of its members.",
         width: 3, judges: [rule("RoundTripSlow")], more: "round-trip",
       },
-      [`max(min by (instance, member) (${of("quorumwatch_rtt_p99_seconds")}))`, "round trip"],
+      [`max(${ROUND_TRIPS})`, "round trip"],
     ),
     ranking(
       {
@@ -125,17 +129,3 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
     ]),
   ];
 }
-
-const CLUSTER_URL =
-  "/d/quorumwatch-cluster?var-system=${__data.fields.system:percentencode}&var-target=${__data.fields.target:percentencode}" +
-  "&${datasource:queryparam}&${cluster:queryparam}&${job:queryparam}&${status_url:queryparam}&${__url_time_range}";
-
-export const clusters = (width: number): Panel =>
-  ranking(
-    {
-      title: "Clusters", width, height: 11,
-      is: "The state of each target, with the worst first. The name links to the target's dashboard.",
-      absent: "the daemon is not scraped.",
-    },
-    STATES, ["cluster", "system", "target"], states(`${CHOSEN},target!=""`),
-  ).overrideByName("target", [{ id: "links", value: [link("Cluster dashboard", CLUSTER_URL, "").build()] }]);

@@ -6,10 +6,13 @@ tests/e2e/dashboards/alerts_test.py
 
 import os
 import sys
+import tomllib
 import unittest
+from pathlib import Path
 
 from e2e.dashboards.scenarios import Scenarios, sample
 from support import dashboards, panel_display, prometheus
+from support.paths import ROOT
 
 MAIN = {"system": "redis", "target": "main"}
 OTHER = {"system": "etcd", "target": "other"}
@@ -105,7 +108,7 @@ JUDGED = [
     ),
     ("SplitBrain", "leaders", MAIN, ["leader-elections/Leaders"]),
     ("HeavyPacketLoss", "rtt_loss_ratio", REPLICA, ["round-trip/Max packet loss"]),
-    ("RoundTripSlow", "rtt_p99_seconds", REPLICA, ["overview/Max round-trip time"]),
+    ("RoundTripSlow", "member_rtt_seconds", REPLICA, ["overview/Max round-trip time"]),
     ("ClocksApart", "clock_state", {**MAIN, "state": "proved_skewed"}, ["overview/Skewed clocks"]),
 ]
 # An override can give an alert any severity.
@@ -136,6 +139,19 @@ SCENARIOS |= {
     if name in CODES
     for severity in COLOURS
 }
+SYSTEMS = {
+    path.parent.name: tomllib.loads(path.read_text(encoding="utf-8")).get("signals", {})
+    for path in Path(ROOT, "probes").rglob("system.toml")
+}
+SCENARIOS["every system"] = [sample("quorumwatch_probe_success", 1, system=name, target=name) for name in SYSTEMS]
+SCENARIOS["signals"] = [
+    sample("quorumwatch_probe_success", 1, **MAIN),
+    sample("quorumwatch_probe_success", 0, system="etcd", target="down"),
+    sample("quorumwatch_split_brain", 0, kind="unfenced", **MAIN),
+    sample("quorumwatch_replication_lag_seconds", 12, **REPLICA),
+    sample("quorumwatch_clock_offset_seconds", -2, source="all", **REPLICA),
+    *(sample(f"quorumwatch_{name}", 0.015, **REPLICA) for name in ("rtt_seconds", "rtt_p99_seconds")),
+]
 # A graph, its measurement and threshold gauge, their labels, and the colour of the threshold's line.
 GRAPHS = [
     ("cluster/Consumer lag", "consumer_lag_seconds", "consumer_lag_seconds", BILLING, "orange"),
@@ -311,7 +327,8 @@ class MissingAlerts(unittest.TestCase):
             with self.subTest(scenario, board=board):
                 self.assertEqual(SHOWN.stat(scenario, board, "Health"), [state])
         scenario = "five threshold alerts"
-        self.assertEqual(SHOWN.rows(scenario, "overview", "Clusters"), ["PROBLEM redis main", "healthy etcd other"])
+        rows = [" ".join(row.split()[:3]) for row in SHOWN.rows(scenario, "overview", "Clusters")]
+        self.assertEqual(rows, ["PROBLEM redis main", "healthy etcd other"])
         self.assertEqual(SHOWN.rows(scenario, "cluster", "Current incidents"), [f"PROBLEM redis main {MISSING}"])
 
     def test_the_graphs_of_every_dashboard_mark_the_page(self):
@@ -328,6 +345,27 @@ class MissingAlerts(unittest.TestCase):
                 # A number that only takes its colour from ALERTS has no colour without them.
                 if "ALERTS{" in query.expression and "{{severity}}" not in query.legend:
                     self.assertIn("quorumwatch_alerts{", query.expression, str(query))
+
+
+class SignalTable(unittest.TestCase):
+    def test_each_target_has_a_row_with_its_values(self):
+        self.assertEqual(
+            SHOWN.rows("signals", "overview", "Clusters"),
+            [
+                "unconfirmed etcd down unknown unknown unknown unknown unknown",
+                "healthy redis main not measured no 12 s not measured not measured 2 s",
+            ],
+        )
+
+    def test_a_response_time_is_no_round_trip_time(self):
+        self.assertEqual(SHOWN.stat("signals", "overview", "Max round-trip time", target="main"), [("not monitored", "text")])
+
+    def test_a_signal_that_a_system_cannot_have_is_blank(self):
+        cells = [item.text for item in SHOWN.items("every system", "overview", "Clusters", "table")]
+        columns = [cells[start : start + len(SYSTEMS)] for start in range(0, len(cells), len(SYSTEMS))]
+        for index, key in ((4, "leader"), (6, "replication_lag"), (7, "consumer_lag")):
+            applies = {name for name, text in zip(columns[2], columns[index], strict=True) if text.strip()}
+            self.assertEqual(applies, {name for name, signals in SYSTEMS.items() if key in signals}, key)
 
 
 class Colours(unittest.TestCase):

@@ -81,7 +81,7 @@ export const infrastructure = (rule: Find): Board => ({
       panels: [
         lines(
           {
-            title: "Stale responses", unit: "s",
+            title: "Age of stale responses", unit: "s",
             is: "How long each DNS server has been returning an outdated address.",
             absent: "there is no DNS target, or no reference for the correct address.",
             runbooks: [rule("DnsBehind")],

@@ -4,7 +4,8 @@ import { judged } from "../judged";
 import { NO_YES, type Word, bars, grid, lines, link, matrix, ranking, stat, states, table, verdict } from "../panels";
 import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
-import { clusters, summary } from "../summary";
+import { signalTable } from "../signals";
+import { summary } from "../summary";
 
 const MEMBERS_UP = `min by (host, system, target) (${of("quorumwatch_member_up", 'host!=""')})`;
 
@@ -54,7 +55,7 @@ export const overview = (rule: Find): Board => ({
   incidents: true,
   universal: true,
   rows: [
-    { title: "Summary", panels: [...summary(rule, true, 16), clusters(8)] },
+    { title: "Summary", panels: [signalTable(), ...summary(rule, true, 24)] },
     {
       title: "Impacts and hosts",
       panels: [

@@ -5,13 +5,13 @@ const toNumber = (text) => Number(text.replace("Inf", "Infinity"));
 const field = (name, type, values, more) => ({ name, type, values, config: {}, ...more });
 
 /** One frame, with a column for each label. A missing label is an empty string. */
-function table(result) {
+function table(result, valueName) {
   if (result.length === 0) return [];
   const labels = [...new Set(result.flatMap((series) => Object.keys(series.metric)))].sort();
   const fields = [
     field("Time", "time", result.map((series) => series.value[0] * 1000)),
     ...labels.map((label) => field(label, "string", result.map((series) => series.metric[label] ?? ""))),
-    field("Value", "number", result.map((series) => toNumber(series.value[1]))),
+    field(valueName, "number", result.map((series) => toNumber(series.value[1]))),
   ];
   return [data.createDataFrame({ fields })];
 }
@@ -28,4 +28,9 @@ function series(result, legend) {
   });
 }
 
-module.exports = { framesOf: (target, result) => (target.format === "table" ? table(result) : series(result, target.legendFormat)) };
+/** In a panel with several queries, the value column of a table is named after its query. */
+function framesOf(target, result, isOneOfSeveral) {
+  return target.format === "table" ? table(result, isOneOfSeveral ? `Value #${target.refId}` : "Value") : series(result, target.legendFormat);
+}
+
+module.exports = { framesOf };

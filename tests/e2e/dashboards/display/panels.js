@@ -79,7 +79,7 @@ async function showPanel({ panel, results, variables }) {
   fieldConfig.defaults.thresholds.steps[0].value = -Infinity;
   // The library silently skips an option that is not in the registry.
   for (const { id } of fieldConfig.overrides.flatMap((override) => override.properties)) fieldOptions.get(id);
-  const queried = panel.targets.flatMap((target, index) => framesOf(target, results[index]));
+  const queried = panel.targets.flatMap((target, index) => framesOf(target, results[index], panel.targets.length > 1));
   if (queried.length === 0 && panel.type !== "stat") return [item("", { text: fieldConfig.defaults.noValue })];
   const frames = data.applyFieldOverrides({
     data: await lastValueFrom(data.transformDataFrame(panel.transformations ?? [], queried)),
