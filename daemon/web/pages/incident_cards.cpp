@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <ranges>
-#include <utility>
+#include <tuple>
 
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
@@ -64,7 +64,9 @@ std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
     }
     const auto first = target_of_step(card.incident, view);
     sort_stably(card.problems, [&first](const Problem* problem) {
-      return std::pair(-static_cast<int>(problem->severity), problem->target != first);
+      const bool has_damage =
+          std::ranges::any_of(problem->conditions, [](const auto* one) { return is_damage(*one); });
+      return std::tuple(-static_cast<int>(problem->severity), !has_damage, problem->target != first);
     });
   }
   sort_stably(cards, [](const IncidentCard& card) { return -static_cast<int>(card.severity); });
