@@ -358,7 +358,9 @@ class SignalTable(unittest.TestCase):
         )
 
     def test_a_response_time_is_no_round_trip_time(self):
-        self.assertEqual(SHOWN.stat("signals", "overview", "Max round-trip time", target="main"), [("not monitored", "text")])
+        self.assertEqual(
+            SHOWN.stat("signals", "overview", "Max round-trip time", target="main"), [("not monitored", "text")]
+        )
 
     def test_a_signal_that_a_system_cannot_have_is_blank(self):
         cells = [item.text for item in SHOWN.items("every system", "overview", "Clusters", "table")]

@@ -182,11 +182,15 @@ class Panels(unittest.TestCase):
         )
         self.assertEqual(items[2].links, [f"{STATUS_URL}/runbooks/QuorumwatchNoLeader"])
 
-    def test_the_first_screen_has_the_verdict_the_signals_and_the_incidents(self):
+    def test_the_first_screen_has_the_verdict_and_the_signals(self):
         for board in ("overview", "cluster"):
             # A row of the grid is 38 pixels high.
             panels = [p for p in dashboards.panels(BOARDS[board]) if p["gridPos"]["y"] + p["gridPos"]["h"] <= 16]
-            self.assertEqual([panel["type"] for panel in panels[:8]], ["stat"] * 7 + ["table"])
+            if board == "overview":
+                self.assertEqual(panels.pop(0)["title"], "Clusters")
+            else:
+                self.assertEqual(panels[7]["title"], "Current incidents")
+            self.assertEqual([panel["type"] for panel in panels[:7]], ["stat"] * 7)
             for panel in panels[1:7]:
                 self.assertEqual(self.shown(panel, series(-1)), [("not monitored", "text")])
 
