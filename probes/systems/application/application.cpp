@@ -16,6 +16,7 @@
 #include "probes/systems/application/application_backlog.hpp"
 #include "probes/systems/application/application_lock.hpp"
 #include "probes/systems/application/application_replication.hpp"
+#include "probes/systems/application/job_states.hpp"
 #include "probes/systems/application/patroni.hpp"
 #include "probes/systems/application/patroni_mode.hpp"
 #include "probes/systems/application/selected_values.hpp"
@@ -38,13 +39,16 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
  public:
   Application(const ProbeContext& context, std::deque<HttpMember> members, const ApplicationOptions& options)
       : MemberProbe(context.clock, std::move(members)),
-        options_(options),
+        shared_options_(std::make_shared<const ApplicationOptions>(options)),
+        options_(*shared_options_),
         selectors_(options.selectors.begin(), options.selectors.end()),
         last_round_(context.last_round),
         pool_(context.pool),
         same_(options.access),
+        proven_(context.memory.keep<ProvenSelectors>()),
         tenures_(context.memory.keep<Tenures>()) {
     if (options.lock && last_round_) lock_.emplace(*options.lock, options.access, context.memory);
+    if (options.has_replication()) replication_.emplace(context, options_);
     if (options.has_backlog()) backlog_.emplace(context, options_);
     if (!options.reads_patroni_status) return;
     patroni_.emplace(options.lock);
@@ -66,8 +70,10 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (!reply) co_return std::unexpected(reply.error());
 
     const auto refusal = member.refusal_in(*reply);
-    const auto select = [selectors = selectors_](std::string_view body) {
-      return InstanceState::select(body, selectors);
+    const auto select = [selectors = selectors_, options = shared_options_](std::string_view body) {
+      auto selected = InstanceState::select(body, selectors);
+      if (selected) test_jobs(*options, *selected);
+      return selected;
     };
     auto state = co_await member.read<InstanceState>(std::move(reply->body), select);
     // Standbys return 503 or 429 on purpose, and report their role in the body.
@@ -174,6 +180,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     for (const auto& [key, value] : state.parts[Part::leader]) {
       if (fault.empty()) fault = find_fault(state, key, facts);
     }
+    if (fault.empty()) fault = state.job_failures;
     Readings(facts).of("member", answer.member).add(kMemberServing, fault.empty(), fault);
   }
 
@@ -236,9 +243,12 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     if (backlog_) co_await backlog_->history().load(clock().wall());
     const auto now = clock().wall();
     co_await async::run_borrowed(values > kValuesOnLoop ? pool_ : nullptr, [&] {
-      for (const auto& answer : answers) add_selected_values(options_, answer, into);
-      if (options_.has_replication()) add_positions(options_, distinct, into);
-      if (backlog_) backlog_->add_backlogs(distinct, now, into);
+      for (const auto& answer : answers) {
+        proven_->observe(answer.state);
+        add_selected_values(options_, answer, into);
+      }
+      if (replication_) replication_->add_positions(distinct, *proven_, into);
+      if (backlog_) backlog_->add_backlogs(distinct, *proven_, now, into);
     });
     if (backlog_) backlog_->history().save(into);
   }
@@ -302,15 +312,18 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
     ByScope tokens;  ///< by scope and member
   };
 
-  ApplicationOptions options_;
+  std::shared_ptr<const ApplicationOptions> shared_options_;  ///< a worker may outlive the probe
+  const ApplicationOptions& options_;
   std::vector<wire::Selector> selectors_;  ///< those of the options, then those of `patroni_`
   std::optional<Patroni> patroni_;
   std::function<RoundPtr(const TargetId&)> last_round_;
   async::WorkerPool* pool_;
   SameServer same_;
+  std::optional<ApplicationReplication> replication_;
   std::optional<ApplicationBacklog> backlog_;
   std::optional<ApplicationLock> lock_;
   RoundPtr keeper_;
+  std::shared_ptr<ProvenSelectors> proven_;
   std::shared_ptr<Tenures> tenures_;
   std::map<std::string, std::vector<std::string>> instances_;  ///< by member, oldest first
 };
@@ -365,7 +378,7 @@ constexpr config::SystemAlias kApplicationAliases[] = {{.name = "patroni", .pres
 extern const ProbeKind kApplication;
 const ProbeKind kApplication{
     .system = "application",
-    .summary = "Any service or exporter that reports its leader, replication lag or backlog over HTTP",
+    .summary = "A service or exporter that reports its leader, replication lag or backlog over HTTP",
     .asks =
         "GET of one path on every instance. The response is JSON or Prometheus metrics. For Patroni, also "
         "GET /config on the leader once a minute.",

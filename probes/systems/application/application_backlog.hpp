@@ -1,9 +1,10 @@
 #pragma once
-#include <set>
+#include <map>
 
 #include "probes/common/listings/queue_memory.hpp"
 #include "probes/common/members/member_probe.hpp"
-#include "probes/systems/application/instance_state.hpp"
+#include "probes/systems/application/position_difference.hpp"
+#include "probes/systems/application/selected_values.hpp"
 
 namespace qw::probes {
 
@@ -16,17 +17,24 @@ class ApplicationBacklog {
   /// Load it before add_backlogs(), and save it afterwards.
   QueueMemory& history() { return history_; }
   /// `into` must have the claims and the unreachable members. Does no I/O, so it can run on a worker.
-  void add_backlogs(std::span<const Answer<InstanceState>* const> answers, WallTime now, Facts& into);
+  void add_backlogs(std::span<const Answer<InstanceState>* const> answers, const ProvenSelectors& proven,
+                    WallTime now, Facts& into);
 
  private:
-  /// The queues that a member last reported. They stay known while it cannot list them, so that their alerts
-  /// do not resolve.
-  struct KnownQueues {
-    std::set<std::pair<std::string, std::string>> names;  ///< topic and group
+  struct KnownQueue {
+    std::string queue;   ///< without "@MEMBER"
+    std::string member;  ///< the last one that listed it
+    PositionDifference difference = {};
+    /// It had a backlog, and vanished when the service seemed to restart.
+    bool awaits_counters = false;
   };
-
-  /// `answer` is null if the member is unreachable.
-  void add_member(const Answer<InstanceState>* answer, KnownQueues& known, Facts& into) const;
+  /// The queues that were last reported. They stay known while they cannot be listed, so that their alerts do
+  /// not resolve.
+  struct KnownQueues {
+    std::map<std::pair<std::string, std::string>, KnownQueue> by_name;  ///< by topic and group
+  };
+  /// Reads one set of queues in one round: those of a member, or the shared ones.
+  class Reader;
 
   const ApplicationOptions* options_;
   ProbeMemory::ByMember<KnownQueues> known_;  ///< shared queues are under ""

@@ -11,8 +11,9 @@ namespace {
 
 using Part = ApplicationOptions::Part;
 
-void read_condition(config::Fields& fields, wire::Selector& selector, std::vector<std::string>& values) {
-  read_selector(fields, selector, "scope", 1);
+void read_condition(config::Fields& fields, wire::Selector& selector, std::vector<std::string>& values,
+                    bool may_test_jobs = false) {
+  read_selector(fields, selector, may_test_jobs ? "condition" : "scope", may_test_jobs ? 2 : 1);
   fields.optional("values", &values, "Values for which the condition is true.");
   fields.check("values", !values.empty(), "needs at least one value");
 }
@@ -58,18 +59,28 @@ void read_selectors(config::Fields& fields, ApplicationOptions& options) {
   const auto further = [&](std::string_view key, Part part, std::vector<std::string>& values,
                            std::string_view doc) {
     auto& selector = options.selectors[part];
-    fields.object(key, doc, [&](config::Fields& inner) { read_condition(inner, selector, values); });
-    fields.check(key,
-                 selector.empty() ||
-                     (selector.metric.empty() == first.metric.empty() && selector.stars() <= claim.stars()),
-                 "must match 'leader': both pointers or both metrics, and a '*' only if 'leader' has one");
+    const bool may_test_jobs = part == Part::only_if;
+    fields.object(key, doc,
+                  [&](config::Fields& inner) { read_condition(inner, selector, values, may_test_jobs); });
+    fields.check(
+        key, selector.empty() || selector.metric.empty() == first.metric.empty(),
+        "must match the other selectors, because all read one response: only pointers or only metrics");
+    if (may_test_jobs && claim.stars() == 0) {
+      fields.check(key,
+                   selector.stars() <=
+                       std::max(options.selectors[Part::lag].stars(), options.queue_selector().stars()),
+                   "has more '*' than 'leader', 'replication.lag' and the selectors of 'backlog'");
+    } else {
+      fields.check(key, selector.stars() <= claim.stars(), "has more '*' than 'leader'");
+    }
     fields.check(key,
                  selector.empty() || part == Part::only_if || !claim.empty() || !options.has_measurements(),
                  "needs 'leader'");
   };
-  further("only_if", Part::only_if, options.only_if_values,
-          "Condition under which the response is reliable. Otherwise the instance's role, lag and backlog "
-          "are unknown.");
+  further(
+      "only_if", Part::only_if, options.only_if_values,
+      "Condition under which the response is reliable. Otherwise the instance's role, lag and backlog "
+      "are unknown. With a `*`, it tests each scope of `leader`, or else each queue or replication scope.");
   further("not_leader", Part::not_leader, options.not_leader_values,
           "Condition under which an instance is known not to be the leader, for example because it is "
           "stopped. It overrides `leader` and `only_if`.");
@@ -188,6 +199,7 @@ ApplicationOptions read_application_options(config::Fields& fields) {
                "must start with '/' and contain no spaces");
   read_login(fields, options);
   read_selectors(fields, options);
+  prepare_selectors(options);
 
   std::string expect;
   fields.optional(

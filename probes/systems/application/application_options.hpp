@@ -64,6 +64,7 @@ struct ApplicationOptions {
 
   PositionUnit position_unit = PositionUnit::entries;
   Nanoseconds lag_unit = std::chrono::seconds(1);
+  std::vector<std::string> idle_lag_values;
   Nanoseconds age_unit = std::chrono::seconds(1);
   bool shares_queues = false;
   NameFilter monitored_queues;
@@ -73,6 +74,17 @@ struct ApplicationOptions {
   bool has_replication() const { return !selectors[position].empty() || !selectors[lag].empty(); }
   bool has_backlog() const { return !queue_selector().empty(); }
   bool has_measurements() const { return has_replication() || has_backlog(); }
+  /// Whether `only_if` is about each queue or replication scope, instead of the instance or its role.
+  bool tests_jobs() const { return selectors[only_if].stars() > selectors[leader].stars(); }
+  /// Whether `only_if` tests the jobs that this selector lists.
+  bool tests_jobs_of(const wire::Selector& listing) const {
+    return tests_jobs() && selectors[only_if].stars() <= listing.stars();
+  }
+  /// Whether an instance that meets `only_if` thereby confirms that `listing` is complete, even if it is
+  /// empty.
+  bool vouches_for_listing(const wire::Selector& listing) const {
+    return listing.stars() > 0 && !selectors[only_if].empty() && selectors[only_if].stars() == 0;
+  }
   /// The first selector that is set among `from` and the later ones. It is empty if there is none.
   const wire::Selector& first_selector(Part from = leader) const;
   /// The selector whose wildcards list the queues.

@@ -11,9 +11,13 @@ Result<InstanceState> InstanceState::select(std::string_view body,
   InstanceState state;
   for (auto& found : *each) {
     const auto index = state.parts.size();
-    if (!found && (index < Part::position || index >= Part::parts)) return std::unexpected(found.error());
-    if (!found) state.failures.emplace(static_cast<Part>(index), found.error());
-    state.parts.push_back(found ? std::move(*found) : wire::Selection());
+    // A problem with some queues or jobs leaves a gap, and the instance still counts as reachable.
+    const bool leaves_gap =
+        (index >= Part::position && index < Part::parts) ||
+        ((index == Part::only_if || index == Part::scope) && selectors[index].stars() > 0);
+    if (found.status.problem && !leaves_gap) return std::unexpected(*found.status.problem);
+    state.parts.push_back(std::move(found.values));
+    state.statuses.push_back(std::move(found.status));
   }
   return state;
 }
@@ -31,7 +35,7 @@ std::optional<std::string> InstanceState::scope_of(const ApplicationOptions& opt
 }
 
 bool InstanceState::meets_only_if(const ApplicationOptions& options, std::string_view key) const {
-  return options.selectors[Part::only_if].empty() ||
+  return options.selectors[Part::only_if].empty() || options.tests_jobs() ||
          is_among(value(Part::only_if, key), options.only_if_values);
 }
 
@@ -44,6 +48,22 @@ bool InstanceState::has_value(Part first, Part last) const {
     if (std::ranges::any_of(parts[part], is_value)) return true;
   }
   return false;
+}
+
+std::string_view key_for(const wire::Selector& selector, std::string_view key) {
+  const auto stars = selector.stars();
+  if (stars == 0) return "";
+  const auto separator = key.find(wire::kKeySeparator);
+  if (stars > 1 || separator == 0 || separator == std::string_view::npos) return key;
+  const auto group = selector.labels.find(selector.second_label);
+  const bool matches_group = group != selector.labels.end() && group->second == "*";
+  return matches_group ? key.substr(separator) : key.substr(0, separator);
+}
+
+std::string print_key(std::string_view key) {
+  std::string out(key.substr(key.starts_with(wire::kKeySeparator) ? 1 : 0));
+  std::ranges::replace(out, wire::kKeySeparator, '/');
+  return out;
 }
 
 bool is_among(const std::optional<std::string>& value, const std::vector<std::string>& values) {

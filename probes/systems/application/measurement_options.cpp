@@ -25,6 +25,7 @@ void read_number(config::Fields& fields, Part part, std::string_view doc, Applic
     if (more) more(inner);
   });
   selector.keeps_keys = true;
+  if (is_of_queue) selector.combine = wire::Combine::sum;
   const auto& first = options.first_selector();
   fields.check(
       inner_key(part), selector.empty() || selector.metric.empty() == first.metric.empty(),
@@ -34,10 +35,16 @@ void read_number(config::Fields& fields, Part part, std::string_view doc, Applic
 void read_duration(config::Fields& fields, Part part, std::string_view doc, ApplicationOptions& options,
                    Nanoseconds& unit) {
   std::string name = "seconds";
-  read_number(fields, part, doc, options, [&name](config::Fields& inner) {
+  read_number(fields, part, doc, options, [&](config::Fields& inner) {
     inner.optional("unit", config::Choice{&name, {"seconds", "milliseconds", "microseconds", "nanoseconds"}},
                    "Unit of the value.");
+    if (part == Part::lag)
+      inner.optional(
+          "idle_values", &options.idle_lag_values,
+          "Values that mean that there is nothing to replicate yet, such as \"-1\". The lag is then "
+          "not reported, and no alert is raised.");
   });
+  options.selectors[part].combine = wire::Combine::highest;
   if (name == "milliseconds") unit = std::chrono::milliseconds(1);
   if (name == "microseconds") unit = std::chrono::microseconds(1);
   if (name == "nanoseconds") unit = Nanoseconds(1);
@@ -60,6 +67,8 @@ void read_replication(config::Fields& fields, ApplicationOptions& options) {
               options);
   read_duration(fields, Part::lag, "How far a replica is behind, by its own measurement.", options,
                 options.lag_unit);
+  // The selection of a metric spells it in lower case.
+  if (std::ranges::count(options.idle_lag_values, "NaN") > 0) options.idle_lag_values.emplace_back("nan");
 
   const auto& selectors = options.selectors;
   fields.check("position", options.has_replication(), "'position' or 'lag' is required");
@@ -106,12 +115,14 @@ void read_backlog(config::Fields& fields, ApplicationOptions& options) {
   read_number(fields, Part::pending, "Number of messages that wait.", options);
   read_duration(fields, Part::age, "Age of the oldest waiting message. This is a duration, not a timestamp.",
                 options, options.age_unit);
-  read_number(fields, Part::consumed, "Counter or offset of the messages that consumers have finished.",
+  read_number(fields, Part::consumed, "Position or counter of the messages that consumers have finished.",
               options);
-  read_number(fields, Part::produced,
-              "Counter or offset of the messages that were added. Without `count`, the backlog is `produced` "
-              "minus `consumed`. It needs no `*` for the group.",
-              options);
+  read_number(
+      fields, Part::produced,
+      "Position or counter of the messages that were added. Without `count`, the backlog is `produced` "
+      "minus `consumed`, so both must be positions that survive a restart of the service. It needs no "
+      "`*` for the group.",
+      options);
   read_number(fields, Part::consumers,
               "Number of connected consumers. It distinguishes stopped consumers from stalled ones.",
               options);
@@ -132,8 +143,8 @@ void read_backlog(config::Fields& fields, ApplicationOptions& options) {
   read_queue_names(fields, options);
   fields.optional(
       "shared", &options.shares_queues,
-      "Set if all members report the same queues, or if only the leader reports them. By default, "
-      "each member has its own queues.");
+      "Set if a queue's name means the same on all members: they report the same queues, only the leader "
+      "reports them, or queues move between them. By default, each member has its own queues.");
 }
 
 }  // namespace
@@ -147,6 +158,29 @@ void read_measurements(config::Fields& fields, ApplicationOptions& options) {
   options.queues = read_queue_options(fields);
   for (const auto* key : {"queues", "parked", "consumer_window", "series_limit"})
     fields.check(key, has_backlog || !fields.is_set(key), "needs 'backlog'");
+}
+
+void prepare_selectors(ApplicationOptions& options) {
+  auto& selectors = options.selectors;
+  auto& condition = selectors[Part::only_if];
+  condition.combine = wire::Combine::worst;
+  condition.accepted = options.only_if_values;
+
+  const auto& listing = options.queue_selector();
+  const auto& name_pointer = selectors[Part::queue].pointer;
+  const bool lists_groups_only = listing.stars() == 1 && selectors[Part::group].stars() == 1;
+  const auto filter_by_queue = [&](wire::Selector& selector) {
+    if (name_pointer.empty() && lists_groups_only) return;
+    selector.names = options.monitored_queues;
+    selector.name_pointer = name_pointer;
+  };
+  for (auto& selector : std::span(selectors).subspan(Part::pending)) {
+    if (selector.stars() > 0) filter_by_queue(selector);
+  }
+  if (!options.tests_jobs_of(listing)) return;
+  condition.second_label = listing.second_label;
+  // `queues` does not apply to replication scopes, which still need their state.
+  if (!options.tests_jobs_of(selectors[Part::lag])) filter_by_queue(condition);
 }
 
 void check_measurements(config::Fields& fields, const ApplicationOptions& options) {

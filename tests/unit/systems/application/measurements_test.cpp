@@ -156,9 +156,9 @@ TEST(ApplicationBacklogs, QueuesAndGroupsInArraysAreNamedByPointers) {
                     {"name":"skip","groups":[{"name":"x"}]}, {"name":"dead","groups":[{"name":"x","n":4}]}])")},
       "backlog: {count: {pointer: /*/groups/*/n}, queue: /*/name, group: /*/groups/*/name}, "
       "queues: {exclude: [skip]}, parked: [dead]");
-  EXPECT_THAT(backlogs_of(broker), ElementsAre("a/x=1", "a/y=2", "dead/x=4"));
+  EXPECT_THAT(backlogs_of(broker), ElementsAre("a/x=1", "a/y=5", "dead/x=4"));
   EXPECT_EQ(broker.round().facts->backlogs.back().use, QueueUse::parking);
-  EXPECT_THAT(broker.warnings(), HasSubstr("finds the same name twice"));
+  EXPECT_EQ(broker.warnings(), "");
 }
 
 TEST(ApplicationBacklogs, AQueueWithoutConsumersStops) {
@@ -175,7 +175,7 @@ TEST(ApplicationBacklogs, EachMemberHasItsOwnQueuesUnlessTheyAreShared) {
   const TextCluster own(kApplication, members, "backlog: {count: {pointer: /n}}");
   EXPECT_THAT(backlogs_of(own),
               ElementsAre("default@" + own.name(0) + "/=0", "default@" + own.name(1) + "/=5"));
-  EXPECT_EQ(own.round().facts->warnings.at(0).member, own.name(2));
+  EXPECT_EQ(own.warnings(), "");
 
   const TextCluster shared(kApplication, members,
                            "leader: {pointer: /leads}, backlog: {count: {pointer: /n}, shared: true}");
@@ -184,32 +184,317 @@ TEST(ApplicationBacklogs, EachMemberHasItsOwnQueuesUnlessTheyAreShared) {
 }
 
 TEST(ApplicationBacklogs, AQueueIsGoneOnlyIfACompleteListingOmitsIt) {
-  TextCluster broker(kApplication, {responds(R"({"a":1,"b":2})")}, "backlog: {count: {pointer: /*}}");
-  for (const auto& member : {responds("{}"), Words(), responds(R"({"a":null,"b":"many"})")}) {
+  TextCluster broker(kApplication, {responds(R"({"q":{"a":1,"b":2}})")}, "backlog: {count: {pointer: /q/*}}");
+  for (const auto& member :
+       {responds("{}"), responds(R"({"q":null})"), Words(), responds(R"({"q":{"a":null,"b":"many"}})")}) {
     broker.member(0) = member;
     broker.run_round();
     EXPECT_THAT(backlogs_of(broker), ElementsAre("a/=?", "b/=?"));
     EXPECT_FALSE(broker.value(kMessages));
   }
-  broker.member(0) = responds(R"({"b":2})");
+  broker.member(0) = responds(R"({"q":{"b":2}})");
   broker.run_round();
   EXPECT_THAT(backlogs_of(broker), ElementsAre("b/=2"));
 }
 
 TEST(ApplicationBacklogs, AFailingSelectorIsAGapThatHidesNothingElse) {
-  std::string too_many;
-  for (int i = 0; i < 4097; ++i) too_many += fmt::format("n{{q=\"{}\"}} 1\n", i);
-  for (const auto& [series, reason] :
-       {std::pair(too_many, "limit"),
-        std::pair(std::string("n{q=\"a\",x=\"1\"} 1\nn{q=\"a\",x=\"2\"} 1\n"), "unreadable"),
-        std::pair(std::string("n{q=\"a\"} 1,5\n"), "unreadable"), std::pair(std::string(), "missing")}) {
-    const TextCluster broker(kApplication, {responds("leads 1\n" + series)},
+  for (const auto& [series, reason] : {std::pair("n{q=\"a\"} 1,5\n", "unreadable"),
+                                       std::pair("n{q=\"a 1\n", "unreadable"), std::pair("", "missing")}) {
+    const TextCluster broker(kApplication, {responds(std::string("leads 1\n") + series)},
                              "leader: {metric: leads}, backlog: {count: {metric: n, labels: {q: '*'}}}");
     EXPECT_EQ(broker.value("quorumwatch_leaders"), 1);
     EXPECT_EQ(broker.value(kIncomplete, "reason", reason), 1) << reason;
     EXPECT_THAT(broker.warnings(), HasSubstr(R"('backlog.count' (n{q="*"}))"));
-    EXPECT_THAT(backlogs_of(broker), IsEmpty());
+    EXPECT_FALSE(broker.value(kMessages));
   }
+}
+
+const std::string kCountByQueue = "backlog: {count: {metric: n, labels: {q: '*'}}}";
+
+/// The only member responds with `body` from now on. Returns the backlogs of the next round.
+std::vector<std::string> backlogs_after(TextCluster& cluster, const std::string& body) {
+  cluster.member(0) = responds(body);
+  cluster.run_round();
+  return backlogs_of(cluster);
+}
+
+TEST(ApplicationSeries, CountsAreAddedAndTheHighestAgeCounts) {
+  const TextCluster broker(
+      kApplication, {responds(R"(n{q="a",p="0"} 3
+n{q="b",p="0"} 1
+n {q="a",p="1"} 4
+n{q="a",p="2"} 0
+age{q="a",p="0"} 20
+age{q="a",p="1"} 90
+age{q="a",p="2"} NaN
+age{q="b",p="0"} 1
+)")},
+      "backlog: {count: {metric: n, labels: {q: '*'}}, age: {metric: age, labels: {q: '*'}}}");
+  EXPECT_THAT(backlogs_of(broker), ElementsAre("a/=7", "b/=1"));
+  EXPECT_EQ(broker.value("quorumwatch_consumer_lag_seconds", "topic", "a"), 90);
+  EXPECT_EQ(broker.warnings(), "");
+}
+
+TEST(ApplicationSeries, AnOddSeriesMakesOnlyItsOwnQueueUnknown) {
+  for (const std::string odd : {"NaN", "-1", "+Inf", "1,5", ""}) {
+    const auto series = R"(n{q="odd",p="1"} )" + odd + "\n";
+    const std::string others = "n{q=\"odd\",p=\"0\"} 5\nn{q=\"orders\"} 2\n";
+    for (const auto& body : {series + others, others + series}) {
+      const TextCluster broker(kApplication, {responds(body)}, kCountByQueue);
+      EXPECT_THAT(backlogs_of(broker), ElementsAre("odd/=?", "orders/=2")) << body;
+      EXPECT_EQ(broker.value(kIncomplete, "reason", "unreadable"), 1) << body;
+    }
+  }
+}
+
+TEST(ApplicationSeries, ASeriesWithUnreadableLabelsDeletesNoQueue) {
+  TextCluster broker(kApplication, {responds("n{q=\"a\"} 1\nn{q=\"b\"} 2\n")}, kCountByQueue);
+  EXPECT_THAT(backlogs_after(broker, "n{q=\"a 1\nn{q=\"b\"} 2\n"), ElementsAre("b/=2", "a/=?"));
+}
+
+TEST(ApplicationSeries, ASharedProducedPositionCountsOnce) {
+  const TextCluster broker(
+      kApplication, {responds(R"({"a":{"end":9,"groups":[{"name":"x","at":1},{"name":"x","at":2}]}})")},
+      "backlog: {produced: {pointer: /*/end}, consumed: {pointer: /*/groups/*/at}, group: /*/groups/*/name}");
+  EXPECT_THAT(backlogs_of(broker), ElementsAre("a/x=6"));
+}
+
+TEST(ApplicationSeries, TheHighestLagOfAScopeCounts) {
+  const TextCluster metrics(kApplication, {responds(R"(lag{t="a",p="0"} NaN
+lag{t="a",p="1"} 7
+lag{t="a",p="2"} 3
+lag{t="idle",p="0"} NaN
+)")},
+                            "replication: {lag: {metric: lag, labels: {t: '*'}, idle_values: [NaN]}}");
+  EXPECT_EQ(metrics.value(kLagSeconds), 7);
+  EXPECT_FALSE(metrics.value(kLagSeconds, "scope", "idle"));
+  EXPECT_EQ(metrics.warnings(), "");
+
+  const TextCluster json(kApplication,
+                         {responds(R"([{"t":"a","lag":2},{"t":"a","lag":8},{"t":"a","lag":null}])")},
+                         "replication: {lag: {pointer: /*/lag}}, scope: /*/t");
+  EXPECT_EQ(json.value(kLagSeconds, "scope", "a"), 8);
+  EXPECT_EQ(json.warnings(), "");
+}
+
+TEST(ApplicationSeries, PositionsAreNotCombined) {
+  const TextCluster store(kApplication,
+                          {responds("leads 1\nat 5\n"), responds("leads 0\nat{p=\"0\"} 1\nat{p=\"1\"} 2\n")},
+                          "leader: {metric: leads}, replication: {position: {metric: at}}");
+  EXPECT_FALSE(store.value("quorumwatch_replication_lag_entries"));
+  EXPECT_THAT(store.warnings(), HasSubstr("at has several series"));
+}
+
+/// 4,200 reply queues, each printed by `pattern`.
+std::string reply_queues(std::string_view pattern) {
+  std::string out;
+  for (int i = 0; i < 4200; ++i) out += fmt::format(fmt::runtime(pattern), i);
+  return out;
+}
+
+TEST(ApplicationLimit, ExcludedQueuesDoNotCount) {
+  const std::pair<std::string, std::string> cases[]{
+      {reply_queues("n{{q=\"reply-{}\"}} 1\n") + "n{q=\"orders\"} 2\n", kCountByQueue},
+      {"{" + reply_queues(R"("reply-{}":1,)") + R"("orders":2})", "backlog: {count: {pointer: /*}}"},
+      {"[" + reply_queues(R"({{"name":"reply-{}","n":1}},)") + R"({"name":"orders","n":2,"ok":true}])",
+       "backlog: {count: {pointer: /*/n}, queue: /*/name}, only_if: {pointer: /*/ok}"}};
+  for (const auto& [body, keys] : cases) {
+    const TextCluster broker(kApplication, {responds(body)}, keys + ", queues: {include: [orders]}");
+    EXPECT_THAT(backlogs_of(broker), ElementsAre("orders/=2")) << keys;
+    EXPECT_EQ(broker.warnings(), "") << keys;
+    EXPECT_NE(broker.value("quorumwatch_member_serving"), 0) << keys;
+  }
+}
+
+TEST(ApplicationLimit, TheFilterIsAboutQueuesAndNotAboutGroups) {
+  const TextCluster json(kApplication, {responds(R"([{"name":"x","n":1}])")},
+                         "backlog: {count: {pointer: /*/n}, group: /*/name}, queues: {include: [default]}");
+  EXPECT_THAT(backlogs_of(json), ElementsAre("default/x=1"));
+  const TextCluster none(kApplication, {responds("n{q=\"a\"} 1\n")},
+                         kCountByQueue + ", queues: {exclude: [a]}");
+  EXPECT_EQ(none.warnings(), "") << "the selector is right, although every queue is excluded";
+}
+
+TEST(ApplicationLimit, WhatWasReadIsKeptAndTheRestIsUnknown) {
+  TextCluster broker(kApplication, {responds("n{q=\"late\"} 1\n")}, kCountByQueue);
+  const auto backlogs =
+      backlogs_after(broker, "n{q=\"orders\",p=\"0\"} 2\n" + reply_queues("n{{q=\"reply-{}\"}} 0\n") +
+                                 "n{q=\"late\"} 1\nn{q=\"orders\",p=\"1\"} 3\n");
+  ASSERT_EQ(backlogs.size(), 4097);
+  EXPECT_EQ(backlogs.front(), "orders/=5");
+  EXPECT_EQ(backlogs.back(), "late/=?");
+  EXPECT_EQ(broker.value(kIncomplete, "reason", "limit"), 1);
+  EXPECT_THAT(broker.warnings(), HasSubstr("exclude some with 'queues'"));
+}
+
+TEST(ApplicationListing, AnEmptyOneIsARecoveryIfItsContainerExistsOrOnlyIfIsMet) {
+  const std::array<std::string, 3> cases[]{
+      {"backlog: {count: {pointer: /q/*/n}}", R"({"q":{"a":{"n":5}}})", R"({"q":{}})"},
+      {"backlog: {count: {pointer: /*/n}, queue: /*/name}", R"([{"name":"a","n":5}])", "[]"},
+      {"backlog: {count: {pointer: /*/groups/*}}", R"({"a":{"groups":{"x":5}}})", R"({"a":{"groups":{}}})"},
+      {kCountByQueue, "n{q=\"a\"} 5\n", "# TYPE n gauge\n"},
+      {kCountByQueue + ", only_if: {metric: up}", "up 1\nn{q=\"a\"} 5\n", "up 1\n"}};
+  for (const auto& [keys, busy, empty] : cases) {
+    TextCluster broker(kApplication, {responds(busy)}, keys);
+    EXPECT_EQ(broker.value(kMessages), 5) << keys;
+    EXPECT_THAT(backlogs_after(broker, empty), IsEmpty()) << keys;
+    EXPECT_EQ(broker.warnings(), "") << keys;
+  }
+}
+
+TEST(ApplicationListing, ABrokenExporterIsNoRecoveryAndIsNotBlamedOnTheConfiguration) {
+  TextCluster broker(kApplication, {responds("n{q=\"a\",s=\"waiting\"} 5\n")},
+                     "backlog: {count: {metric: n, labels: {q: '*', s: waiting}}}");
+  for (const auto* body :
+       {"", "# TYPE n_total counter\n", "# TYPE n gauge\nn{q=\"a\",state=\"waiting\"} 5\n"}) {
+    EXPECT_THAT(backlogs_after(broker, body), ElementsAre("a/=?")) << body;
+    EXPECT_EQ(broker.value(kIncomplete, "reason", "unreadable"), 1) << body;
+    EXPECT_THAT(broker.warnings(), HasSubstr("check the service or its exporter")) << body;
+  }
+}
+
+TEST(ApplicationListing, ASelectorThatOnlyOnlyIfConfirmsGetsAHint) {
+  const TextCluster broker(kApplication, {responds("up 1\n")}, kCountByQueue + ", only_if: {metric: up}");
+  EXPECT_THAT(broker.warnings(), HasSubstr("has found no value yet"));
+  EXPECT_EQ(broker.value(kIncomplete).value_or(0), 0);
+}
+
+TEST(ApplicationListing, AMemberWithoutQueuesIsNoGapIfAnotherHasSome) {
+  TextCluster brokers(kApplication, {responds("topics 0\n"), responds("n{q=\"a\"} 5\n")}, kCountByQueue);
+  EXPECT_EQ(brokers.warnings(), "");
+  std::swap(brokers.member(0), brokers.member(1));
+  brokers.run_round();
+  EXPECT_THAT(backlogs_of(brokers),
+              ElementsAre("a@" + brokers.name(0) + "/=5", "a@" + brokers.name(1) + "/=?"));
+  EXPECT_EQ(brokers.warnings(), "");
+  backlogs_after(brokers, "topics 0\n");
+  EXPECT_THAT(brokers.warnings(), HasSubstr("finds no value"));
+}
+
+TEST(ApplicationListing, AMemberMustKeepItsOnlyQueue) {
+  TextCluster workers(kApplication, {responds("n 1\n"), responds("n 2\n")}, "backlog: {count: {metric: n}}");
+  backlogs_after(workers, "");
+  EXPECT_EQ(workers.round().facts->warnings.at(0).member, workers.name(0));
+}
+
+TEST(ApplicationListing, ASharedQueueKeepsItsNameWhenItMoves) {
+  TextCluster brokers(kApplication, {responds("n{q=\"a\"} 1\n"), responds("n{q=\"b\"} 2\nn{q=\"c\"} 3\n")},
+                      "backlog: {count: {metric: n, labels: {q: '*'}}, shared: true}");
+  EXPECT_THAT(backlogs_of(brokers), ElementsAre("a/=1", "b/=2", "c/=3"));
+  brokers.member(1) = Words();
+  EXPECT_THAT(backlogs_after(brokers, "n{q=\"a\"} 1\nn{q=\"b\"} 4\n"), ElementsAre("a/=1", "b/=4", "c/=?"));
+  brokers.set_members({0});
+  EXPECT_THAT(backlogs_after(brokers, "n{q=\"b\"} 4\n"), ElementsAre("b/=4"));
+}
+
+TEST(ApplicationListing, TheStaleQueuesOfAFormerLeaderAreIgnored) {
+  TextCluster brokers(
+      kApplication, {responds("leads 0\n"), responds("leads 1\nn{q=\"a\"} 2\n")},
+      "leader: {metric: leads}, backlog: {count: {metric: n, labels: {q: '*'}}, shared: true}");
+  brokers.member(1) = responds("leads 0\nn{q=\"a\"} 2\n");
+  EXPECT_THAT(backlogs_after(brokers, "leads 1\n# TYPE n gauge\n"), IsEmpty());
+}
+
+TEST(ApplicationListing, LagsThatVanishAreUnavailableUnlessTheContainerIsEmpty) {
+  TextCluster workers(kApplication, {responds(R"({"jobs":{"a":600}})"), responds("{}")},
+                      "replication: {lag: {pointer: /jobs/*}}");
+  EXPECT_EQ(workers.warnings(), "");
+  workers.member(1) = responds(R"({"jobs":{"b":1}})");
+  for (const auto* body : {"{}", R"({"jobs":{"a":null}})", R"({"jobs":{"a":-1}})"}) {
+    backlogs_after(workers, body);
+    EXPECT_EQ(workers.value(kIncomplete, "reason", "unavailable"), 1) << body;
+  }
+  backlogs_after(workers, R"({"jobs":{}})");
+  EXPECT_EQ(workers.warnings(), "");
+}
+
+TEST(ApplicationJobs, AFailedReplicationIsNamedAndTheOthersAreMeasured) {
+  const TextCluster replicator(
+      kApplication,
+      {responds(
+          R"([{"id":"users","state":"running","lag":3},{"id":"orders","state":"crashing"},{"id":"new","lag":0}])")},
+      "replication: {lag: {pointer: /*/lag}}, scope: /*/id, only_if: {pointer: /*/state, values: [running]}");
+  EXPECT_EQ(replicator.value(kLagSeconds, "scope", "users"), 3);
+  EXPECT_FALSE(replicator.value(kLagSeconds, "scope", "new"));
+  EXPECT_EQ(replicator.value("quorumwatch_member_serving"), 0);
+  EXPECT_THAT(details_in(replicator), HasSubstr("/*/state is 'crashing' for 'orders', missing for 'new'"));
+  EXPECT_EQ(replicator.warnings(), "");
+}
+
+TEST(ApplicationJobs, AFailedJobThatOmitsItsQueueIsNoRecovery) {
+  TextCluster worker(kApplication,
+                     {responds("leads 1\nup{q=\"a\"} 1\nup{q=\"b\"} 1\nn{q=\"a\"} 5\nn{q=\"b\"} 1\n")},
+                     kCountByQueue + ", leader: {metric: leads}, only_if: {metric: up, labels: {q: '*'}}");
+  EXPECT_EQ(worker.value("quorumwatch_member_serving"), 1);
+  EXPECT_THAT(
+      backlogs_after(worker,
+                     "leads 1\nup{q=\"a\",t=\"0\"} 0\nup{q=\"a\",t=\"1\"} 1\nup{q=\"b\"} 1\nn{q=\"b\"} 1\n"),
+      ElementsAre("b/=1", "a/=?"));
+  EXPECT_THAT(details_in(worker), HasSubstr("up is '0' for 'a'"));
+  EXPECT_EQ(worker.value("quorumwatch_leaders"), 1) << "a job says nothing about the instance's role";
+  EXPECT_THAT(backlogs_after(worker, "leads 1\nup{q=\"a\"} 0\n"), ElementsAre("a/=?", "b/=?"));
+  EXPECT_EQ(worker.warnings(), "");
+}
+
+TEST(ApplicationJobs, AConditionMayTestQueuesOrGroups) {
+  const std::string body = R"(n{q="a",g="x"} 1
+n{q="a",g="y"} 2
+n{q="b",g="x"} 3
+queue_up{q="a"} 0
+queue_up{q="b"} 1
+group_up{g="x"} 0
+group_up{g="y"} 1
+)";
+  const std::string keys = "backlog: {count: {metric: n, labels: {q: '*', g: '*'}}, group: g}, only_if: ";
+  EXPECT_THAT(
+      backlogs_of(TextCluster(kApplication, {responds(body)}, keys + "{metric: queue_up, labels: {q: '*'}}")),
+      ElementsAre("a/x=?", "a/y=?", "b/x=3"));
+  EXPECT_THAT(
+      backlogs_of(TextCluster(kApplication, {responds(body)}, keys + "{metric: group_up, labels: {g: '*'}}")),
+      ElementsAre("a/x=?", "a/y=2", "b/x=?"));
+}
+
+const std::string kCounters =
+    "backlog: {produced: {metric: in, labels: {q: '*'}}, consumed: {metric: out, labels: {q: '*'}}}";
+
+std::string counters(int produced, int consumed, std::string_view queue = "a") {
+  return fmt::format("in{{q=\"{0}\"}} {1}\nout{{q=\"{0}\"}} {2}\n", queue, produced, consumed);
+}
+
+TEST(ApplicationCounters, ARestartDoesNotEraseABacklog) {
+  TextCluster service(kApplication, {responds(counters(600, 100))}, kCounters);
+  EXPECT_THAT(backlogs_after(service, counters(0, 0)), ElementsAre("a/=?"));
+  EXPECT_THAT(service.warnings(), HasSubstr("restarted with a backlog for 'a'"));
+  EXPECT_THAT(backlogs_after(service, counters(7, 0)), ElementsAre("a/=7"));
+  EXPECT_FALSE(service.value(kMessages)) << "7 is only a lower bound";
+  EXPECT_THAT(backlogs_after(service, counters(0, 0)), ElementsAre("a/=?")) << "a second restart";
+  EXPECT_THAT(backlogs_after(service, counters(0, 300)), ElementsAre("a/=?"));
+  EXPECT_THAT(backlogs_after(service, counters(0, 507)), ElementsAre("a/=0"));
+  backlogs_after(service, counters(10, 514));
+  EXPECT_EQ(service.value(kMessages), 3);
+  EXPECT_EQ(service.warnings(), "");
+}
+
+TEST(ApplicationCounters, CountersThatAreListedOnlyAfterTheirFirstIncreaseDeleteNoBacklog) {
+  for (const auto& restarted :
+       {std::string("# TYPE in counter\n# TYPE out counter\n"), counters(1, 1, "busy")}) {
+    TextCluster service(kApplication, {responds(counters(500, 0) + counters(90, 90, "busy"))}, kCounters);
+    EXPECT_THAT(backlogs_after(service, restarted), ::testing::Contains("a/=?"));
+    EXPECT_THAT(backlogs_after(service, counters(2, 2, "busy")), ElementsAre("busy/=0", "a/=?"));
+    EXPECT_THAT(service.warnings(), HasSubstr("the queue 'a' had a backlog"));
+    backlogs_after(service, "in{q=\"a\"} 1\n");
+    backlogs_after(service, counters(400, 1));
+    EXPECT_THAT(service.warnings(), HasSubstr("restarted with a backlog"));
+  }
+}
+
+TEST(ApplicationCounters, PositionsMayBeRewoundOrDeleted) {
+  TextCluster log(kApplication, {responds(counters(600, 500) + counters(9, 1, "b"))}, kCounters);
+  EXPECT_THAT(backlogs_after(log, counters(598, 0)), ElementsAre("a/=598"));
+  EXPECT_EQ(log.value(kMessages), 598);
+  backlogs_after(log, counters(600, 600));
+  EXPECT_THAT(backlogs_after(log, counters(0, 0)), ElementsAre("a/=0")) << "nothing waited at the restart";
+  EXPECT_EQ(log.warnings(), "");
 }
 
 TEST(ApplicationMeasurements, AreUnknownWhileOnlyIfIsNotMet) {
@@ -247,6 +532,9 @@ TEST(ApplicationMeasurements, MistakesInTheConfigurationAreNamed) {
       {"replication: {lag: {pointer: /a}}, follower: {pointer: /f}", "needs 'leader'"},
       {"replication: {lag: {pointer: /a}}, lock: {target: etcd/e, scope: l}", "one lock elects one leader"},
       {"replication: {lag: {pointer: /a}}, consumer_window: 5m", "needs 'backlog'"},
+      {"replication: {lag: {pointer: /a}}, only_if: {pointer: /*/b}", "has more '*' than"},
+      {"leader: {pointer: /*/l}, backlog: {count: {pointer: /*/*}}, only_if: {pointer: /*/*}",
+       "has more '*' than 'leader'"},
       {"backlog: {produced: {pointer: /a}}", "both 'produced' and 'consumed'"},
       {"backlog: {count: {metric: 'a{b=\"c\"}'}}", "put its labels under 'labels'"},
       {"backlog: {count: {pointer: /*/a}, age: {pointer: /b}}", "as many '*'"},
