@@ -43,7 +43,7 @@ constexpr MetricFamily kProblemInfoFamily{
     .labels =
         "code backend name status text first_step severity consumer_group topic precision scope member "
         "operation alarm kind "
-        "reason part cause host peer slot state method direction"};
+        "reason part cause host peer slot state method direction worsened"};
 
 constexpr MetricFamily kConsumerInUseFamily{
     .name = metric::kConsumerInUse,
@@ -135,8 +135,12 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       of_problem.set("text", current_text(episode, problem));
       if (!problem.first_step.empty())
         of_problem.set("first_step", shorten(problem.first_step, kMaxProblemText));
-      add(kProblemInfoFamily, of_problem,
-          problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since)))));
+      const double size = problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since))));
+      for (const auto& worsened : alerts_with_text(problem, episodes)) {
+        auto of_text = of_problem;
+        if (!worsened.empty()) of_text.set(kWorsenedLabel, worsened);
+        add(kProblemInfoFamily, of_text, size);
+      }
     }
   }
 
