@@ -7,6 +7,7 @@
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/signals/service/agreed_leader.hpp"
+#include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
 namespace {
@@ -14,13 +15,18 @@ namespace {
 void add_redis_processes(std::span<const RedisResponse> responses, Facts& into) {
   std::set<std::string_view> members;  // without the aliases of a server
   for (const auto& claim : into.claims) members.insert(claim.member);
-  const auto add = [&](const auto& server, const std::string& run_id) {
+  const auto add = [&](const auto& server, const std::string& run_id, std::optional<std::uint64_t> uptime) {
     if (!run_id.empty() && members.contains(server.member))
-      into.processes.push_back({.member = server.member, .asked = server.informed, .run = run_id});
+      into.processes.push_back({.member = server.member,
+                                .asked = server.informed,
+                                .run = run_id,
+                                .uptime = uptime.transform(&wire::bounded_time<std::chrono::seconds>)});
   };
   for (const auto& response : responses) {
-    if (const auto* node = std::get_if<RedisNodeState>(&response)) add(*node, node->info.run_id);
-    if (const auto* sentinel = std::get_if<RedisSentinelState>(&response)) add(*sentinel, sentinel->run_id);
+    if (const auto* node = std::get_if<RedisNodeState>(&response))
+      add(*node, node->info.run_id, node->info.uptime_seconds);
+    if (const auto* sentinel = std::get_if<RedisSentinelState>(&response))
+      add(*sentinel, sentinel->run_id, sentinel->uptime_seconds);
   }
 }
 

@@ -832,6 +832,14 @@ TEST_F(RedisProbe, AMasterThatCannotSaveOrIsOutOfMemoryRefusesWrites) {
   EXPECT_TRUE(refusals[1].reason.starts_with("OOM") && refusals[1].essential);
 }
 
+TEST_F(RedisProbe, ReportsTheUptimeThatDistinguishesARestartFromAFailover) {
+  auto& server = serve(node(master_info()));
+  server.script.replies["INFO server"] = bulk("run_id:run1\r\nuptime_in_seconds:5\r\n");
+  const auto processes = ask(*make({{"members", {server.address()}}})).processes;
+  ASSERT_EQ(processes.size(), 1U);
+  EXPECT_EQ(processes[0].uptime, std::chrono::seconds(5));
+}
+
 TEST_F(RedisProbe, OnlyAMasterThatStartsEmptyHasLostItsData) {
   auto& server = serve(node(master_info()));
   const auto position = [&](std::string_view persistence, int keys) {
