@@ -15,8 +15,8 @@ struct CauseWords {
 
 std::string step_for_path(const causes::Cause& cause) {
   if (has_several_paths(cause))
-    return "Check the links and routers that these paths share for errors, drops, saturation or a changed "
-           "route. The status page lists the measurements.";
+    return "Check the links and routers that these paths share for errors, drops, saturation, or a changed "
+           "route or MTU. The status page lists the measurements.";
   const auto [host, peer] = cause.ends();
   const bool is_degraded = cause.kind == causes::Kind::bad_path;
   return fmt::format(
