@@ -12,6 +12,8 @@ constexpr double kConfirmation = 10;
 /// For a missing leader or quorum while the write check succeeds, as it does without a Kafka controller.
 constexpr double kWaitWhileServing = 60;
 constexpr double kWaitForNewLeader = 30;
+/// A burst of messages raises RabbitMQ's memory alarm for a few seconds, until the consumers catch up.
+constexpr double kWaitForMemoryAlarm = 30;
 
 void set_wait(Problem& problem, double wait, WaitReason reason) {
   problem.wait = wait;
@@ -101,6 +103,9 @@ void set_waits(Problems& problems, const WaitContext& context, const Policy& pol
       allow_own_failover(problem, *context.survey, longest);
       allow_external_failover(problem, context.survey->round());
     }
+    if (code.id == ProblemCode::alarm_active && problem.target.system == "rabbitmq" &&
+        problem.labels.get("alarm") == "memory")
+      problem.wait = kWaitForMemoryAlarm;
     // The diagnosis of the path takes a few rounds.
     if (code.id == ProblemCode::packet_loss && policy.explain) problem.wait = kHoldOfWarnings;
     if (code.impact == Impact::outage && !code.is_measured() && problem.labels.get("scope").empty())
