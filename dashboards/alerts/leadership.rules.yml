@@ -225,6 +225,7 @@ groups:
             $labels.system $labels.target $labels.scope | query | sortByLabel "member" }}
             Recent leaders: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.{{ end }}
             Check the members' network and disk latency first.
+            {{- if $labels.scope }} If this is a lock that workers take in turn, remove it from the target.{{ end }}
           cause: >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
             or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)

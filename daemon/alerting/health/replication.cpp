@@ -135,7 +135,8 @@ void find_lost_slots(Survey& survey) {
   for (const auto* sample : survey.select(metric::kPostgresSlotLost, is_positive)) {
     auto& problem = survey.add(
         ProblemCode::slot_lost, sample,
-        fmt::format("{} has been invalidated{}. No standby or subscriber can use the slot any more.",
+        fmt::format("{} has been invalidated{}. No standby or subscriber can use the slot any more. "
+                    "If the slot is left over from a consumer that was removed, drop it.",
                     name_slot(survey, sample), survey.detail(*sample)));
     problem.entry.statement = sample->series->family->fault.text;
     problem.first_step = fmt::format(
