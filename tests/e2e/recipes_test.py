@@ -1,7 +1,7 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
 """The examples in the README.md of probes/systems/kubernetes and probes/systems/application.
 
-Kubernetes and client-go are the real ones. answers/ was recorded from Patroni 4.1.5 and Vault 2.0.1. The answers of Spring Cloud Kubernetes
+Kubernetes and client-go are the real ones. answers/ was recorded from Patroni 4.1.5, Vault 2.0.1 and MirrorMaker 3.9.2 (tests/deep/recipes). The answers of Spring Cloud Kubernetes
 and Camunda 8 are written here, with the fields of Spring's LeaderInfoContributor and of published answers of /actuator/partitions.
 """
 
@@ -27,9 +27,9 @@ def recorded(name, **changes):
 class Instance(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         answer = self.server.answers.get(self.path, {"errors": []})
-        self.send_response(503 if "errors" in answer else 200)
+        self.send_response(503 if isinstance(answer, dict) and "errors" in answer else 200)
         self.end_headers()
-        self.wfile.write(json.dumps(answer).encode())
+        self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
 
     def log_message(self, *_):
         pass
@@ -73,6 +73,34 @@ class Recipes(Pasting):
             {"1": follower, "2": follower, "3": leader},
         )
         self.assertEqual([result.values("leaders", scope=scope) for scope in "123"], [[1], [0], [1]])
+
+    def test_mirror_maker(self):
+        def probe(state):
+            page = (HERE / "answers" / f"mirror-maker-{state}.txt").read_bytes()
+            for metric in re.findall(r"name: (\w+)", BLOCKS["conf mirror-maker jmx.yml"]):
+                self.assertIn(f"\n{metric}{{", page.decode(), "the rules have changed since the page was recorded")
+            result = self.ask("mirror-maker", "/metrics", page)
+            self.assertEqual(result.warned(""), set())
+            return result, page.decode()
+
+        healthy, _ = probe("healthy")
+        self.assertEqual(healthy.values("member_serving"), [1])
+        self.assertEqual(healthy.values("consumer_lag_messages", topic="MirrorSourceConnector"), [0, 0])
+        self.assertEqual(healthy.labels("replication_lag_seconds", "scope"), {"main.orders"})
+
+        stalled, page = probe("stalled")
+        held = [float(count) for count in re.findall(r'MirrorSourceConnector",kind="active-count".* (\S+)', page)]
+        self.assertEqual(len(held), 2)
+        self.assertGreater(sum(held), 0)
+        self.assertEqual(sorted(stalled.values("consumer_lag_messages")), sorted(held))
+
+        late, page = probe("late")
+        latencies = [float(latency) for latency in re.findall(r'topic="main.orders"} (\d\S+)', page)]
+        self.assertGreater(len(set(latencies)), 1)
+        self.assertAlmostEqual(*late.values("replication_lag_seconds"), max(latencies) / 1000, places=3)
+
+        failed, _ = probe("failed")
+        self.assertEqual((failed.values("member_serving"), failed.values("consumer_lag_messages")), ([0], []))
 
     def test_patroni(self):
         replica = recorded("patroni-replica")
