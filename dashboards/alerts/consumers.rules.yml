@@ -14,7 +14,7 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
           unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      # A consumer that is expected to run has stopped (docs/concepts.md#when-a-consumer-pages).
+      # quorumwatch_consumer_status is "stopped", and the consumer is expected to run (docs/concepts.md#when-a-consumer-pages).
       - alert: QuorumwatchConsumerStopped
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
         labels: {severity: critical}

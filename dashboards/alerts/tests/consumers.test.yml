@@ -190,6 +190,25 @@ tests:
               first_step: "Increase the retention of orders, if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
+  - name: a consumer that is not in use only warns
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_problem{code="consumer_inactive",system="kafka",target="main",consumer_group="old",topic="orders",status="stopped"}', values: "2x10"}
+      - {series: 'quorumwatch_problem_info{code="consumer_inactive",system="kafka",target="main",consumer_group="old",topic="orders",status="stopped",precision="at least",text="the group has no members.",first_step="Start it."}', values: "90x10"}
+      - {series: 'quorumwatch_problem{code="retention_near",system="kafka",target="main",consumer_group="old",topic="orders"}', values: "2x10"}
+      - {series: 'quorumwatch_problem_info{code="retention_near",system="kafka",target="main",consumer_group="old",topic="orders",text="retention is near.",first_step="Double it."}', values: "90x10"}
+      - {series: 'quorumwatch_consumer_lost_messages_total{system="kafka",target="main",consumer_group="old",topic="orders"}', values: "0x5 10x20"}
+      - {series: 'quorumwatch_consumer_in_use{system="kafka",target="main",consumer_group="old",topic="orders"}', values: "_x6 0x20"}
+      - {series: 'quorumwatch_consumer_lost_messages_total{system="kafka",target="main",consumer_group="shop",topic="orders"}', values: "0x5 10x20"}
+      - {series: 'quorumwatch_consumer_in_use{system="kafka",target="main",consumer_group="shop",topic="orders"}', values: "_x6 1x20"}
+    promql_expr_test:
+      - expr: count by (alertname, severity, consumer_group) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchConsumerStopped",severity="warning",consumer_group="old"}', value: 1}
+          - {labels: '{alertname="QuorumwatchRetentionOvertakes",severity="warning",consumer_group="old"}', value: 1}
+          - {labels: '{alertname="QuorumwatchMessagesLost",severity="warning",consumer_group="old"}', value: 1}
+          - {labels: '{alertname="QuorumwatchMessagesLost",severity="critical",consumer_group="shop"}', value: 1}
   - name: QuorumwatchRebalanceStorm
     interval: 1m
     input_series:
