@@ -204,7 +204,7 @@ spec:
             and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
             unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-        # quorumwatch_consumer_status is "stopped". `consumer_window` sets the period of that status.
+        # quorumwatch_consumer_status is "stopped", and the consumer is expected to run (docs/concepts.md#when-a-consumer-pages).
         - alert: QuorumwatchConsumerStopped
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
           labels: {severity: critical}
@@ -218,6 +218,21 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
+        # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
+        - alert: QuorumwatchConsumerStopped
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_inactive"}) == 2
+          labels: {severity: warning}
+          annotations:
+            summary: Consumer group has a backlog and no active members.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
         - alert: QuorumwatchConsumerForgotten
@@ -252,12 +267,12 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
-        # quorumwatch_consumer_pause_seconds exceeds 5 minutes, `consumer_window` and three usual gaps between commits.
+        # A consumer that is expected to run has made no progress on a partition for 15 minutes, or for its longer `consumer_window`.
         - alert: QuorumwatchConsumerStalled
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_hung"}) == 2
           labels: {severity: critical}
           annotations:
-            summary: Consumer group hangs, and its backlog grows.
+            summary: Consumer group has a backlog and has made no progress for a long time.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
@@ -347,10 +362,27 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
-        - alert: QuorumwatchMessagesLost
-          expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
-          labels: {severity: critical}
+        # The same for a consumer that has not been seen in regular use, such as a leftover group.
+        - alert: QuorumwatchRetentionOvertakes
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="retention_near"}) == 2
+          labels: {severity: warning}
           annotations:
+            summary: Retention is about to delete unconsumed messages.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
+              Time left: {{ .Value | humanizeDuration }}.{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
+        - alert: QuorumwatchMessagesLost
+          expr: >-
+            max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
+            unless on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
+          labels: {severity: critical}
+          annotations: &messages_lost
             summary: Messages were deleted before they were consumed.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
@@ -368,6 +400,13 @@ spec:
               {{- else }}Raise the limits of {{ $labels.topic }}{{ end }},
               if there is enough space, to stop the loss. Then tell the owner of the data.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
+        # The same for a consumer that has not been seen in regular use, such as a leftover group.
+        - alert: QuorumwatchMessagesLost
+          expr: >-
+            max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
+            and on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
+          labels: {severity: warning}
+          annotations: *messages_lost
         - record: quorumwatch:scraped:topic_truncated
           expr: >-
             quorumwatch_consumer_status{status="truncated"} == 1 or quorumwatch:scraped:topic_truncated
@@ -1822,8 +1861,8 @@ spec:
               {{- if $labels.scope }} If this is a lock that workers take in turn, remove it from the target.{{ end }}
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
-              or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
+              or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"})`
               (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
               {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
               {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
@@ -1883,8 +1922,8 @@ spec:
               {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
             cause: >-
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
-              or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
+              or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"})`
               (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
               {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
               {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
@@ -2467,13 +2506,13 @@ spec:
             first_step: >-
               On the primary, grant pg_monitor to the monitoring role.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-        # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
+        # quorumwatch_postgres_slot_retained_bytes exceeds `slot_retained_bytes`, or 10 GiB for an inactive slot. Unless that key is set, a slot also
         # warns if it stops advancing, and is inactive or retains 1 GiB. A failover slot that waits for a standby always warns.
         - alert: QuorumwatchSlotHoldsLog
           expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
           labels: {severity: warning}
           annotations:
-            summary: PostgreSQL replication slot is not advancing and retains WAL.
+            summary: PostgreSQL replication slot is not advancing, or retains too much WAL.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
@@ -2579,12 +2618,13 @@ spec:
               $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-        # The methods in both margin rules are the times between members. Any other method is the daemon's own response time.
+        # The methods in both margin rules are the times between members. Any other method is Consul's estimate, or the
+        # daemon's own response time.
         # etcd recommends an election timeout of at least 10 round trips, which is a margin of 1. A higher threshold would warn
         # permanently about a cluster that follows this advice.
         - alert: QuorumwatchElectionMarginLow
           expr: >-
-            quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
+            quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
             unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
             or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
           for: 2m
@@ -2595,7 +2635,7 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.2f" }} times the recommended minimum of
               10 round trips between {{ $labels.member }} and the other members. Elections can happen even when nothing has failed.
               {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
+              (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query }}
               A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
               Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
@@ -2604,7 +2644,7 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: >-
-            quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
+            quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
             unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
             or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
           for: 2m
@@ -2615,28 +2655,32 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than
               the heartbeat interval.
               {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
+              (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query }}
               A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
             first_step: >-
               Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
               all of them.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
-        # The pairs of members whose time has been far above its baseline for a minute. The factor allows for the error of an estimate.
+        # The pairs of members whose time has been far above its baseline for a minute. The mesh counts only if the servers do not
+        # measure the pair, because the cluster may use another network.
         - record: quorumwatch:member_rtt:risen
           expr: >-
             quorumwatch_member_rtt_seconds
             and min_over_time(quorumwatch_member_rtt_seconds[1m]) > 2 * quorumwatch_member_rtt_baseline_seconds + 0.01
+            unless (quorumwatch_member_rtt_seconds{source="mesh"} and ignoring (source) quorumwatch_member_rtt_seconds{source!~"mesh|coordinates"})
           labels: {part: members}
         # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
         # All pairs of a cluster share one alert, with part="members". A cause at either end folds a pair.
+        # Consul's coordinates raise no alert, because one slow server distorts the estimates between the healthy ones.
+        # A daemon's mesh may have only the opposite direction of a pair, so the first step looks for both.
         - alert: QuorumwatchRoundTripSlow
           expr: >-
             quorumwatch_rtt_slow{part!="self"} == 1
             unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
             unless on (instance, system, target, member) quorumwatch_member_up == 0
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
-            or max without (member, peer, source) (quorumwatch:member_rtt:risen
+            or max without (member, peer, source) (quorumwatch:member_rtt:risen{source!="coordinates"}
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
             unless on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)"))
           for: 5m
@@ -2647,7 +2691,7 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
               {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
               {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
+              (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
               {{ if .Labels.part }}It is now {{ .Value | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
               {{- else }}The usual time of the slowest pair is {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
               {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
@@ -2655,7 +2699,14 @@ spec:
               {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
               includes the network and the server's own work.{{ end }}
             first_step: >-
-              {{ if eq $labels.part "members" }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.
+              {{ if eq $labels.part "members" }}{{ range printf `topk(1, max by (member, peer) (quorumwatch_member_rtt_seconds{%s,source="mesh"}
+              or label_join(label_join(label_join(quorumwatch_member_rtt_seconds{%[1]s,source="mesh"}, "from", "", "member"), "member", "", "peer"), "peer", "", "from"))
+              < on (member, peer) quorumwatch:member_rtt:risen{%[1]s,source!~"mesh|coordinates"} / 2) unless on ()
+              quorumwatch_member_rtt_seconds{%[1]s,source="mesh"} > 2 * quorumwatch_member_rtt_baseline_seconds{%[1]s} + 0.01`
+              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query -}}
+              The network is fast: the mesh measures {{ .Value | humanizeDuration }} between the hosts of {{ .Labels.member }} and {{ .Labels.peer }}.
+              Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too.
+              {{- else }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.{{ end }}
               {{- else if eq $labels.system "nodes" "clocks" }}If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
               {{- else }}Check the member's load, and the path from the daemon to the member.{{ end }}
             host: *host
