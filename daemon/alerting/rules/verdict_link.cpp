@@ -257,6 +257,7 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
     unpack_lag(*packed, engine.verdict().lag_bounds());
     unpack_consumers(*packed, engine.verdict());
   }
+  keep_pages_of_lost_messages(state, engine.verdict());
   // Up to 0.5.0, lag, consumers, clocks and packet loss had alerts, but no problems.
   const auto stands_for_problem = [&](const health::Code& code) {
     return packed == state.rules.end() || (code.is_measured() && !packed_codes.contains(code.name));
