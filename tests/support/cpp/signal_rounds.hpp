@@ -23,7 +23,9 @@ class SignalRounds {
       for (const auto& [name, text] : reading.labels) labels.push_back({name, text});
       samples_.add(*reading.family, reading.value, labels);
     }
+    last_.consumers = judgement_.consumers();
     last_.samples = samples_.take();
+    last_.layout = samples_.layout();
     last_.facts = std::move(facts);
     now_ += then;
   }

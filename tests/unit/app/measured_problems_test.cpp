@@ -156,6 +156,9 @@ TEST(MeasuredProblems, EveryConsumerGroupPagesBeyondTheCap) {
   Round round;
   round.target = {.system = "kafka", .name = "events"};
   round.success = true;
+  const auto tuning = std::make_shared<Tuning>();
+  tuning->consumers.emplace_back().purpose = QueueUse::work;
+  round.tuning = tuning;
   round.samples = samples.take();
   verdict.on_round(round);
 

@@ -205,6 +205,7 @@ void run_case(const Case& scenario) {
 
   const auto tuning = std::make_shared<Tuning>();
   tuning->hosts = std::make_shared<const HostNames>(HostNames{{"192.0.2.1", "db-1"}});
+  if (settings.get("declared") == "yes") tuning->consumers.emplace_back().purpose = QueueUse::work;
 
   int second = 0;
   std::uint64_t rounds = 0;

@@ -117,6 +117,7 @@ TEST_F(SettingWarnings, KeysThatTheSystemDoesNotUse) {
       of_target(
           "system: redis, members: [r], consumers: [{match: a, purpose: work, thresholds: {rebalances: 3}}]"),
       ElementsAre(HasSubstr("the threshold rebalances has no effect")));
+  EXPECT_THAT(of_kafka("consumers: [{match: a, purpose: work}]"), testing::IsEmpty());
   EXPECT_THAT(of_kafka("read_check: yes, consumers: [{match: a, purpose: parked, holds_messages: true}]"),
               ElementsAre(HasSubstr("no read check"), HasSubstr("purpose: has no effect"),
                           HasSubstr("holds_messages: has no effect")));

@@ -83,6 +83,33 @@ TEST_F(Queue, APoisonMessageIsFoundThoughPollsAreMinutesApart) {
   EXPECT_EQ(seen_("consumer_lag_messages"), 2);
 }
 
+TEST_F(Queue, ARisingCountAloneShowsNeitherAStallNorAnAge) {
+  backlog_ = {.topic = "jobs", .waiting = 10};
+  EXPECT_EQ(poll(100, [this] { backlog_.waiting += 5; }), "slow");
+  EXPECT_FALSE(seen_("consumer_lag_seconds"));
+}
+
+TEST_F(Queue, ACachedAgeIsNoProgress) {
+  backlog_ = {.topic = "jobs", .waiting = 10, .consumers = 1};
+  int second = 0;
+  const auto refresh_every_30s = [&] {
+    second += 5;
+    backlog_.oldest = std::chrono::seconds(second - (second % 30));
+  };
+  poll(30, refresh_every_30s);
+  for (int i = 0; i < 60; ++i) ASSERT_EQ(poll(1, refresh_every_30s), "stalled") << second;
+}
+
+TEST_F(Queue, ACachedAgeOfAWorkingQueueIsNoStall) {
+  backlog_ = {.topic = "jobs", .waiting = 10, .consumers = 1};
+  int second = 0;
+  const auto refresh_every_5min = [&] {
+    second += 5;
+    backlog_.oldest = std::chrono::seconds(20 + (second / 300));
+  };
+  for (int i = 0; i < 200; ++i) ASSERT_EQ(poll(1, refresh_every_5min), "ok") << second;
+}
+
 TEST_F(Queue, NamesThatJoinToTheSameTextAreDifferentQueues) {
   Facts facts;
   facts.backlogs = {{.topic = "ab", .group = "c", .asked = seen_.asked(), .waiting = 1},
