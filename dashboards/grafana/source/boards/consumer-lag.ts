@@ -11,7 +11,7 @@ const GROUP = "{{target}} {{consumer_group}} {{topic}}";
 const STATUSES: [string, string][] = [
   ["ok", "green"], ["parked", "text"], ["unsubscribed", "text"], ["recreated", "blue"], ["uncommitted", "text"], ["unknown", "text"], ["leaderless", "orange"], ["slow", "orange"],
   ["rewound", "blue"], ["rebalancing", "blue"], ["blocked", "orange"], ["abandoned", "orange"], ["unattended", "orange"], ["stalled", "orange"],
-  ["failing", "orange"], ["poison", "orange"], ["forgotten", "orange"], ["stopped", "red"], ["lossy", "red"], ["truncated", "red"],
+  ["failing", "orange"], ["poison", "orange"], ["forgotten", "orange"], ["stopped", "orange"], ["lossy", "red"], ["truncated", "red"],
 ];
 const STATUS_WORDS = STATUSES.map(([name, colour], index): Word => [index, name, colour]);
 
