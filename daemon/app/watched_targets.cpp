@@ -53,7 +53,7 @@ WatchedTargets::WatchedTargets(Parts parts)
       scheduler_(parts_.executor, parts_.clock, *this, parts_.on_bug) {
   parts_.chronicle.on_past_episode(
       [this](const causes::PastEpisode& past) { parts_.rules.pipeline().migrate_episode(past); });
-  parts_.chronicle.follow(parts_.rules.verdict().policy());
+  parts_.chronicle.follow(parts_.rules.verdict());
   auto& hooks = parts_.rules.pipeline().hooks();
   hooks.journal_round = std::bind_front(&Chronicle::on_round, &parts_.chronicle);
   hooks.journal_causes = std::bind_front(&Chronicle::on_causes, &parts_.chronicle);

@@ -69,7 +69,7 @@ class Chronicle {
   void on_members_gone(const TargetId& target, std::span<const std::string> members);
 
   const journal::Journal& journal() const { return journal_; }
-  void follow(const health::Policy& policy) { watch_.follow(policy); }
+  void follow(health::Verdict& verdict) { watch_.follow(verdict); }
   const journal::Watch& watch() const { return watch_; }
   /// The number of changes that exceeded a limit of the journal.
   std::uint64_t left_out() const { return watch_.left_out() + alerts_.left_out(); }

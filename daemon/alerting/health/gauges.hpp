@@ -25,6 +25,7 @@ class Gauges {
     consumers_.swap(consumers);
     return consumers_ != consumers;
   }
+  const ConsumersInUse& consumers() const { return consumers_; }
 
  private:
   ConsumersInUse consumers_;

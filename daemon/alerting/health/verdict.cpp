@@ -320,6 +320,12 @@ Problems Verdict::problems_of(const TargetId& target) const {
   return out;
 }
 
+std::span<const ConsumersInUse::value_type> Verdict::consumers_in_use(const TargetId& target) const {
+  const auto found = impl_->subjects.find(target);
+  if (found == impl_->subjects.end()) return {};
+  return found->second.gauges.consumers();
+}
+
 Problems Verdict::problems() const {
   Problems out;
   for (const auto& [id, subject] : impl_->subjects)

@@ -42,6 +42,8 @@ class Verdict {
   /// Of all targets and causes, worst first.
   Problems problems() const;
   Problems problems_of(const TargetId& target) const;
+  /// The consumers that have lost messages, and whether each is in use. Valid until the next round.
+  std::span<const ConsumersInUse::value_type> consumers_in_use(const TargetId& target) const;
 
   /// The state to save. It is immutable, so a worker may read it.
   std::vector<std::shared_ptr<const Episodes>> state() const;

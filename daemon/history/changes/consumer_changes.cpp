@@ -30,9 +30,9 @@ std::optional<Severity> severity_of(ConsumerStatus status) {
   switch (status) {
     case ConsumerStatus::truncated:
     case ConsumerStatus::lossy:
-    case ConsumerStatus::stopped:
     case ConsumerStatus::leaderless:
       return Severity::critical;
+    case ConsumerStatus::stopped:  // the verdict raises it for a consumer that is expected to run
     case ConsumerStatus::forgotten:
     case ConsumerStatus::poison:
     case ConsumerStatus::failing:
@@ -199,6 +199,24 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
 }
 
 }  // namespace
+
+void lower_losses_of_unused_consumers(std::span<const std::pair<Labels, bool>> consumers_in_use,
+                                      const health::Policy& policy, Findings& findings) {
+  const auto alert = alert_for(ConsumerStatus::lossy);
+  if (std::ranges::count(findings.events(), alert, &Findings::Finding::alert) == 0) return;
+  std::set<std::string> unused;
+  for (const auto& [labels, is_in_use] : consumers_in_use) {
+    if (!is_in_use) unused.insert(name_of(Pair{labels.get("consumer_group"), labels.get("topic")}));
+  }
+  // The last rule of this name is the one for unused consumers. An override can make it a page.
+  const auto rule = policy.plain_alerts.find(alert);
+  const auto highest = rule == policy.plain_alerts.end() ? Severity::warning
+                                                         : health::severity_of_label(rule->second.severity);
+  for (auto& event : findings.events()) {
+    if (event.alert == alert && unused.contains(event.subject))
+      event.severity = std::min(event.severity, highest);
+  }
+}
 
 void find_consumers(const Round& round, const Picked& samples, Memory& memory, Findings& out) {
   const auto open = open_names(out);

@@ -1,6 +1,8 @@
 #pragma once
 #include <map>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "daemon/alerting/health/policy.hpp"
@@ -58,6 +60,9 @@ inline std::string_view plural(double count, std::string_view one, std::string_v
 /// Lowers each event to the severity of its alert. A condition that is no problem of the verdict only adds
 /// detail to the timeline, because its rule decides the target's state. Call it before apply_verdict().
 void apply_severities(const health::Policy& policy, Findings& findings);
+/// The alert about lost messages is only a warning for a consumer that is not in use, and so is its event.
+void lower_losses_of_unused_consumers(std::span<const std::pair<Labels, bool>> consumers_in_use,
+                                      const health::Policy& policy, Findings& findings);
 /// Adds kDisabledAlertEvidence. Call it after apply_verdict().
 void mark_disabled_alerts(const health::Policy& policy, Findings& findings);
 

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/stable_sort.hpp"
@@ -278,6 +279,11 @@ struct Watch::Tell {
 Watch::Watch() = default;
 Watch::~Watch() = default;
 
+void Watch::follow(health::Verdict& verdict) {
+  verdict_ = &verdict;
+  policy_ = &verdict.policy();
+}
+
 std::function<void()> Watch::preparation(const Round& round) {
   if (!round.success) return [] {};
   auto& state = targets_[round.target];
@@ -318,7 +324,10 @@ void Watch::judge(State& state, const Round& round, const health::Problems& prob
   Findings found_now(state.keys);
   if (!prepared) find_all(round, picker_, state.memory, found_now);
   auto& findings = prepared ? prepared->findings : found_now;
-  if (policy_ != nullptr) apply_severities(*policy_, findings);
+  if (verdict_ != nullptr) {
+    apply_severities(*policy_, findings);
+    lower_losses_of_unused_consumers(verdict_->consumers_in_use(round.target), *policy_, findings);
+  }
   tell.apply(findings, problems, policy_);
   for (auto& finding : findings.events()) {
     auto event = tell.event_of(finding, Change::happened);

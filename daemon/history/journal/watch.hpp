@@ -12,6 +12,10 @@
 #include "daemon/history/changes/picked.hpp"
 #include "daemon/history/journal/event.hpp"
 
+namespace qw::health {
+class Verdict;
+}  // namespace qw::health
+
 namespace qw::journal {
 
 /// Finds what changed from one round to the next, and knows what is wrong now. Pure: rounds in, events out.
@@ -32,8 +36,9 @@ class Watch {
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  /// The severities of the loaded rules. The policy must outlive the following rounds.
-  void follow(const health::Policy& policy) { policy_ = &policy; }
+  /// Takes the severities from the verdict and its loaded rules. The verdict must outlive the following
+  /// rounds.
+  void follow(health::Verdict& verdict);
   /// What this round changed, in the order of Kind. A failed round begins one condition of the target and
   /// leaves the others open, marked unknown: it proves nothing about them. A first round has conditions, and
   /// nothing that happened: there is nothing to compare it with.
@@ -66,6 +71,7 @@ class Watch {
   bool is_news(const Event& event, const Round& round, SteadyTime before);
 
   std::map<TargetId, std::shared_ptr<State>> targets_;
+  const health::Verdict* verdict_ = nullptr;
   const health::Policy* policy_ = nullptr;
   Picker picker_;
   std::map<std::string, SteadyTime> own_steps_;  ///< by direction, until when one was told

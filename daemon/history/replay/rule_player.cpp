@@ -55,7 +55,7 @@ void RulePlayer::restart(SteadyTime now, std::vector<TargetId> targets, std::vec
 }
 
 void RulePlayer::connect_hooks() {
-  changes_.follow(pipeline_->engine().verdict().policy());
+  changes_.follow(pipeline_->engine().verdict());
   auto& hooks = pipeline_->hooks();
   hooks.journal_round = std::bind_front(&RulePlayer::journal_round, this);
   hooks.journal_causes = [this](const causes::Causes& all) {

@@ -307,6 +307,42 @@ TEST(Watch, AConsumersStatusBeginsChangesAndEnds) {
   EXPECT_THAT(watch.conditions(), IsEmpty());
 }
 
+TEST(Watch, LostMessagesAreCriticalOnlyIfTheirAlertIs) {
+  const auto severity_of_loss = [](bool is_in_use, const std::string& of_last_rule) {
+    health::Verdict verdict;
+    verdict.policy().plain_alerts["QuorumwatchMessagesLost"] = {.severity = of_last_rule};
+    Watch watch;
+    watch.follow(verdict);
+    Rounds rounds("kafka", "events");
+    const auto tuning = std::make_shared<Tuning>();
+    if (is_in_use) tuning->consumers.emplace_back().purpose = QueueUse::work;
+    std::vector<Event> events;
+    for (int second = 0; second < 2; ++second) {
+      consumer(rounds, "ok", second);
+      auto round = rounds.good(second);
+      round.tuning = tuning;
+      verdict.on_round(round);
+      events = watch.on_round(round, verdict.problems_of(round.target));
+    }
+    return events.at(0).severity;
+  };
+  EXPECT_EQ(severity_of_loss(true, "warning"), Severity::critical);
+  EXPECT_EQ(severity_of_loss(false, "warning"), Severity::warning);
+  EXPECT_EQ(severity_of_loss(false, "critical"), Severity::critical) << "an override, or the rules of 0.6.0";
+}
+
+TEST(Watch, UndeclaredStoppedConsumersOnlyWarnHoweverManyTheyAre) {
+  JudgedWatch watch;
+  Rounds rounds("kafka", "events");
+  for (int i = 2000; i > 0; --i) {
+    const auto group = fmt::format("group-{}", i);
+    rounds.say("consumer_status", 1, {{"consumer_group", group}, {"topic", "orders"}, {"status", "stopped"}});
+  }
+  watch.on_round(rounds.good(0));
+  ASSERT_FALSE(watch.conditions().empty());
+  EXPECT_EQ(watch.conditions().front().severity, Severity::warning);
+}
+
 TEST(Watch, RebalancesAreCounted) {
   JudgedWatch watch;
   Rounds rounds("kafka", "events");
