@@ -118,8 +118,9 @@ TEST(Worsening, QueuesThatFailTogetherAreOnePage) {
 }
 
 TEST(Worsening, ConsumersAndReplicasPageAgainWhenTheirNumberHasDoubled) {
-  for (const auto code : {ProblemCode::consumer_stopped, ProblemCode::consumer_hung,
-                          ProblemCode::consumer_lag_long, ProblemCode::replication_lag_long}) {
+  for (const auto code :
+       {ProblemCode::consumer_stopped, ProblemCode::consumer_hung, ProblemCode::consumer_lag_long,
+        ProblemCode::retention_overtakes, ProblemCode::replication_lag_long}) {
     LostParts target;
     EXPECT_EQ(target.run(200, code, 2).size(), 2U);
     EXPECT_EQ(target.run(200, code, 3).size(), 3U);
@@ -149,9 +150,12 @@ TEST(Worsening, EachTeamCountsItsOwnConsumers) {
 }
 
 TEST(Worsening, WarningsAboutConsumersAreNotRepeated) {
-  LostParts target;
-  target.run(200, ProblemCode::consumer_slow, 1);
-  EXPECT_EQ(target.run(600, ProblemCode::consumer_slow, 8).size(), 8U);
+  for (const auto code :
+       {ProblemCode::consumer_slow, ProblemCode::consumer_inactive, ProblemCode::retention_near}) {
+    LostParts target;
+    target.run(200, code, 1);
+    EXPECT_EQ(target.run(600, code, 8).size(), 8U);
+  }
 }
 
 }  // namespace
