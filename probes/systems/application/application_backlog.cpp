@@ -90,6 +90,7 @@ class ApplicationBacklog::Reader {
         proven_(proven),
         known_(known),
         into_(into),
+        included_names_(options.monitored_queues.plain_names()),
         before_(std::exchange(known.by_name, {})) {}
 
   /// Adds the member's queues, except those that an earlier member listed.
@@ -129,7 +130,7 @@ class ApplicationBacklog::Reader {
       }
       // Each member may count from its own start.
       backlog.lineage = answer.member;
-      backlog.is_discovered = options_.queue_selector().stars() > 0;
+      backlog.is_discovered = !is_named(queue, group);
       if (are_jobs_running(options_, state, options_.queue_selector(), keys)) {
         measure_queue(values, keys, *known, listing, backlog);
       } else {
@@ -170,6 +171,12 @@ class ApplicationBacklog::Reader {
     bool has_restarted = false;
     std::set<std::string> failed;  ///< queues whose job does not meet `only_if`, and may omit its values
   };
+
+  /// Whether the target spells out the name. `queues.include` names only queues, and not their groups.
+  bool is_named(const std::string& queue, const std::string& group) const {
+    return options_.queue_selector().stars() == 0 ||
+           (group.empty() && std::ranges::count(included_names_, queue) > 0);
+  }
 
   /// Returns whether the member really has no queues. A broken exporter lists nothing too.
   bool check_empty_listing(SelectedNumbers& values, const Listing& listing, bool is_listed_anywhere) {
@@ -257,6 +264,7 @@ class ApplicationBacklog::Reader {
   const ProvenSelectors& proven_;
   KnownQueues& known_;
   Facts& into_;
+  std::vector<std::string> included_names_;
   decltype(KnownQueues::by_name) before_;    ///< the known queues that have not been listed in this round
   std::map<std::string, Listing> listings_;  ///< by member
 };

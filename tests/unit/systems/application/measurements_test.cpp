@@ -169,6 +169,21 @@ TEST(ApplicationBacklogs, AQueueWithoutConsumersStops) {
   EXPECT_EQ(broker.value("quorumwatch_consumer_status", "status", "stopped"), 1);
 }
 
+TEST(ApplicationBacklogs, AQueueIsDiscoveredUnlessTheTargetNamesIt) {
+  const auto discovered = [](const std::string& keys) {
+    const TextCluster jobs(kApplication, {responds(R"({"mail":{"depth":1},"reports":{"depth":2}})")}, keys);
+    std::vector<bool> out;
+    for (const auto& backlog : jobs.round().facts->backlogs) out.push_back(backlog.is_discovered);
+    return out;
+  };
+  EXPECT_THAT(discovered("backlog: {count: {pointer: /mail/depth}}"), ElementsAre(false));
+  EXPECT_THAT(discovered("backlog: {count: {pointer: /*/depth}}"), ElementsAre(true, true));
+  EXPECT_THAT(discovered("backlog: {count: {pointer: /*/depth}}, queues: {include: [mail, 'rep.*']}"),
+              ElementsAre(false, true));
+  // The second wildcard finds groups.
+  EXPECT_THAT(discovered("backlog: {count: {pointer: /*/*}}, queues: {include: [mail]}"), ElementsAre(true));
+}
+
 TEST(ApplicationBacklogs, EachMemberHasItsOwnQueuesUnlessTheyAreShared) {
   const std::vector members{responds(R"({"leads":false,"n":0})"), responds(R"({"leads":true,"n":5})"),
                             responds(R"({"leads":false})")};
