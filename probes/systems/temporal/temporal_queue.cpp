@@ -134,7 +134,11 @@ Task<void> TemporalQueue::find_retries(HttpMember& server, TemporalListBudget& b
     const auto old = fmt::format(" AND TaskQueue='{}' AND StartTime<'{}'", name_,
                                  format_time(now_ - (kOldWorkflowWindows * window_)));
     auto listed = co_await take_sample(server, budget, old, kMaxCheckedForRetries, deadline);
+    retry_searches_.observe(server.name(), listed);
     if (listed) found = std::move(*listed);
+  } else if (due) {
+    // Another sample has made the search unnecessary.
+    retry_searches_.succeeded(server.name());
   }
   co_await describe(server, std::vector(followed.begin(), followed.end()), found, deadline);
   if (!found.interrupted) retries_.clear();
@@ -263,6 +267,7 @@ void TemporalQueue::add_backlogs(const std::string& member, const TemporalActivi
     if (auto backlog = backlog_of(kind, own == activities.end() ? TemporalActivities() : own->second))
       into.backlogs.emplace_back(std::move(*backlog)).member = member;
   }
+  retry_searches_.add_gap(member, into.warnings);
   if (!sample_.undescribed.empty())
     into.warnings.push_back(
         hint(fmt::format("the pending tasks of {} in task queue {} are not checked, because the HTTP API "

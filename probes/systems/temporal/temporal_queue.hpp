@@ -3,6 +3,7 @@
 #include <map>
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/listings/consumer_options.hpp"
+#include "probes/common/members/optional_part.hpp"
 #include "probes/systems/temporal/wire/temporal_reply.hpp"
 
 namespace qw::probes {
@@ -92,6 +93,7 @@ class TemporalQueue {
   std::string failing_;                ///< a workflow with reported problems that cannot be described
   std::optional<SteadyTime> sampled_, searched_for_retries_;
   SteadyTime listed_;
+  OptionalPart retry_searches_{GapPart::workflows, "older workflows with retried activities"};
 };
 
 /// The age of the oldest task, given the `reported` age and the age `before`, which was computed `since` ago.

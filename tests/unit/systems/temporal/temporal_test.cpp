@@ -1,4 +1,6 @@
 #include <gmock/gmock.h>
+#include <thread>
+#include "daemon/core/net/url.hpp"
 #include "probes/systems/temporal/temporal_queue.hpp"
 #include "tests/unit/systems/held_requests.hpp"
 #include "tests/unit/systems/text_cluster.hpp"
@@ -134,6 +136,30 @@ TEST(Temporal, ReportsAMissingApiOrPermission) {
   const TextCluster single(kTemporal, {server}, kJobs);
   EXPECT_THAT(single.warnings(), HasSubstr("403"));
   EXPECT_FALSE(single.value("quorumwatch_consumer_lag_messages"));
+}
+
+TEST(Temporal, ASearchForRetriesThatKeepsFailingIsAGap) {
+  const std::string workflows = "GET /api/v1/namespaces/default/workflows";
+  const auto with_problems = net::encode_part(
+      "ExecutionStatus='Running' AND TaskQueue='jobs' AND TemporalReportedProblems IS NOT NULL");
+  auto server = front_end(kPoller + std::string(R"("stats":{})"));
+  const auto empty_list = std::exchange(server[workflows], http("", "503 Unavailable"));
+  server[workflows + "?pageSize=50&query=" + with_problems + " HTTP/1.1"] = empty_list;
+  TextCluster single(kTemporal, {server}, std::string(kJobs) + ", consumer_window: 10ms");
+  const auto poll_until = [&single](bool has_warning) {
+    for (int i = 0; i < 100 && single.warnings().empty() == has_warning; ++i) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+      single.run_round();
+    }
+  };
+  EXPECT_EQ(single.warnings(), "");
+  poll_until(/*has_warning=*/true);
+  EXPECT_THAT(single.warnings(), HasSubstr("older workflows with retried activities failed"));
+  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "workflows"), 1);
+
+  single.member(0)[workflows] = empty_list;
+  poll_until(/*has_warning=*/false);
+  EXPECT_EQ(single.warnings(), "");
 }
 
 TEST(Temporal, ACachedAgeKeepsGrowing) {
