@@ -72,7 +72,7 @@ struct KafkaCanary::State final : KafkaCanaryListener {
   bool idempotent = true;
   bool login_failed = false;
   bool login_rejected = false;  // until a broker answers a request
-  std::string last_error;
+  std::string last_error, login_error;
   bool was_locked_out = false;  // since it last consumed
   Backoff logins;
   Secret token, previous_token;  // a broker's error may repeat them
@@ -171,7 +171,9 @@ Result<void> KafkaCanary::State::renew_token() {
 void KafkaCanary::State::back_off() {
   login_failed = false;
   was_locked_out = true;
-  const Error error(ErrorKind::rejected, "the login failed");
+  // After a rejected certificate, no login was attempted.
+  const bool is_certificate = login_error.contains("certificate") || login_error.contains("unknown ca");
+  const Error error(ErrorKind::rejected, is_certificate ? login_error : "the login failed");
   logins.failed(error, now());
   set_problem(error);
 }
@@ -280,6 +282,7 @@ void KafkaCanary::State::on_complaint(std::string text) {
 
 void KafkaCanary::State::on_login_failed() {
   login_failed = login_rejected = true;
+  login_error = last_error;
   const std::lock_guard lock(mutex);
   complaint = last_error;
 }

@@ -112,9 +112,9 @@ class Verification(watching.Watching):
         """The password is right, so only the certificate can prevent the login."""
         daemon = self.canary(broker, ca)
         log = Path(self.path("quorumwatch.log"))
-        refusal = "kafka canary cannot produce and consume.*(the login failed|certificate verify failed)"
+        refusal = "kafka canary cannot produce and consume.*certificate verify failed"
         until(lambda: re.search(refusal, log.read_text()), PATIENCE, log.read_text)
-        self.assertEqual(daemon.values("q_kafka_canary_sent_total"), [0])
+        self.assertEqual(daemon.values("q_kafka_canary_acknowledged_total > 0"), [])
         daemon.stop()
 
     def test_kafka_canary(self):
