@@ -302,10 +302,10 @@ TEST(Nats, AServerIsUpWhileItsRaftTermsHang) {
     single.member(0)["GET /raftz HTTP/1.1"] = failure;
     single.run_round();
     EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "leadership"), 1) << failure;
+    single.member(0)["GET /raftz HTTP/1.1"] = terms;
+    single.run_round();
+    EXPECT_FALSE(single.value("quorumwatch_target_incomplete")) << failure;
   }
-  single.member(0)["GET /raftz HTTP/1.1"] = terms;
-  single.run_round();
-  EXPECT_FALSE(single.value("quorumwatch_target_incomplete"));
   EXPECT_EQ(single.value("quorumwatch_leader_elections_total"), 0);
 }
 
