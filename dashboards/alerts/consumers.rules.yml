@@ -87,7 +87,7 @@ groups:
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            {{- if .Value }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
           cause: *cause
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
@@ -118,7 +118,7 @@ groups:
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            {{- if .Value }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}

@@ -104,6 +104,8 @@ void set_lag(Problem& problem, const ConsumerRow& row) {
   // Without a lag, the value is the problem's age, for which the messages have waited too.
   const bool is_exact = row.seconds && !std::isinf(row.error_seconds.value_or(0));
   problem.value = row.seconds;
+  // Slow consumers may have finished every message that waited when the problem began.
+  if (!row.seconds && row.status == ConsumerStatus::slow) problem.value = 0;
   problem.precision = is_exact ? "about" : "at least";
 }
 

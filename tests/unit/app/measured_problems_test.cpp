@@ -133,6 +133,18 @@ TEST(MeasuredProblems, AConfiguredSizeAlsoAppliesToAConnectedSlot) {
               HasSubstr("is in use, but exceeds slot_retained_bytes"));
 }
 
+TEST(MeasuredProblems, ASlowConsumerWithOnlyACountHasNoLagInItsText) {
+  Installation site;
+  site.measure = [](Samples& out) {
+    out.add(kStatus, 1, {{"topic", "jobs"}, {"status", "slow"}});
+    out.add(kMessages, 600, {{"topic", "jobs"}});
+  };
+  ASSERT_THAT(site.run(12min), ElementsAre("ConsumerSlow"));
+  const std::string description(site.firing().front()->annotations.get("description"));
+  EXPECT_THAT(description, HasSubstr("600"));
+  EXPECT_THAT(description, testing::Not(HasSubstr("The lag is")));
+}
+
 TEST(MeasuredProblems, AnAlertHasTheLabelsOfItsMeasurementAndItsValueInTheText) {
   Installation site;
   site.measure = add_all_measurements;
