@@ -78,9 +78,21 @@ SignalValue worst_consumer_lag(const Round& round) {
   return out;
 }
 
+/// The gauge keeps its last measurement for a few minutes, which is no current value if a member has failed.
+SignalValue worst_pair_of_members(const Round& round) {
+  std::set<std::string_view> failed;
+  for (const auto& fact : round.facts->unanswered) failed.insert(fact.member);
+  SignalValue out;
+  visit_family(round, metric::kMemberRttSeconds, [&](const Series& series, double value) {
+    if (!failed.contains(series.labels.get("member")) && !failed.contains(series.labels.get("peer")))
+      keep_worst(out, series, value);
+  });
+  return out;
+}
+
 /// Only in a mesh is the time from the daemon to a member a path between members.
 SignalValue worst_round_trip(const Round& round) {
-  if (round.target.system != kMeshSystem) return largest_of(round, metric::kMemberRttSeconds);
+  if (round.target.system != kMeshSystem) return worst_pair_of_members(round);
   // The fastest method includes the least processing time.
   ValuesByName fastest;
   visit_family(round, metric::kRttSeconds, [&fastest](const Series& series, double value) {

@@ -19,7 +19,7 @@ constexpr MetricFamily table_family(std::string_view name) {
   return {.name = name,
           .type = MetricType::gauge,
           .help = "x",
-          .labels = "member source kind cause topic status"};
+          .labels = "member peer source kind cause topic status"};
 }
 constexpr auto kTableLag = table_family("quorumwatch_replication_lag_seconds");
 
@@ -86,6 +86,18 @@ TEST(SignalTable, DeadLettersDoNotHideTheLagOfOtherQueues) {
   queues.add(kAge, 9000, {{"topic", "failed"}}).add(kStatus, 1, {{"topic", "failed"}, {"status", "parked"}});
   queues.add(kAge, 3, {{"topic", "jobs"}});
   EXPECT_EQ(cell_of(view_with({queues.build()}), SignalId::consumer_lag).value, "3s");
+}
+
+TEST(SignalTable, ShowsNoOldRoundTripTimeOfAFailedMember) {
+  static constexpr auto kPath = table_family("quorumwatch_member_rtt_seconds");
+  RoundBuilder paths("etcd", "a");
+  paths.add(kPath, 9, {{"member", "x:1"}, {"peer", "y:1"}})
+      .add(kPath, 8, {{"member", "y:1"}, {"peer", "x:1"}});
+  paths.add(kPath, 2, {{"member", "y:1"}, {"peer", "z:1"}});
+  auto round = std::make_shared<Round>(*paths.build());
+  EXPECT_EQ(cell_of(view_with({round}), SignalId::member_rtt).note, "x to y");
+  round->facts->unanswered.push_back({.member = "x:1", .asked = {}, .error = Error(ErrorKind::timeout, "x")});
+  EXPECT_EQ(cell_of(view_with({round}), SignalId::member_rtt).note, "y to z");
 }
 
 TEST(SignalTable, AnotherTargetCanMeasureTheClocks) {
