@@ -43,6 +43,14 @@ TargetId target_of_step(const journal::IncidentRecord* incident, const View& vie
   return incident->ongoing.front().target;
 }
 
+bool has_split_brain(const IncidentCard& card) {
+  return std::ranges::any_of(card.problems, [&card](const Problem* problem) {
+    return std::ranges::any_of(problem->conditions, [&card](const journal::Condition* condition) {
+      return condition->severity == card.severity && journal::is_split(condition->kind, condition->what);
+    });
+  });
+}
+
 std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
   std::vector<IncidentCard> cards;
   std::map<const journal::IncidentRecord*, std::size_t> places;
@@ -69,7 +77,10 @@ std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
       return std::tuple(-static_cast<int>(problem->severity), !has_damage, problem->target != first);
     });
   }
-  sort_stably(cards, [](const IncidentCard& card) { return -static_cast<int>(card.severity); });
+  // A phone's first screen has room for one card, and a split brain loses more data with every write.
+  sort_stably(cards, [](const IncidentCard& card) {
+    return std::pair(-static_cast<int>(card.severity), !has_split_brain(card));
+  });
   return cards;
 }
 

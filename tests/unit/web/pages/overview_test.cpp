@@ -185,6 +185,17 @@ TEST(TargetCard, ASplitBrainComesBeforeItsLostWrites) {
   EXPECT_TRUE(appear_in_order(text_in(view, "part-wrong"), "Two leaders", "Lost writes"));
 }
 
+TEST(TargetCard, ASplitBrainComesBeforeANewerPageOfAnotherTarget) {
+  auto view = view_with({cluster(kPostgres), cluster(kEtcd)});
+  add_condition(view, kPostgres, Kind::split_brain, "unfenced", "", "two leaders").severity =
+      Severity::critical;
+  auto& newer = add_condition(view, kEtcd, Kind::consumer, "stopped", "jobs", "no consumer");
+  newer.severity = Severity::critical;
+  newer.since = kNoon;
+  add_incidents(view);
+  EXPECT_TRUE(appear_in_order(text_in(view, "part-wrong"), "Two leaders", "no consumer"));
+}
+
 TEST(TargetCard, TheOnlyCriticalProblemIsTheHeadline) {
   auto view = view_with({cluster(kPostgres)});
   add_condition(view, kPostgres, Kind::split_brain, "unfenced", "", "two leaders").severity =
