@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/subject.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -14,6 +15,8 @@ namespace {
 
 /// How long a warning waits in total for the alert of its cause, or for the cluster to recover from it.
 constexpr double kWaitForCause = 330;
+/// How long a replica may catch up in total, after outages that have ended without an alert.
+constexpr double kWaitForCatchUp = 120;
 /// How long heavy packet loss waits for the page about its link.
 constexpr double kWaitForLinkPage = 60;
 
@@ -62,11 +65,23 @@ bool awaits_page_of_link(const Sample* symptom, const Code& code, const Diagnosi
          });
 }
 
-bool is_member_down(const Sample* symptom, const Diagnosis& diagnosis) {
+bool is_caused_by_downtime(const Sample* symptom) {
   const auto cause = label(symptom, "cause");
-  return (cause == name(causes::Kind::process_unresponsive) ||
-          cause == name(causes::Kind::host_unreachable)) &&
+  return cause == name(causes::Kind::process_unresponsive) || cause == name(causes::Kind::host_unreachable);
+}
+
+bool is_member_down(const Sample* symptom, const Diagnosis& diagnosis) {
+  return is_caused_by_downtime(symptom) &&
          diagnosis.survey->coverage().unreachable.contains(label(symptom, "member"));
+}
+
+/// A symptom outlasts its cause, whose alert can then no longer come.
+bool is_catching_up(const Sample* symptom, const Problem& problem, const Diagnosis& diagnosis) {
+  return problem.code->metric == metric::kReplicationLagSeconds && is_caused_by_downtime(symptom) &&
+         std::ranges::none_of(*diagnosis.causes, [&](const causes::Cause& cause) {
+           return cause.find(problem.target) != nullptr &&
+                  labels_of_cause(cause).get("cause") == label(symptom, "cause");
+         });
 }
 
 /// A single process has no alert of its own, but the warning about its member.
@@ -88,7 +103,7 @@ std::optional<Excuse> excuse_by_cause(const Sample* symptom, const Problem& prob
     return Excuse{.patience = kWaitForLinkPage};
   }
   if (has_warning_of_cause(symptom, own, diagnosis, policy)) return Excuse{};
-  return Excuse{.patience = kWaitForCause};
+  return Excuse{.patience = is_catching_up(symptom, problem, diagnosis) ? kWaitForCatchUp : kWaitForCause};
 }
 
 bool has_alert_of_status(const Problem& problem, const Episodes& own, const Policy& policy) {
