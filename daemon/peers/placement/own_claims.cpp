@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/visibility.hpp"
 
 namespace qw::placement {
@@ -10,6 +11,15 @@ namespace {
 
 /// Longer than a page or a warning usually waits.
 constexpr Nanoseconds kLongestCatchUp = std::chrono::minutes(6);
+
+/// The other daemon may have seen more of a consumer's pause, and may already page for it.
+bool may_miss_consumer_page(const Round& round, Nanoseconds since_return) {
+  if (since_return > kLongestConsumerPause + std::chrono::minutes(2)) return false;
+  if (!round.success || round.facts->traits.listing_deferred) return true;
+  return std::ranges::any_of(round.consumers, [since_return](const ConsumerActivity& consumer) {
+    return consumer.pause > since_return / 2;
+  });
+}
 
 }  // namespace
 
@@ -42,8 +52,11 @@ void OwnClaims::on_round(const Round& round, bool is_delivery_failing, SteadyTim
                             placement_->is_overdue(round.target, elapsed);
   target.behind += falls_behind ? elapsed : -elapsed;
   target.behind = std::clamp(target.behind, Nanoseconds{}, kLongestCatchUp);
-  placement_->set_impaired(round.target,
-                           target.is_blind || target.behind > Nanoseconds{} || is_delivery_failing);
+  if (falls_behind) target.returned = now;
+  if (target.behind == Nanoseconds{} && target.returned &&
+      !may_miss_consumer_page(round, now - *target.returned))
+    target.returned.reset();
+  placement_->set_impaired(round.target, target.is_blind || target.returned || is_delivery_failing);
 }
 
 bool OwnClaims::is_relieved(const TargetId& target) const {

@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <optional>
 
 #include "daemon/core/model/round.hpp"
 #include "daemon/peers/placement/placement.hpp"
@@ -28,6 +29,8 @@ class OwnClaims {
     SteadyTime last;
     bool is_blind = false;  ///< in the last round
     Nanoseconds behind{};   ///< how much longer the daemon that joined this one has seen the target
+    std::optional<SteadyTime> returned =
+        std::nullopt;  ///< after it fell behind, until no earlier backlog waits
   };
 
   Placement* placement_;
