@@ -11,13 +11,26 @@ namespace {
 constexpr double kQualifyingHour = 3600;
 /// A deployment that replaces all members at once does not interrupt the hour.
 constexpr double kLongestDeployment = 120;
+/// A hung consumer may be restarted between two probes. Kafka's clients give up after 5 minutes by default.
+constexpr double kPauseBeforeRestart = 240;
 /// A consumer that was deleted is forgotten after these times. Temporary queues must not fill the table.
 constexpr double kKeptIfInUse = 24 * kQualifyingHour, kKeptOtherwise = kQualifyingHour / 4;
+
+/// A consumer that crashes or hangs may handle a message at each restart, while its backlog grows. A consumer
+/// that has recovered shrinks its backlog, or advances again in the next listing.
+bool is_single_step(const ConsumerHistory& history, const ConsumerActivity& activity) {
+  return !activity.has_shrunk &&
+         (history.has_left || std::min(history.idle, history.pause) >= kPauseBeforeRestart);
+}
 
 void follow_pause(ConsumerHistory& history, const ConsumerActivity& activity, double elapsed) {
   const bool continues = history.pause > 0 && std::ranges::count(activity.positions, history.position) > 0;
   // The consumer has advanced while no probe observed it, or its backlog was removed.
-  if (history.pause > 0 && !continues && !activity.has_progressed) history.deserted = 0;
+  const bool is_other_backlog = activity.positions.empty() || (history.pause > 0 && !continues);
+  const bool has_recovered = activity.has_progressed ? !is_single_step(history, activity) : is_other_backlog;
+  if (has_recovered) history.deserted = history.starved = 0;
+  if (has_recovered || activity.has_progressed) history.has_left = false;
+
   history.pause += elapsed;
   if (!continues) {
     // The signal's pause includes the time in which the cluster was down.
@@ -25,13 +38,11 @@ void follow_pause(ConsumerHistory& history, const ConsumerActivity& activity, do
     history.position = activity.positions.empty() ? 0 : activity.positions.front();
   }
 
-  const bool has_no_members = !activity.has_members.value_or(true);
-  // A consumer in a crash loop may handle a message at each start, while its backlog grows.
-  if (activity.has_progressed && (!std::exchange(history.has_left, false) || activity.has_shrunk))
-    history.deserted = 0;
-  if (has_no_members && history.pause > 0) {
+  const double waited = std::min(elapsed, history.pause);
+  if (!has_recovered) history.starved += activity.has_progressed ? elapsed : waited;
+  if (!activity.has_members.value_or(true) && history.pause > 0) {
     history.has_left = true;
-    history.deserted += std::min(elapsed, history.pause);
+    history.deserted += waited;
   }
 }
 
@@ -44,7 +55,8 @@ void follow_connection(ConsumerHistory& history, const ConsumerActivity& activit
     history.connected = 0;
     history.has_worked = false;
   }
-  history.is_steady = history.is_steady || (history.has_worked && history.connected >= kQualifyingHour);
+  if (history.has_worked && history.absent == 0 && history.connected >= kQualifyingHour)
+    history.is_steady = true;
 }
 
 void follow_progress(ConsumerHistory& history, const ConsumerActivity& activity, double elapsed) {

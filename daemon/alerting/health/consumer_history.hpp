@@ -31,6 +31,7 @@ struct ConsumerHistory {
   double pause = 0;            ///< without progress
   std::uint64_t position = 0;  ///< where that pause began
   double deserted = 0;         ///< without progress and without members
+  double starved = 0;          ///< without more than a single step after a restart or a long pause
   bool has_left = false;       ///< since its last progress
 
   // Of the latest listing, and not saved.

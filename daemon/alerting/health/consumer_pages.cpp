@@ -59,7 +59,8 @@ class OpenAlerts {
 /// A time of the rule that has run out.
 struct Overdue {
   double lasted = 0, limit = 0;
-  bool is_deserted = false;
+  bool is_stop = false;  ///< whatever the status says
+  std::string_view observation;
 };
 
 std::optional<Overdue> find_overdue(const Survey& survey, const ConsumerHistory* history,
@@ -67,12 +68,23 @@ std::optional<Overdue> find_overdue(const Survey& survey, const ConsumerHistory*
   if (history == nullptr || history->unlisted) return std::nullopt;
   if (const double limit = std::max(kLongestDesertion, history->window);
       history->is_steady && history->deserted >= limit)
-    return Overdue{.lasted = history->deserted, .limit = limit, .is_deserted = true};
-  if (const double limit = std::max(seconds(kLongestConsumerPause), history->window);
-      history->pause >= limit &&
-      (history->is_observed_to_run() || is_declared(survey, status->series->labels)))
-    return Overdue{.lasted = history->pause, .limit = limit};
-  return std::nullopt;
+    return Overdue{.lasted = history->deserted,
+                   .limit = limit,
+                   .is_stop = true,
+                   .observation = "The backlog has been without a consumer"};
+  const double limit = std::max(seconds(kLongestConsumerPause), history->window);
+  const double lasted = std::max(history->pause, history->starved);
+  if (lasted < limit || (!history->is_observed_to_run() && !is_declared(survey, status->series->labels)))
+    return std::nullopt;
+  // The status of these becomes `stopped` later, which must not send a second page.
+  const bool is_list = survey.round().target.system == "redis" && label(status, "consumer_group").empty();
+  return Overdue{.lasted = lasted,
+                 .limit = limit,
+                 .is_stop = is_list || (history->has_left && history->absent > 0),
+                 .observation = history->pause >= limit
+                                    ? "No progress has been seen"
+                                    : "The consumer has advanced only briefly after restarts or long pauses, "
+                                      "and its backlog has been growing"};
 }
 
 void add_consumer_page(Survey& survey, ProblemCode code, const Sample* status,
@@ -82,10 +94,14 @@ void add_consumer_page(Survey& survey, ProblemCode code, const Sample* status,
   page.labels.set("status", page.code->what);
   if (!overdue) return;
   page.lasted = overdue->lasted;
-  page.text = fmt::format(
-      " {} for more than {}.",
-      overdue->is_deserted ? "The backlog has been without a consumer" : "No progress has been seen",
-      spoken_duration(overdue->limit));
+  page.text = fmt::format(" {} for more than {}.", overdue->observation, spoken_duration(overdue->limit));
+}
+
+/// A member that has joined is no recovery until it makes progress, whatever the status says meanwhile.
+bool is_still_waiting(const ConsumerHistory* history, std::string_view status) {
+  if (status == "stopped" || status == "stalled") return true;
+  return status != "unknown" && history != nullptr && !history->unlisted &&
+         history->starved > history->window;
 }
 
 void judge_consumer(Survey& survey, const Sample* sample, const std::optional<Overdue>& overdue,
@@ -98,19 +114,17 @@ void judge_consumer(Survey& survey, const Sample* sample, const std::optional<Ov
   const bool is_declared_stop = is_stopped && is_declared(survey, sample->series->labels);
   // One fault sends one page, which lasts while members come and go. That includes a page from before an
   // upgrade, which has no history.
-  const bool continues = overdue || is_stopped || label(sample, "status") == "stalled";
   const auto replaces = [&policy](const Problem* page, ProblemCode other) {
     return page != nullptr && policy.covers(*page, code_of(other));
   };
 
-  const bool is_due_as_stop = overdue && (is_stopped || overdue->is_deserted);
-  const bool pages_as_stop = is_declared_stop || (is_due_as_stop && !replaces(hung, consumer_stopped)) ||
-                             (stopped != nullptr && continues);
+  const bool is_due_as_stop = overdue && (is_stopped || overdue->is_stop);
+  const bool pages_as_stop =
+      is_declared_stop || (is_due_as_stop && !replaces(hung, consumer_stopped)) || stopped != nullptr;
   if (pages_as_stop)
     add_consumer_page(survey, consumer_stopped, sample, is_declared_stop ? std::nullopt : overdue);
   const bool is_due_as_hang = overdue && !is_due_as_stop && !replaces(stopped, consumer_hung);
-  if (is_due_as_hang || (hung != nullptr && continues))
-    add_consumer_page(survey, consumer_hung, sample, overdue);
+  if (is_due_as_hang || hung != nullptr) add_consumer_page(survey, consumer_hung, sample, overdue);
 
   // A warning that has been sent stays beside the page, because its end would read as a recovery.
   if (is_stopped && (!pages_as_stop || open.find(key, consumer_inactive) != nullptr))
@@ -136,9 +150,9 @@ void find_consumer_pages(Survey& survey, const ConsumerHistories& histories, con
   std::optional<OpenAlerts> open;
   for (const auto* sample : survey.select(metric::kConsumerStatus, is_positive)) {
     const auto& labels = sample->series->labels;
-    const auto overdue = find_overdue(survey, find_history(histories, key_of_consumer(labels)), sample);
-    const auto status = label(sample, "status");
-    if (!overdue && status != "stopped" && status != "stalled") continue;
+    const auto* const history = find_history(histories, key_of_consumer(labels));
+    const auto overdue = find_overdue(survey, history, sample);
+    if (!overdue && !is_still_waiting(history, label(sample, "status"))) continue;
     if (is_status_remembered(survey, consumer_of(sample))) continue;
     if (!open) open.emplace(known);
     judge_consumer(survey, sample, overdue, *open, policy);

@@ -14,7 +14,7 @@ namespace {
 
 /// Its annotation has a line of numbers for each consumer. A later release may append further numbers.
 constexpr std::string_view kHistoryRecord = "consumer_history";
-constexpr std::size_t kHistoryFields = 10;
+constexpr std::size_t kHistoryFields = 11;
 
 enum HistoryFlag : std::uint8_t {
   kSteadyFlag = 1,
@@ -34,7 +34,7 @@ void pack_history(const health::ConsumerHistory& history, std::string& into) {
                      flag(history.known.has_value(), kKnownFlag);
   fmt::format_to(std::back_inserter(into), "{} {} {}", history.key, flags, history.position);
   for (const double time : {history.pause, history.deserted, history.connected, history.absent, history.idle,
-                            history.active.value_or(0), history.known.value_or(0)})
+                            history.active.value_or(0), history.known.value_or(0), history.starved})
     fmt::format_to(std::back_inserter(into), " {}", std::llround(time));
   into += '\n';
 }
@@ -48,7 +48,8 @@ std::optional<health::ConsumerHistory> unpack_history(std::string_view line) {
     if (!number) return std::nullopt;
     numbers.at(i) = *number;
   }
-  const auto [key, flags, position, pause, deserted, connected, absent, idle, active, known] = numbers;
+  const auto [key, flags, position, pause, deserted, connected, absent, idle, active, known, starved] =
+      numbers;
   const auto has = [&numbers](HistoryFlag flag) { return (numbers[1] & flag) != 0; };
   // A longer time would overflow the start of a problem.
   const auto time = [](std::uint64_t whole) { return std::min(static_cast<double>(whole), 1e9); };
@@ -65,6 +66,7 @@ std::optional<health::ConsumerHistory> unpack_history(std::string_view line) {
                                  .pause = time(pause),
                                  .position = position,
                                  .deserted = time(deserted),
+                                 .starved = time(starved),
                                  .has_left = has(kLeftFlag)};
 }
 

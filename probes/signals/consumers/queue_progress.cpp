@@ -50,7 +50,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
   status_ = evaluate(backlog, window);
   window_ = window.length;
-  has_shrunk_ = depth() < before.depth();
+  has_shrunk_ = depth() <= before.depth();
   is_discovered_ = backlog.is_discovered;
 }
 
@@ -220,7 +220,9 @@ ConsumerActivity QueueProgress::activity() const {
                        .is_named = !last_.consumers && !last_.done && !is_discovered_,
                        .window = window_,
                        .positions = {}};
-  if (last_.consumers) out.has_members = last_.consumers != 0U;
+  // Redis and NATS show only the consumers that have read recently, and a held message may be a long task.
+  const bool may_be_busy = last_.consumers == 0U && last_.unacknowledged.value_or(0) > 0;
+  if (last_.consumers && !may_be_busy) out.has_members = last_.consumers != 0U;
   if (due() == 0 || status_ == ConsumerStatus::unknown) {
     // Without a counter, fast consumers leave no other trace.
     out.has_progressed = out.has_progressed || (!last_.done && out.has_members.value_or(false));

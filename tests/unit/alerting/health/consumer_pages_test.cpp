@@ -46,11 +46,12 @@ class ConsumerPages : public testing::Test {
     auto& queue = facts.backlogs.emplace_back();
     queue.topic = "jobs";
     queue.asked = signals->asked();
-    queue.waiting = added - done;
+    queue.waiting = added - done - held;
     if (is_list) {
       if (queue.waiting > 0) queue.floor = done;
     } else {
       queue.consumers = consumers;
+      queue.unacknowledged = held;
       queue.added = added;
       queue.done = done;
     }
@@ -93,7 +94,7 @@ class ConsumerPages : public testing::Test {
   std::unique_ptr<probes::SignalRounds> signals = std::make_unique<probes::SignalRounds>();
   rules::RuleEngine engine;
   Nanoseconds now{};
-  std::uint64_t rounds = 0, added = 0, done = 0;
+  std::uint64_t rounds = 0, added = 0, done = 0, held = 0;
   bool is_list = false;
 };
 
@@ -176,11 +177,62 @@ TEST_F(ConsumerPages, ACrashLoopSendsOnePage) {
   EXPECT_THAT(pages, ElementsAre("consumer_stopped"));
 }
 
+TEST_F(ConsumerPages, OneMessageAtEachRestartIsNoRecovery) {
+  work(61min);
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_THAT(hang(5min), IsEmpty());
+    ++done;
+    ++added;
+  }
+  EXPECT_THAT(hang(1min), IsEmpty());
+  restart();
+  EXPECT_THAT(hang(230s), IsEmpty());
+  EXPECT_THAT(hang(30s), ElementsAre("consumer_hung"));
+  EXPECT_THAT(reported(), Contains(testing::Field(&Problem::text, HasSubstr("only briefly"))));
+  work(2min);
+  EXPECT_THAT(reported_codes(), IsEmpty());
+}
+
+TEST_F(ConsumerPages, LongTasksThatKeepUpDoNotPage) {
+  work(61min);
+  for (int i = 0; i < 5; ++i) {
+    EXPECT_THAT(hang(6min), IsEmpty());
+    ++done;
+  }
+}
+
+TEST_F(ConsumerPages, AWorkerThatHoldsAMessageMayNotHaveLeft) {
+  work(61min);
+  held = 1;
+  EXPECT_THAT(leave(890s), IsEmpty());
+  EXPECT_THAT(leave(30s), ElementsAre("consumer_stopped"));
+}
+
+TEST_F(ConsumerPages, AJobOfJustUnderAnHourIsNotExpected) {
+  work(59min);
+  EXPECT_THAT(leave(20min), IsEmpty());
+}
+
 TEST_F(ConsumerPages, ANamedListPagesAfterFifteenMinutesFromTheStart) {
   is_list = true;
   target.system = "redis";
   EXPECT_THAT(hang(890s), IsEmpty());
   EXPECT_THAT(hang(30s), ElementsAre("consumer_stopped"));
+}
+
+TEST_F(ConsumerPages, AListWithAWindowSendsOnePage) {
+  is_list = true;
+  target.system = "redis";
+  declare().window = 30min;
+  EXPECT_THAT(hang(1h), ElementsAre("consumer_stopped"));
+}
+
+TEST_F(ConsumerPages, AJobWithAWindowSendsOnePageAcrossARestart) {
+  declare().window = 30min;
+  work(1min);
+  EXPECT_THAT(leave(20min), IsEmpty());
+  restart();
+  EXPECT_THAT(leave(1h), ElementsAre("consumer_stopped"));
 }
 
 TEST_F(ConsumerPages, APageOfAnEarlierReleaseStays) {
