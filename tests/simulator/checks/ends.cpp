@@ -191,8 +191,12 @@ void check_final_recovery(Audit& audit, const Notice& notice) {
   if (!notice.is_page && cluster && consumer && scenario.clusters[*cluster].consumers()[*consumer].rests > 0)
     return;
   const bool has_period = !notice.is_page || notice.alert() == "DivergedWrites";
-  int limit = scenario.repaired_at() + (has_period ? kLongPeriod : 0) + kPostponement +
-              (3 * audit.longest_interval()) + 30;
+  int recovered = scenario.repaired_at();
+  while (cluster && consumer && recovered < audit.run().length() &&
+         audit.is_harmed({*cluster, Harm::stuck_consumer, *consumer}, recovered))
+    ++recovered;
+  int limit =
+      recovered + (has_period ? kLongPeriod : 0) + kPostponement + (3 * audit.longest_interval()) + 30;
   // docs/limits.md: a cause is held for twice its gap, which grows with a missed episode or a second fault.
   const auto may_lengthen_gap = [&](const Fault& fault) {
     return fault.off > 0 && (fault.on < 2 * audit.longest_interval() || scenario.faults.size() > 1);

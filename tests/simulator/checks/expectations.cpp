@@ -98,7 +98,8 @@ std::vector<Promise> promises_for_consumer(const Run& run, Index cluster, Index 
     out.push_back({.harm = stopped_consumer, .alerts = stopped, .onset = plan.window, .least = 60, .most = 60});
   if (has_members && !plan.is_declared())
     out.push_back({.harm = stopped_consumer, .alerts = stopped, .unbroken = kWaitWithoutMembers, .from = expected.connected});
-  out.push_back({.harm = stuck_consumer, .alerts = either, .unbroken = std::max(kWaitWithoutProgress, plan.window), .from = expected.certainly});
+  // A declared consumer that has stopped keeps its own wait, which ends a minute after its window.
+  out.push_back({.harm = stuck_consumer, .alerts = either, .unbroken = std::max(kWaitWithoutProgress, plan.window + 60), .from = expected.certainly});
 
   // Whatever the consumer's habits are, a status or its lag raises a warning.
   out.push_back({.harm = stuck_consumer, .is_page = false, .alerts = {"ConsumerLagging"}, .onset = std::max(600, plan.window), .most = 300});

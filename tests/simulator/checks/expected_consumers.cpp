@@ -58,7 +58,9 @@ Expected when_expected(const Run& run, Index cluster, Index consumer) {
       out.certainly = std::min(out.certainly, at);
       break;
     }
-    if (at - std::max(watched_since, regular_since) >= hour) out.certainly = std::min(out.certainly, at);
+    // The progress must span the hour, because a job that runs for less than an hour needs no window.
+    if (activity.has_progressed && at - std::max(watched_since, regular_since) >= hour)
+      out.certainly = std::min(out.certainly, at);
     ++at;
   }
   return out;
@@ -68,7 +70,10 @@ bool is_overdue(const Run& run, Index cluster, Index consumer, int at) {
   const auto plan = run.scenario.clusters[cluster].consumers()[consumer];
   const auto& activities = run.activities[cluster][consumer];
   int waited = 0, absent = 0;
-  for (auto second = static_cast<Index>(at) + 1; second-- > 0 && activities[second].is_waiting; ++waited)
+  const auto is_stuck = [](const Activity& activity) {
+    return activity.is_waiting || activity.is_single_step;
+  };
+  for (auto second = static_cast<Index>(at) + 1; second-- > 0 && is_stuck(activities[second]); ++waited)
     absent += activities[second].has_left ? 1 : 0;
   const int error = sampling_error(run, cluster);
   return waited + error >= std::max(kWaitWithoutProgress, plan.window) ||

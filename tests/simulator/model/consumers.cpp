@@ -11,6 +11,9 @@ constexpr std::uint64_t kProduced = 10, kCrawled = 2;  // messages per second
 constexpr int kBatchTime = 40;
 /// The Redis probe counts only the workers that have read from the stream within the default window.
 constexpr int kStreamIdleTime = 60;
+/// Kafka's default for `max.poll.interval.ms`. A hung consumer that is restarted more often cannot be told
+/// from a slow one, unless a probe sees it leave.
+constexpr int kLongestPoll = 300;
 
 /// How many messages of its backlog a healthy consumer handles in this second.
 std::uint64_t share_of_backlog(const ConsumerPlan& plan, std::uint64_t backlog, int now) {
@@ -73,13 +76,21 @@ void Consumers::consume(Index number, bool is_served) {
 
   const bool is_waiting = !first_moved && consumer.committed < consumer.ends.back();
   const bool is_stream = environment_->scenario().clusters[cluster_].system == System::redis;
+  const bool is_single_step = first_moved && is_blocked(number);
+  // A job that has missed a run recovers at its next run, and not at the repair.
+  const bool is_broken = is_stopped(number) || is_blocked(number) ||
+                         has(FaultKind::partition_stuck, number) ||
+                         (consumer.is_stuck && plan.is_resting(now));
+  consumer.is_stuck =
+      is_broken && (is_waiting || (is_single_step && consumer.waited >= kLongestPoll && plan.idle == 0));
   consumer.waited = is_waiting ? consumer.waited + 1 : 0;
   consumer.held_for = is_waiting && runs ? consumer.held_for + 1 : 0;
   consumer.activity = {.is_connected = runs && plan.client == Client::group &&
                                        (!is_stream || consumer.held_for < kStreamIdleTime),
                        .has_left = !runs && plan.client == Client::group,
                        .has_progressed = first_moved || others_moved,
-                       .is_waiting = is_waiting};
+                       .is_waiting = is_waiting,
+                       .is_single_step = is_single_step};
 }
 
 void Consumers::note_harms(Index number, Harms& harms) const {
@@ -90,7 +101,7 @@ void Consumers::note_harms(Index number, Harms& harms) const {
   harms.set(Harm::consumer_lag, true, number);
   harms.set(Harm::stopped_consumer, stops, number);
   harms.set(Harm::hung_consumer, hangs, number);
-  harms.set(Harm::stuck_consumer, (stops || hangs) && consumer.activity.is_waiting, number);
+  harms.set(Harm::stuck_consumer, consumer.is_stuck, number);
   harms.set(Harm::slow_consumer, !stops && !hangs && has(FaultKind::consumer_crawls, number), number);
 }
 

@@ -34,8 +34,9 @@ class Consumers {
     std::uint64_t committed = kFirstOffset;         ///< on the first partition
     std::uint64_t committed_on_others = kFirstOffset;
     bool was_restarting = false;
-    int waited = 0;    ///< for how long the first partition has had a backlog without progress
-    int held_for = 0;  ///< for how long a running process has been busy with one message
+    bool is_stuck = false;  ///< a fault keeps its backlog waiting, except for single messages
+    int waited = 0;         ///< for how long the first partition has had a backlog without progress
+    int held_for = 0;       ///< for how long a running process has been busy with one message
     Activity activity = {};
   };
 

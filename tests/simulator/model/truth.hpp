@@ -69,6 +69,7 @@ struct Activity {
   bool has_left = false;        ///< it has had members, and none is running
   bool has_progressed = false;  ///< on any partition
   bool is_waiting = false;      ///< a partition has a backlog, and has not progressed
+  bool is_single_step = false;  ///< its only progress is the message that it handles before it hangs again
 };
 
 /// What one daemon could learn about one cluster.
