@@ -28,6 +28,24 @@ def status(url, *words):
 
 
 class StatusCommand(unittest.TestCase):
+    def test_once_calls_lost_messages_critical_only_for_a_declared_consumer(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-once-")))
+        port, log = str(free_port()), folder / "redis.log"
+        server = Program(["redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--dir", str(folder)], log)
+        self.addCleanup(server.stop)
+        until(lambda: b"Ready to accept" in log.read_bytes(), PATIENCE, "Redis to start")
+        commands = ["XGROUP CREATE jobs workers 0 MKSTREAM", "XADD jobs 1-1 n 1"]
+        commands += ["XREADGROUP GROUP workers w STREAMS jobs >", "XACK jobs workers 1-1"]
+        commands += ["XADD jobs * n 1"] * 20 + ["XTRIM jobs MAXLEN 5"]
+        subprocess.run(["redis-cli", "-p", port], input="\n".join(commands), text=True, capture_output=True, check=True)
+
+        target = {"system": "redis", "name": "jobs", "members": [f"127.0.0.1:{port}"], "streams": ["jobs"]}
+        for severity, keys in (("warning", {}), ("critical", {"consumers": [{"match": "workers", "purpose": "work"}]})):
+            (folder / "q.yml").write_text(json.dumps({"targets": [target | keys]}), encoding="utf-8")
+            once = [DAEMON, "once", f"--config.file={folder}/q.yml", "--fail-on=warning"]
+            done = subprocess.run(once, capture_output=True, text=True, timeout=60, check=False)
+            self.assertIn(f"{severity}: redis jobs: workers on jobs: lossy", done.stderr)
+
     def test_an_outage_of_one_target(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-status-")))
         servers, targets = {}, []

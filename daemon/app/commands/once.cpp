@@ -140,8 +140,13 @@ bool report_failures(const std::vector<Conditions>& conditions, std::string_view
 }  // namespace
 
 std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const causes::Causes& causes) {
+  health::Verdict verdict;
+  for (const auto& round : rounds) {
+    verdict.on_causes(causes);
+    verdict.on_round(round);
+  }
   std::map<TargetId, health::Problems> problems;
-  for (auto& problem : health::problems_in(rounds, causes)) {
+  for (auto& problem : verdict.problems()) {
     // The daemon gives an election time to finish, but a single round cannot wait.
     if (problem.code->id == ProblemCode::no_leader) problem.entry.may_be_routine = false;
     problems[problem.target].push_back(problem);
@@ -149,6 +154,7 @@ std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const ca
   std::vector<Conditions> out;
   for (const auto& round : rounds) {
     journal::Watch watch;
+    watch.follow(verdict);
     watch.on_round(round, problems[round.target]);
     out.push_back(watch.conditions());
   }

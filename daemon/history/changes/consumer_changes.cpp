@@ -203,7 +203,13 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
 void lower_losses_of_unused_consumers(std::span<const std::pair<Labels, bool>> consumers_in_use,
                                       const health::Policy& policy, Findings& findings) {
   const auto alert = alert_for(ConsumerStatus::lossy);
-  if (std::ranges::count(findings.events(), alert, &Findings::Finding::alert) == 0) return;
+  std::vector<Findings::Finding*> losses;
+  for (auto* list : {&findings.events(), &findings.wrong()}) {
+    for (auto& finding : *list) {
+      if (finding.alert == alert) losses.push_back(&finding);
+    }
+  }
+  if (losses.empty()) return;
   std::set<std::string> unused;
   for (const auto& [labels, is_in_use] : consumers_in_use) {
     if (!is_in_use) unused.insert(name_of(Pair{labels.get("consumer_group"), labels.get("topic")}));
@@ -212,9 +218,8 @@ void lower_losses_of_unused_consumers(std::span<const std::pair<Labels, bool>> c
   const auto rule = policy.plain_alerts.find(alert);
   const auto highest = rule == policy.plain_alerts.end() ? Severity::warning
                                                          : health::severity_of_label(rule->second.severity);
-  for (auto& event : findings.events()) {
-    if (event.alert == alert && unused.contains(event.subject))
-      event.severity = std::min(event.severity, highest);
+  for (auto* loss : losses) {
+    if (unused.contains(loss->subject)) loss->severity = std::min(loss->severity, highest);
   }
 }
 
