@@ -56,6 +56,14 @@ bool keeps_its_pace(Survey& survey, const Sample* lag, std::string_view status) 
   return status == "ok" && members != nullptr && members->value == 0;
 }
 
+/// A scheduled job declares with its own `consumer_window` how long its backlog may wait.
+bool is_within_declared_window(const Survey& survey, const Sample* lag) {
+  const auto& tuning = survey.round().tuning;
+  const auto* const entry =
+      tuning ? tuning->find(label(lag, "consumer_group"), label(lag, "topic")) : nullptr;
+  return entry != nullptr && entry->window && lag->value < seconds(*entry->window);
+}
+
 /// A message that arrived during a gap in the probes may be much younger than its estimate.
 double least_lag(Survey& survey, const Sample* lag) {
   const auto* const error = survey.find(metric::kConsumerLagErrorSeconds, consumer_of(lag));
@@ -76,7 +84,8 @@ void find_lag(Survey& survey) {
     const bool is_default = !set[Threshold::consumer_lag];
     const auto* const current = survey.find(metric::kConsumerStatus, consumer_of(sample));
     const auto status = current != nullptr ? label(current, "status") : "";
-    if (is_default && keeps_its_pace(survey, sample, status)) continue;
+    if (is_default && (keeps_its_pace(survey, sample, status) || is_within_declared_window(survey, sample)))
+      continue;
     auto& lag = survey.add(ProblemCode::consumer_lagging, sample, "");
     if (is_default && survey.round().target.system != "kafka") lag.implied_by = consumer_status(status);
   }
