@@ -287,6 +287,7 @@ groups:
           first_step: >-
             Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
             CA first.
+            {{- if eq $labels.part "authority" }} If this CA is retired and nothing depends on it, remove it from the bundle instead.{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 

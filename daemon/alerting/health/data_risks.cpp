@@ -84,6 +84,13 @@ std::optional<SideComparison> comparison_in(Survey& survey, std::string_view sco
   return compare_sides(samples, scope);
 }
 
+/// After a manual failover, Sentinel demotes the old primary only about 10 seconds later.
+std::string_view mention_manual_failover(Survey& survey) {
+  const bool is_possible = !survey.select(metric::kSentinelQuorumReachable).empty() &&
+                           survey.select(metric::kSentinelQuorumReachable, is_zero).empty();
+  return is_possible ? " A manual SENTINEL FAILOVER also causes this." : "";
+}
+
 void add_split_brain(Survey& survey, const Sample* sample) {
   const auto scope = label(sample, "scope");
   const auto& row = survey.leadership(scope);
@@ -113,6 +120,7 @@ void add_split_brain(Survey& survey, const Sample* sample) {
     text += " If the servers are independent on purpose, give each its own target.";
   auto& problem = survey.add(ProblemCode::split_brain, sample, std::move(text));
   problem.first_step = step_for_split(survey, scope);
+  problem.text += mention_manual_failover(survey);
   if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());
   problem.entry = {.kind = journal::Kind::split_brain,
                    .statement = describe_split(row, leaders) + journal::describe_overlap(row),
@@ -212,6 +220,7 @@ void find_lost_data(Survey& survey) {
                                describe_diverged_writes(survey, scope) +
                                    " A member discards such writes when it becomes a replica.");
     problem.value = sample->value;
+    problem.text += mention_manual_failover(survey);
     // The period begins when the split brain ends.
     if (!survey.select(metric::kSplitBrain, "scope", scope, is_positive).empty()) problem.lasted = 1;
     problem.first_step = step_for_split(survey, scope);

@@ -72,6 +72,9 @@ void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const Repli
   problem.value = sample->value;
   problem.precision = row.lower_bound == 1.0 ? "at least" : "about";
   problem.symptom = name(causes::Symptom::redundancy);
+  const bool is_stopped = !survey.select(metric::kReplicationLinkUp, "member", row.member, is_zero).empty();
+  if (code == ProblemCode::replication_lag_long && !is_down && (is_paused || is_stopped))
+    problem.text += " If a backup pauses the replica for this long, raise 'replication_lag_critical'.";
   problem.entry = {.kind = journal::Kind::replication,
                    .statement = describe(row),
                    .evidence = journal::evidence_of_replica(row),

@@ -254,6 +254,22 @@ tests:
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
               summary: "TLS certificate has expired or expires soon."
+  - name: An expired CA in a bundle may be retired
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_certificate_expiry_seconds{system="certificates",member="ca.pem",part="authority",target="bundle"}', values: "-3600x20"}
+      - {series: 'quorumwatch_certificate_lifetime_seconds{system="certificates",member="ca.pem",part="authority",target="bundle"}', values: "7776000x20"}
+    alert_rule_test:
+      - alertname: QuorumwatchCertificateExpires
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: "critical", target: "bundle", system: "certificates", member: "ca.pem", part: "authority"}
+            exp_annotations:
+              description: "certificates bundle: the certificate of ca.pem (authority) expired 1h 0m 0s ago."
+              first_step: "Renew the certificate of ca.pem and reload the server. If the CA changes, all clients and servers must trust the new CA first. If this CA is retired and nothing depends on it, remove it from the bundle instead."
+              host: ""
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
+              summary: "TLS certificate has expired or expires soon."
   - name: QuorumwatchCertificateOverdue
     interval: 1m
     input_series:

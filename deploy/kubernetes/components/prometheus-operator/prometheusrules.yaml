@@ -277,7 +277,7 @@ spec:
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              {{- if .Value }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
             cause: *cause
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
@@ -308,7 +308,7 @@ spec:
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              {{- if .Value }} The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
@@ -1500,6 +1500,7 @@ spec:
             first_step: >-
               Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
               CA first.
+              {{- if eq $labels.part "authority" }} If this CA is retired and nothing depends on it, remove it from the bundle instead.{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires
 
