@@ -31,13 +31,13 @@ class StatusCommand(unittest.TestCase):
     def test_once_calls_lost_messages_critical_only_for_a_declared_consumer(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-once-")))
         port, log = str(free_port()), folder / "redis.log"
-        server = Program(["redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--dir", str(folder)], log)
-        self.addCleanup(server.stop)
+        command = ["redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--dir", str(folder)]
+        self.addCleanup(Program(command, log).stop)
         until(lambda: b"Ready to accept" in log.read_bytes(), PATIENCE, "Redis to start")
         commands = ["XGROUP CREATE jobs workers 0 MKSTREAM", "XADD jobs 1-1 n 1"]
         commands += ["XREADGROUP GROUP workers w STREAMS jobs >", "XACK jobs workers 1-1"]
         commands += ["XADD jobs * n 1"] * 20 + ["XTRIM jobs MAXLEN 5"]
-        subprocess.run(["redis-cli", "-p", port], input="\n".join(commands), text=True, capture_output=True, check=True)
+        subprocess.run(["redis-cli", "-p", port], input="\n".join(commands).encode(), capture_output=True, check=True)
 
         target = {"system": "redis", "name": "jobs", "members": [f"127.0.0.1:{port}"], "streams": ["jobs"]}
         for severity, keys in (("warning", {}), ("critical", {"consumers": [{"match": "workers", "purpose": "work"}]})):
