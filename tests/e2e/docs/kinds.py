@@ -144,6 +144,7 @@ COMMANDS = [
     (r"tests/deep/mistakes --check$", Run()),
     (r"tests/deep/mistakes [\w-]+$", ByHand("it builds the simulator again; `tests/run deep` runs it without arguments")),
     (r"tests/deep/simulate ", ByHand("it builds the simulator, which the full tier runs on fixed seeds and scenarios")),
+    (r"kafka hosts=", ByHand("it is a scenario of the simulator, and not a command")),
     (r"deploy/image/build( --program \S+)?$", Elsewhere("tests/deep/image", '"deploy/image/build")')),
     (r"skopeo copy .* docker://YOUR-REGISTRY/", ByHand("a registry is yours to have")),
     (r"docker run .* YOUR-REGISTRY/", ByHand("it needs a container engine; tests/deep/image runs the image in runc")),
