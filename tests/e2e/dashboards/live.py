@@ -17,6 +17,7 @@ EXPECTED = {
     HEALTHY: [
         ("overview", "Verdict", "redis sessions / data", "none", "green"),
         ("overview", "Split brain", "split brain", "no", "green"),
+        ("overview", "Clusters", r"\d / Value #D", r"[\d.]+ m?s", "transparent"),
         ("overview", "Unreachable targets", "unreachable", "0", "green"),
         ("overview", "Hosts by target", ".* / etcd control-plane", "ok", "green"),
         ("overview", "Read and write checks", "etcd control-plane .* read", "ok", "green"),
@@ -113,7 +114,7 @@ class LivePanels:
         items = [item for panel in dashboards.panels(board) if panel["title"] == title for item in self._panel(panel)]
         for annotation in board["annotations"]["list"]:
             if annotation["name"] == title:
-                items += self.display.annotation(annotation, self._query(annotation, seconds=300))
+                items += self.display.annotation(annotation, self._query(annotation, time.time(), seconds=300))
         return items
 
     def _at_its_daemon(self, link):
@@ -130,19 +131,37 @@ class LivePanels:
         )
 
     def _panel(self, panel):
+        # Grafana sends all queries of a panel with the same time, by which a table merges their rows.
+        now = time.time()
         return self.display.panel(
-            panel, [self._query(target) for target in panel["targets"]], {"status_url": self.status_url}
+            panel, [self._query(target, now) for target in panel["targets"]], {"status_url": self.status_url}
         )
 
-    def _query(self, target, seconds=10):
-        path, arguments = "query", {"query": dashboards.fill(target["expr"], self.windows)}
+    def _query(self, target, now, seconds=10):
+        query = dashboards.fill(target["expr"], self.windows)
+        path, arguments = "query", {"query": query, "time": now}
         if not target.get("instant"):
-            now = time.time()
-            path, arguments = "query_range", {**arguments, "start": now - seconds, "end": now, "step": 2}
+            path, arguments = "query_range", {"query": query, "start": now - seconds, "end": now, "step": 2}
         with urllib.request.urlopen(
             f"{self.prometheus}/api/v1/{path}?{urllib.parse.urlencode(arguments)}", timeout=PATIENCE
         ) as response:
             return json.load(response)["data"]["result"]
+
+
+def _is_measurement(panel, item):
+    """Whether the item is in a column that has a unit. Negative values there stand for words, such as "not measured"."""
+    titles = {
+        field: title
+        for transformation in panel.get("transformations", [])
+        for field, title in transformation["options"].get("renameByName", {}).items()
+    }
+    with_unit = [
+        override["matcher"].get("options")
+        for override in panel["fieldConfig"].get("overrides", [])
+        if any(setting["id"] == "unit" for setting in override["properties"])
+    ]
+    title = titles.get(item.name.rpartition(" / ")[2])
+    return title is not None and title in with_unit and item.text[:1].isdigit()
 
 
 def _values_without_word(panel, items):
@@ -152,5 +171,6 @@ def _values_without_word(panel, items):
     return [
         item
         for item in items
+        if not _is_measurement(panel, item)
         if dashboards.has_words(panel) and item.color and re.match(r"-?(\d|Infinity)|NaN", item.text)
     ]
