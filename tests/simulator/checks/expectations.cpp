@@ -133,7 +133,9 @@ bool replaces(const Run& run, const Notice& notice, Concern concern, const Promi
   }
   if (cluster_of(notice) != concern.cluster) return false;
   if (is_of_consumer(harm)) {
-    const bool is_stall = harm == stuck_consumer && notice.alert() == "ConsumerStalled";
+    // A consumer in a crash loop sends one page, under either name.
+    const bool is_stall = (harm == stuck_consumer || (harm == stopped_consumer && notice.is_page)) &&
+                          notice.alert() == "ConsumerStalled";
     return (is_stall || is_one_of(notice, {"ConsumerStopped", "ConsumerLagLong"})) &&
            names_part(run.scenario, notice, concern);
   }

@@ -69,12 +69,16 @@ Expected when_expected(const Run& run, Index cluster, Index consumer) {
 bool is_overdue(const Run& run, Index cluster, Index consumer, int at) {
   const auto plan = run.scenario.clusters[cluster].consumers()[consumer];
   const auto& activities = run.activities[cluster][consumer];
-  int waited = 0, absent = 0;
+  const int interval = run.scenario.clusters[cluster].interval;
+  int waited = 0, absent = 0, connected = interval;
   const auto is_stuck = [](const Activity& activity) {
     return activity.is_waiting || activity.is_single_step;
   };
-  for (auto second = static_cast<Index>(at) + 1; second-- > 0 && is_stuck(activities[second]); ++waited)
-    absent += activities[second].has_left ? 1 : 0;
+  for (auto second = static_cast<Index>(at) + 1; second-- > 0 && is_stuck(activities[second]); ++waited) {
+    // A member that lives for less than an interval may fall between two probes.
+    connected = activities[second].has_left ? 0 : connected + 1;
+    absent += connected < interval ? 1 : 0;
+  }
   const int error = sampling_error(run, cluster);
   return waited + error >= std::max(kWaitWithoutProgress, plan.window) ||
          absent + error >= std::max(kWaitWithoutMembers, plan.window);
