@@ -19,6 +19,7 @@
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/net/library_verification.hpp"
 #include "daemon/core/net/socket_error.hpp"
 #include "daemon/core/net/trust_store.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
@@ -26,7 +27,6 @@
 #include "probes/common/connections/socket_bytes.hpp"
 #include "probes/common/login/sigv4.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
-#include "probes/systems/mysql/mysql_verification.hpp"
 
 // The library exports it for plugins, and Debian installs no header that has it.
 extern "C" int ma_pvio_register_callback(my_bool add,
@@ -250,7 +250,7 @@ struct MysqlConnection::Handle {
   }
 
   net::LibraryTrust trust;
-  std::optional<MysqlVerification> verification;
+  std::optional<net::LibraryVerification> verification;
   MYSQL* mysql = mysql_init(nullptr);
   int awaited = 0;  ///< what the pending call waits for; 0: no call is pending
   std::function<int(int)> go_on;
@@ -377,7 +377,7 @@ void MysqlConnection::set_options(Handle& handle) const {
   if (is_server_verified()) plugins += ",mysql_clear_password";
   set(MARIADB_OPT_RESTRICTED_AUTH, plugins.c_str());
   // This option also makes the library refuse a server that does not offer TLS. It stays on until
-  // MysqlVerification has accepted the certificate.
+  // LibraryVerification has accepted the certificate.
   const my_bool verifies = tls_.enabled && !tls_.insecure_skip_verify ? 1 : 0;
   set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
 

@@ -1,4 +1,4 @@
-#include "probes/systems/mysql/mysql_verification.hpp"
+#include "daemon/core/net/library_verification.hpp"
 
 #include <fmt/format.h>
 #include <openssl/ssl.h>
@@ -6,12 +6,12 @@
 
 #include <utility>
 
-namespace qw::probes {
+namespace qw::net {
 namespace {
 
-/// Set during MysqlVerification::run(). OpenSSL's hook for new contexts has no argument for one caller's
+/// Set during LibraryVerification::run(). OpenSSL's hook for new contexts has no argument for one caller's
 /// data.
-thread_local MysqlVerification* running_mysql_verification = nullptr;
+thread_local LibraryVerification* running_verification = nullptr;
 
 int keep_openssl_result(int is_valid, X509_STORE_CTX* /*chain*/) {
   return is_valid;
@@ -19,24 +19,24 @@ int keep_openssl_result(int is_valid, X509_STORE_CTX* /*chain*/) {
 
 }  // namespace
 
-MysqlVerification::MysqlVerification(std::string name, std::function<void()> on_verified)
+LibraryVerification::LibraryVerification(std::string name, std::function<void()> on_verified)
     : name_(std::move(name)), on_verified_(std::move(on_verified)) {}
 
-void MysqlVerification::run(const std::function<void()>& login) {
+void LibraryVerification::run(const std::function<void()>& login) {
   // OpenSSL calls this for each new SSL_CTX. The connector does not expose its context in any other way.
   const auto install = [](void* context, void* /*data*/, CRYPTO_EX_DATA* /*all*/, int /*index*/,
                           long /*number*/, void* /*argument*/) {
-    if (running_mysql_verification == nullptr) return;
-    SSL_CTX_set_cert_verify_callback(static_cast<SSL_CTX*>(context), &verify, running_mysql_verification);
+    if (running_verification == nullptr) return;
+    SSL_CTX_set_cert_verify_callback(static_cast<SSL_CTX*>(context), &verify, running_verification);
   };
   [[maybe_unused]] static const int kIndex = SSL_CTX_get_ex_new_index(0, nullptr, install, nullptr, nullptr);
-  running_mysql_verification = this;
+  running_verification = this;
   login();
-  running_mysql_verification = nullptr;
+  running_verification = nullptr;
 }
 
-int MysqlVerification::verify(X509_STORE_CTX* chain, void* self) {
-  auto& verification = *static_cast<MysqlVerification*>(self);
+int LibraryVerification::verify(X509_STORE_CTX* chain, void* self) {
+  auto& verification = *static_cast<LibraryVerification*>(self);
   verification.failure_ = verification.find_failure(chain);
   if (verification.failure_.empty()) {
     verification.on_verified_();
@@ -48,7 +48,7 @@ int MysqlVerification::verify(X509_STORE_CTX* chain, void* self) {
   return 0;
 }
 
-std::string MysqlVerification::find_failure(X509_STORE_CTX* chain) const {
+std::string LibraryVerification::find_failure(X509_STORE_CTX* chain) const {
   // The callback of Connector/C 3.4 accepts every certificate.
   X509_STORE_CTX_set_verify_cb(chain, &keep_openssl_result);
   if (X509_verify_cert(chain) != 1) return X509_verify_cert_error_string(X509_STORE_CTX_get_error(chain));
@@ -62,4 +62,4 @@ std::string MysqlVerification::find_failure(X509_STORE_CTX* chain) const {
       "the certificate is not valid for the name {}; set tls.server_name, or 'sslmode: verify-ca'", name_);
 }
 
-}  // namespace qw::probes
+}  // namespace qw::net

@@ -1,21 +1,21 @@
 #pragma once
-#include <openssl/types.h>
-
 #include <functional>
 #include <string>
 
-namespace qw::probes {
+struct x509_store_ctx_st;
 
-/// Verifies the server's certificate inside the TLS handshake of MariaDB Connector/C, and so before the
-/// library sends the user name or the password. What the library itself verifies differs between its
-/// versions, and depends on the server's address and on environment variables.
+namespace qw::net {
+
+/// Verifies the server's certificate inside the TLS handshake of a client library, such as MariaDB
+/// Connector/C, and so before the library sends the user name or the password. What the library itself
+/// verifies differs between its versions, and depends on the server's address and on environment variables.
 ///
 /// This has no effect on a connector that does not use OpenSSL.
-class MysqlVerification {
+class LibraryVerification {
  public:
   /// `name` is expected in the certificate. If it is empty, only the chain is verified.
   /// `on_verified` is called during the handshake, once the certificate has been accepted.
-  MysqlVerification(std::string name, std::function<void()> on_verified);
+  LibraryVerification(std::string name, std::function<void()> on_verified);
 
   /// Applies to the TLS contexts that `login` creates on this thread. They must not outlive this object.
   void run(const std::function<void()>& login);
@@ -23,12 +23,12 @@ class MysqlVerification {
   const std::string& failure() const { return failure_; }
 
  private:
-  static int verify(X509_STORE_CTX* chain, void* self);
-  std::string find_failure(X509_STORE_CTX* chain) const;
+  static int verify(x509_store_ctx_st* chain, void* self);
+  std::string find_failure(x509_store_ctx_st* chain) const;
 
   std::string name_;
   std::function<void()> on_verified_;
   std::string failure_;
 };
 
-}  // namespace qw::probes
+}  // namespace qw::net
