@@ -126,9 +126,10 @@ void judge_consumer(Survey& survey, const Sample* sample, const std::optional<Ov
   const bool is_due_as_hang = overdue && !is_due_as_stop && !replaces(stopped, consumer_hung);
   if (is_due_as_hang || hung != nullptr) add_consumer_page(survey, consumer_hung, sample, overdue);
 
-  // A warning that has been sent stays beside the page, because its end would read as a recovery.
-  if (is_stopped && (!pages_as_stop || open.find(key, consumer_inactive) != nullptr))
-    survey.add(consumer_inactive, sample, "");
+  // A warning that has been sent stays beside the page or a loss, because its end would read as a recovery.
+  const bool has_warned = open.find(key, consumer_inactive) != nullptr;
+  if (has_warned ? is_stopped || label(sample, "status") == "lossy" : is_stopped && !pages_as_stop)
+    survey.add(consumer_inactive, sample, "").labels.set("status", "stopped");
 }
 
 /// As a pattern in single quotes that matches only this name.

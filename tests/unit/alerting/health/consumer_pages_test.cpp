@@ -46,7 +46,8 @@ class ConsumerPages : public testing::Test {
     auto& queue = facts.backlogs.emplace_back();
     queue.topic = "jobs";
     queue.asked = signals->asked();
-    queue.waiting = added - done - held;
+    queue.waiting = added - done - held - lost;
+    queue.lost = lost;
     if (is_list) {
       if (queue.waiting > 0) queue.floor = done;
     } else {
@@ -94,7 +95,7 @@ class ConsumerPages : public testing::Test {
   std::unique_ptr<probes::SignalRounds> signals = std::make_unique<probes::SignalRounds>();
   rules::RuleEngine engine;
   Nanoseconds now{};
-  std::uint64_t rounds = 0, added = 0, done = 0, held = 0;
+  std::uint64_t rounds = 0, added = 0, done = 0, held = 0, lost = 0;
   bool is_list = false;
 };
 
@@ -104,6 +105,16 @@ TEST_F(ConsumerPages, ALeftoverOnlyWarnsAndSaysHowToDeclareIt) {
   ASSERT_THAT(reported_codes(), ElementsAre("consumer_inactive"));
   EXPECT_THAT(reported().front().text + reported().front().first_step, HasSubstr("purpose: work"));
   EXPECT_THAT(leave(2h), IsEmpty());
+}
+
+TEST_F(ConsumerPages, TheWarningStaysWhileMessagesAreLost) {
+  work(1min);
+  leave(5min);
+  for (int i = 0; i < 60; ++i) {
+    ++lost;
+    leave(5s);
+    ASSERT_THAT(reported_codes(), Contains("consumer_inactive"));
+  }
 }
 
 TEST_F(ConsumerPages, ADeclaredConsumerPagesAMinuteAfterItStops) {
