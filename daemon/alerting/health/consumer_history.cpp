@@ -19,7 +19,7 @@ constexpr double kKeptIfInUse = 24 * kQualifyingHour, kKeptOtherwise = kQualifyi
 /// A consumer that crashes or hangs may handle a message at each restart, while its backlog grows. A consumer
 /// that has recovered shrinks its backlog, or advances again in the next listing.
 bool is_single_step(const ConsumerHistory& history, const ConsumerActivity& activity) {
-  return !activity.has_shrunk &&
+  return activity.has_grown &&
          (history.has_left || std::min(history.idle, history.pause) >= kPauseBeforeRestart);
 }
 

@@ -3,9 +3,11 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "daemon/core/model/consumer_activity.hpp"
+#include "daemon/core/model/labels.hpp"
 
 namespace qw::health {
 
@@ -45,6 +47,9 @@ struct ConsumerHistory {
 /// The histories of one target, sorted by key. They are immutable, so a worker may save them.
 using ConsumerHistories = std::shared_ptr<const std::vector<ConsumerHistory>>;
 inline constexpr std::size_t kMaxConsumerHistories = 50'000;
+
+/// The labels of each consumer that has lost messages, and whether it is in use.
+using ConsumersInUse = std::vector<std::pair<Labels, bool>>;
 
 /// Null if the consumer is unknown. `histories` may be null.
 const ConsumerHistory* find_history(const ConsumerHistories& histories, std::uint64_t key);

@@ -17,8 +17,6 @@ void find_consumer_pages(Survey& survey, const ConsumerHistories& histories, con
 /// Turns the page about retention into a warning for each consumer that is not in use.
 void demote_unused_consumers(Survey& survey, const ConsumerHistories& histories, const Episodes& known);
 
-/// The labels of each consumer that has lost messages, and whether it is in use.
-using ConsumersInUse = std::vector<std::pair<Labels, bool>>;
 ConsumersInUse find_consumers_in_use(const Survey& survey, const ConsumerHistories& histories);
 
 /// The sentence about the configuration that makes this problem page sooner, or keeps a scheduled job quiet.

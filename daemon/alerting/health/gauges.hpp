@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/alerting/health/consumer_pages.hpp"
+#include "daemon/alerting/health/consumer_history.hpp"
 #include "daemon/alerting/health/episode.hpp"
 
 namespace qw::health {

@@ -359,13 +359,4 @@ void Verdict::restore(std::vector<Episode> episodes) {
   }
 }
 
-Problems problems_in(std::span<const Round> rounds, const causes::Causes& causes) {
-  Verdict verdict;
-  for (const auto& round : rounds) {
-    verdict.on_causes(causes);
-    verdict.on_round(round);
-  }
-  return verdict.problems();
-}
-
 }  // namespace qw::health

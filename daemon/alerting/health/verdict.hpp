@@ -59,9 +59,6 @@ class Verdict {
   std::unique_ptr<Impl> impl_;
 };
 
-/// The problems that a single round of each target shows, for `quorumwatch once`.
-Problems problems_in(std::span<const Round> rounds, const causes::Causes& causes);
-
 std::span<const MetricFamily* const> families();
 
 }  // namespace qw::health

@@ -28,7 +28,7 @@ struct ConsumerActivity {
   std::uint64_t key = 0;            ///< consumer_key()
   std::optional<bool> has_members;  ///< unset if the server does not show them
   bool has_progressed = false;      ///< since the previous listing
-  bool has_shrunk = false;          ///< the backlog is smaller than in the previous listing
+  bool has_grown = false;           ///< the backlog is larger than in the previous listing
   /// The server shows neither consumers nor progress, and the target names the queue.
   bool is_named = false;
   Nanoseconds window{};  ///< its `consumer_window`

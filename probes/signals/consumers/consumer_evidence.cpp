@@ -87,7 +87,7 @@ void update_activity(const Group& group, Consumer& consumer, ConsumerWindow wind
   if (longest != nullptr && longest->status == ConsumerStatus::leaderless) return;
 
   activity.has_progressed = std::exchange(consumer.has_committed, false);
-  activity.has_shrunk = backlog <= consumer.backlog;
+  activity.has_grown = backlog > consumer.backlog;
   consumer.backlog = backlog;
   consumer.activity = std::move(activity);
 }

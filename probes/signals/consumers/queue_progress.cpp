@@ -50,7 +50,7 @@ void QueueProgress::observe(const Backlog& backlog, ConsumerWindow window, bool 
   if (at - newer_.at >= window.length) older_ = std::exchange(newer_, mark());
   status_ = evaluate(backlog, window);
   window_ = window.length;
-  has_shrunk_ = depth() <= before.depth();
+  has_grown_ = depth() > before.depth();
   is_discovered_ = backlog.is_discovered;
 }
 
@@ -216,7 +216,7 @@ bool QueueProgress::may_need_consumer() const {
 ConsumerActivity QueueProgress::activity() const {
   ConsumerActivity out{.has_members = std::nullopt,
                        .has_progressed = moved_at_ == now(),
-                       .has_shrunk = has_shrunk_,
+                       .has_grown = has_grown_,
                        .is_named = !last_.consumers && !last_.done && !is_discovered_,
                        .window = window_,
                        .positions = {}};

@@ -90,7 +90,7 @@ class QueueProgress {
   bool abandoned_ = false;
   bool in_batches_ = false;
   Rhythm rhythm_;
-  bool has_shrunk_ = false, is_discovered_ = false;
+  bool has_grown_ = false, is_discovered_ = false;
   Nanoseconds window_{};
 };
 

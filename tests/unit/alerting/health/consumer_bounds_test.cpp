@@ -141,7 +141,11 @@ TEST_F(ConsumerLagAfterRestart, AppliesToAQueueUntilAMessageLeavesIt) {
 }
 
 TEST_F(ConsumerLagAfterRestart, OnlyTheTextOfALowerBoundQuotesTheProducer) {
-  const auto text = [this] { return problems_in({round_with(3600).get(), 1}, {}).at(0).text; };
+  const auto text = [this] {
+    Verdict verdict;
+    verdict.on_round(*round_with(3600));
+    return verdict.problems().at(0).text;
+  };
   EXPECT_THAT(text(),
               testing::HasSubstr(
                   "According to its producer, the oldest message is from about 2023-11-14 22:13 UTC."));
