@@ -4,7 +4,7 @@
 #include <array>
 #include <cmath>
 
-#include "daemon/alerting/health/explanation.hpp"
+#include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/levels.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/health/worsening.hpp"
@@ -52,27 +52,6 @@ constexpr MetricFamily kConsumerInUseFamily{
         "1 if the consumer is expected to run, or has made progress in two different hours. Otherwise 0, and "
         "its lost messages only raise a warning. Present only if the consumer has lost messages.",
     .labels = "consumer_group topic"};
-
-constexpr std::size_t kMaxProblemText = 2000;
-
-std::string current_text(const Episode& episode, const Problem& problem) {
-  auto text = shorten(problem.text, kMaxProblemText);
-  const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
-  // Otherwise a page for several short failures would show only the age of the last.
-  if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0)
-    text += " This is a repeated failure.";
-  if (presence == Presence::unknown && problem.evidence == Evidence::unchanged) {
-    text += " The consumer's status has changed since, but its backlog has not shrunk.";
-  } else if (presence == Presence::unknown) {
-    text += describe_unconfirmed(
-        std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
-  }
-  if (problem.notified.alerts.size() > 1)
-    text += " The number of affected parts has at least doubled since the first page.";
-  if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
-  if (!problem.members.empty()) text += " " + shorten(problem.members, kMaxProblemText);
-  return text;
-}
 
 /// Only an explicit `warning` or `info` lowers a problem. A user's own severity or a template may page, and a
 /// disabled alert may have been replaced by a rule that reads quorumwatch_health.
@@ -132,7 +111,7 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       if (is_reported && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
         of_problem.set("severity", policy.severity_label(*problem.code));
       if (!problem.precision.empty()) of_problem.set("precision", problem.precision);
-      of_problem.set("text", current_text(episode, problem));
+      of_problem.set("text", describe_problem(episode, problem));
       if (!problem.first_step.empty())
         of_problem.set("first_step", shorten(problem.first_step, kMaxProblemText));
       const double size = problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since))));

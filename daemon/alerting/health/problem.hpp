@@ -134,10 +134,14 @@ struct Problem {
   TargetId target;      ///< empty for a cause
   Labels labels;        ///< of its alert, without alertname and severity
   std::string subject;  ///< with `code->what`, the key of the journal's condition
-  /// Continues "redis sessions: ", and ends with a full stop. It is a label value, so it has no measurements.
+  /// Whole sentences that continue "redis sessions: ". describe_problem() completes them.
   std::string text;
+  /// The measurements in `text`, such as "45 seconds". A new measurement alone rarely renews the text.
+  std::vector<std::string> figures = {};
   std::string first_step;
-  std::optional<double> value;      ///< a measurement for the description; by default the problem's age
+  /// Of a split brain: one line for each side, with the facts in which they differ.
+  std::string sides = {};
+  std::optional<double> value;      ///< its size, for rules; by default the problem's age
   std::string metric;               ///< the metric that shows it
   std::set<std::string> witnesses;  ///< the members that a cause has affected, or the sides of a split
   double lasted = 0;              ///< seconds without a break; a finder sets it if the signal knows the start
@@ -155,8 +159,9 @@ struct Problem {
   bool is_partial = false;  ///< only a part of the server fails, such as one database
 
   // Set by the verdict.
-  std::string members =
-      {};  ///< their state in the latest round, even if the problem is unknown (member_states.hpp)
+  /// Sentences about the members that are not healthy in the latest round, even if the problem is unknown.
+  std::string members = {};
+  WallTime worded = {};                   ///< when the figures of `text` were taken
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
   Severity severity = Severity::warning;  ///< after overrides
   WallTime since;

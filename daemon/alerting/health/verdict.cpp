@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/cause_survey.hpp"
 #include "daemon/alerting/health/consumer_pages.hpp"
+#include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/presence.hpp"
@@ -120,6 +121,7 @@ bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) 
   auto next = std::make_shared<Episodes>(*subject.episodes);
   advance(*next, std::move(step), policy);
   if (survey != nullptr) add_members(*next, *survey);
+  hold_figures(*next, *subject.episodes, wall);
   const bool changed = reported_in(*next) != reported_in(*subject.episodes);
   subject.episodes = std::move(next);
   unpublished.insert(id);

@@ -1,0 +1,85 @@
+#include "daemon/alerting/health/description.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "daemon/alerting/health/explanation.hpp"
+#include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/words.hpp"
+
+namespace qw::health {
+namespace {
+
+/// The texts of the other problems state their own duration, or do not depend on it.
+bool shows_age(const Problem& problem) {
+  const auto& code = *problem.code;
+  return problem.figures.empty() && !code.is_measured() && !problem.target.name.empty() &&
+         (code.impact == Impact::outage || code.id == ProblemCode::cluster_reset ||
+          code.id == ProblemCode::member_unanswered);
+}
+
+std::string without_figures(const Problem& problem) {
+  auto text = problem.text;
+  for (const auto& figure : problem.figures) {
+    if (const auto at = text.find(figure); at != std::string::npos) text.erase(at, figure.size());
+  }
+  return text;
+}
+
+const Problem* find_earlier(const Episode& episode, const Problem& problem) {
+  const auto found = std::ranges::find_if(episode.problems, [&problem](const Problem& other) {
+    return other.code == problem.code && other.labels == problem.labels;
+  });
+  return found == episode.problems.end() ? nullptr : &*found;
+}
+
+bool keeps_text(const Problem& earlier, const Problem& problem, WallTime now) {
+  const double held = seconds(now - earlier.worded);
+  return earlier.stage == problem.stage && held >= 0 &&
+         held < std::clamp(seconds(now - problem.since) / 10, 15.0, 300.0) &&
+         (earlier.text == problem.text || without_figures(earlier) == without_figures(problem));
+}
+
+}  // namespace
+
+std::string describe_problem(const Episode& episode, const Problem& problem) {
+  auto text = shorten(problem.text, kMaxProblemText);
+  const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
+  const double age = seconds(problem.worded - problem.since);
+  // Otherwise a page for several short failures would show only the age of the last.
+  if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
+    text += " The problem has come and gone repeatedly.";
+  } else if (shows_age(problem) && age >= 1 && presence != Presence::recovered) {
+    text += fmt::format(" This began {} ago.", words::duration(std::floor(age)));
+  }
+  if (presence == Presence::unknown && problem.evidence == Evidence::unchanged) {
+    text += " The consumer's status has changed since, but its backlog has not shrunk.";
+  } else if (presence == Presence::unknown) {
+    text += describe_unconfirmed(
+        std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
+  }
+  if (problem.notified.alerts.size() > 1)
+    text += " The number of affected parts has at least doubled since the first page.";
+  if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
+  return text;
+}
+
+void hold_figures(Episodes& episodes, const Episodes& earlier, WallTime now) {
+  for (auto& [key, episode] : episodes) {
+    const auto before = earlier.find(key);
+    for (auto& problem : episode.problems) {
+      const auto* const held = before == earlier.end() ? nullptr : find_earlier(before->second, problem);
+      if (held == nullptr || !keeps_text(*held, problem, now)) {
+        problem.worded = now;
+        continue;
+      }
+      problem.text = held->text;
+      problem.figures = held->figures;
+      problem.worded = held->worded;
+    }
+  }
+}
+
+}  // namespace qw::health
