@@ -6,6 +6,9 @@ namespace qw::health {
 /// In seconds. The `for` of the shipped warnings about members, in which a cause can fold them.
 inline constexpr double kHoldOfWarnings = 30;
 
+/// The annotation of an alert that ends without evidence, and its value.
+inline constexpr std::string_view kResolutionAnnotation = "resolution", kNoRecoverySeen = "no recovery seen";
+
 enum class Topic : std::uint8_t { other, split_brain, clock, latency };
 
 /// What a built-in alert is about.

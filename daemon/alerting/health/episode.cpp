@@ -24,6 +24,9 @@ constexpr double kRemembered = 300;
 constexpr double kWaitForWider = 30;
 /// The part of its wait that an expired problem repeats: three rounds at the default interval.
 constexpr double kReconfirmation = 10;
+/// A resolved alert has the annotations of its last evaluation, so they must announce an end without
+/// evidence. Two minutes are enough for a scrape and an evaluation by Prometheus.
+constexpr double kAnnouncedAfter = seconds(kLongestUnknown) - 120;
 
 using Pointers = std::vector<const Problem*>;
 
@@ -57,15 +60,20 @@ bool runs_blind_clock(const Problem& problem) {
 
 void count_unknown_time(Problem& problem, double elapsed) {
   if (problem.evidence == Evidence::warming_up) problem.warmed_up += elapsed;
-  if (problem.evidence == Evidence::missing || problem.evidence == Evidence::unchanged)
-    problem.unconfirmed += elapsed;
+  if (problem.evidence != Evidence::missing && problem.evidence != Evidence::unchanged) return;
+  const bool is_announced = problem.unconfirmed >= kAnnouncedAfter;
+  problem.unconfirmed += elapsed;
+  // A long probe interval must not skip the announcement.
+  if (!is_announced) problem.unconfirmed = std::min(problem.unconfirmed, seconds(kLongestUnknown) - kJitter);
 }
 
 /// The one bound: no page is endless, and neither is the alert of a stall whose symptom is gone.
+bool is_bounded(const Problem& problem) {
+  return std::max(problem.severity, problem.code->severity) == Severity::critical ||
+         problem.evidence == Evidence::unchanged;
+}
 bool is_given_up(const Problem& problem) {
-  const bool is_page = std::max(problem.severity, problem.code->severity) == Severity::critical;
-  return (is_page || problem.evidence == Evidence::unchanged) &&
-         problem.unconfirmed >= seconds(kLongestUnknown);
+  return is_bounded(problem) && problem.unconfirmed >= seconds(kLongestUnknown);
 }
 
 /// The state of the previous step is assumed to have lasted until this one.
@@ -195,6 +203,7 @@ void remove_ended(Episode& episode) {
     });
   }
   const auto has_ended = [&](const Problem& problem) {
+    if (is_given_up(problem)) return true;
     if (is_reported(problem) && problem.lasted < problem.code->shortest) return false;
     if (problem.is_headline) return is_calm && episode.calm + kJitter >= calm_needed(episode, problem);
     if (!has_recovered(problem)) return !was_reported && problem.absent > kRemembered;
@@ -317,6 +326,11 @@ void update_headline_text(Episode& episode) {
 }
 
 }  // namespace
+
+bool will_end_without_evidence(const Problem& problem) {
+  return problem.presence == Presence::unknown && is_bounded(problem) &&
+         problem.unconfirmed >= kAnnouncedAfter;
+}
 
 bool is_repeatedly_blind(const Episode& episode) {
   return episode.blind > 0 && episode.longest_gap > 0 && episode.blind + episode.failing >= kWaitWhenBlind;

@@ -31,6 +31,9 @@ inline constexpr std::string_view kIdentityLabels[] = {"alarm",  "backend", "con
                                                        "reason", "scope",   "slot",           "topic"};
 Labels identity_of(const Problem& problem);
 
+/// Whether the problem has been unknown for so long that its alert ends within two minutes.
+bool will_end_without_evidence(const Problem& problem);
+
 /// Whether separate periods of blindness have added up to the wait for blindness.
 bool is_repeatedly_blind(const Episode& episode);
 

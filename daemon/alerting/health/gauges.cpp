@@ -4,11 +4,13 @@
 #include <array>
 #include <cmath>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/levels.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/health/worsening.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
@@ -44,6 +46,16 @@ constexpr MetricFamily kProblemInfoFamily{
         "code backend name status text first_step severity consumer_group topic precision scope member "
         "operation alarm kind "
         "reason part cause host peer slot state method direction worsened"};
+constexpr MetricFamily kProblemDetailsFamily{
+    .name = "quorumwatch_problem_details_info",
+    .type = MetricType::gauge,
+    .help =
+        "Further texts of a reported problem, for the annotations of the same names. members has the state "
+        "of the members, and sides compares the sides of a split brain. resolution is present shortly before "
+        "an alert ends without evidence. Always 1, and absent if the problem has none of these texts.",
+    .labels =
+        "code members sides resolution backend consumer_group name status topic scope member operation alarm "
+        "kind reason part cause host peer slot state method direction worsened"};
 
 constexpr MetricFamily kConsumerInUseFamily{
     .name = metric::kConsumerInUse,
@@ -52,6 +64,26 @@ constexpr MetricFamily kConsumerInUseFamily{
         "1 if the consumer is expected to run, or has made progress in two different hours. Otherwise 0, and "
         "its lost messages only raise a warning. Present only if the consumer has lost messages.",
     .labels = "consumer_group topic"};
+
+/// shorten() alone would replace the line breaks.
+std::string shorten_lines(std::string_view text) {
+  const auto lines = split(text, '\n');
+  std::string out;
+  for (const auto line : lines)
+    out += (out.empty() ? "" : "\n") + shorten(line, kMaxProblemText / lines.size());
+  return out;
+}
+
+/// These are not labels of quorumwatch_problem_info, because released rules and dashboards join that series
+/// by ignoring a fixed list of labels.
+Labels details_of(const Problem& problem) {
+  Labels out;
+  if (problem.stage != Stage::reported || problem.code->alert.empty()) return out;
+  if (!problem.members.empty()) out.set("members", shorten(problem.members, kMaxProblemText));
+  if (!problem.sides.empty()) out.set("sides", shorten_lines(problem.sides));
+  if (will_end_without_evidence(problem)) out.set(kResolutionAnnotation, kNoRecoverySeen);
+  return out;
+}
 
 /// Only an explicit `warning` or `info` lowers a problem. A user's own severity or a template may page, and a
 /// disabled alert may have been replaced by a rule that reads quorumwatch_health.
@@ -65,7 +97,7 @@ Severity severity_in_gauge(const Code& code, const Policy& policy) {
 
 std::span<const MetricFamily* const> families() {
   static constexpr const MetricFamily* kFamilies[] = {&kHealthFamily, &kProblemFamily, &kProblemInfoFamily,
-                                                      &kConsumerInUseFamily};
+                                                      &kProblemDetailsFamily, &kConsumerInUseFamily};
   return kFamilies;
 }
 
@@ -96,11 +128,15 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       auto of_problem = problem.labels;
       if (const auto own = problem.labels.get("code"); !own.empty()) of_problem.set("exported_code", own);
       of_problem.set("code", problem.code->name);
+      const auto details = details_of(problem);
       if (!problem.code->alert.empty()) {
         for (const auto& worsened : problem.notified.alerts) {
           auto of_alert = of_problem;
           if (!worsened.empty()) of_alert.set(kWorsenedLabel, worsened);
           add(kProblemFamily, of_alert, is_reported ? 2 : 1);
+          if (details.empty()) continue;
+          for (const auto& [label, text] : details) of_alert.set(label, text);
+          add(kProblemDetailsFamily, of_alert, 1);
         }
         add_level(levels, problem.impact, severity_in_gauge(*problem.code, policy),
                   /*is_confirmed=*/problem.stage != Stage::waiting && !problem.is_excused);

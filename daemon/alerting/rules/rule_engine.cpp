@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/rules/saved_consumers.hpp"
@@ -48,6 +49,8 @@ void keep_those_of(const TargetId& target, std::vector<ActiveAlert>& alerts) {
 
 Labels annotations_to_send(const ActiveAlert& alert, Nanoseconds offset) {
   auto out = alert.annotations;
+  if (std::chrono::milliseconds(alert.unconfirmed) >= health::kLongestUnknown)
+    out.set(health::kResolutionAnnotation, health::kNoRecoverySeen);
   if (!alert.unknown_since || out.get("description").empty()) return out;
   const WallTime since(std::chrono::milliseconds(*alert.unknown_since) + offset);
   out.set("description", std::string(out.get("description")) + health::describe_unconfirmed(since));

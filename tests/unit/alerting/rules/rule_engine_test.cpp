@@ -128,6 +128,21 @@ TEST(RuleEngine, AnUnknownAlertStatesSinceWhenItIsUnconfirmed) {
   EXPECT_EQ(description(2), "Late.");
 }
 
+TEST(RuleEngine, APageThatEndsWithoutEvidenceSaysThatNoRecoveryWasSeen) {
+  const auto resolution = [](const std::string& values) {
+    Bench bench("  - {alert: A, expr: lag > 5, labels: {severity: critical}}\n");
+    bench.add(R"(lag{system="s",target="t",member="m"} )" + values);
+    bench.health.targets = {
+        {.system = "s", .target = "t", .coverage = {.responded = true, .unreachable = {"m"}}}};
+    for (int second = 0; second <= 960; second += 10) bench.step(second);
+    const auto alert = bench.engine.alerts(kStart + 960'000, {}).at(0);
+    EXPECT_TRUE(alert->ends_at) << values;
+    return std::string(alert->annotations.get("resolution"));
+  };
+  EXPECT_EQ(resolution("9 stale"), "no recovery seen");
+  EXPECT_EQ(resolution("9 stale _x850 0x200"), "");
+}
+
 TEST(RuleEngine, ASplitBrainResolvesAlthoughAnotherMemberIsUnchecked) {
   Bench bench("  - {alert: A, expr: quorumwatch_split_brain == 1}\n");
   bench.add(R"(quorumwatch_split_brain{system="s",target="t"} 1 stale)");
