@@ -1,5 +1,6 @@
 # Clock skew. An offset is always an interval that contains the true value. "Proven skewed" and "cannot be proven in sync" are different
 # states, and only the first can page. The target's `clock_profile` has the warning threshold and the critical threshold.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-clock
     rules:
@@ -25,6 +26,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_skewed',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
       # This rule belongs to the folding rules of daemon.rules.yml. It folds QuorumwatchCertificateRefused.
       - record: quorumwatch:folded:critical
@@ -41,11 +45,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
-            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -59,11 +65,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
-            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clocks_apart',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
       # quorumwatch_clock_offset_seconds differs from that of most members by more than the warning threshold of `clock_profile`. Without a
       # majority, the reference is the clock of the quorumwatch host or of another member.
@@ -75,11 +83,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
-            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
       # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
@@ -91,11 +101,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
-            The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
       # A long `for` and only a warning, because nothing is known to be wrong.
       - alert: QuorumwatchClockUnproved
@@ -110,8 +122,8 @@ groups:
         annotations:
           summary: Clock offset has been too uncertain to verify for 15 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
-            the error bound of the measurement is wider than the tolerance.
+            {{ $labels.system }} {{ $labels.target }}: for 15 minutes, quorumwatch has been unable to tell whether the clock of {{ $labels.member }}
+            is correct, because the measurement is less precise than the tolerance.
           first_step: >-
             If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert.
           host: *host
@@ -132,12 +144,12 @@ groups:
         annotations:
           summary: A member's clock was stepped (time jump).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} was stepped {{ $labels.direction }} in the last 10
-            minutes.
+            {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} was stepped {{ $labels.direction }}
             {{- with printf "quorumwatch_clock_steps_total{system=%q,target=%q,member=%q,direction=%q,instance=%q}" $labels.system $labels.target
             $labels.member $labels.direction $labels.instance
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[10m:15s]))) / 60)" | query }}
-            The latest step was within the last {{ . | first | value }}m.{{ end }}
+            {{- range . }} within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}{{ end }}{{ else }} within the last 10
+            minutes{{ end }}. Timestamps from before and after the step are not comparable.
           first_step: >-
             Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped.
           host: *host
@@ -151,10 +163,12 @@ groups:
         annotations:
           summary: A member reports that its clock is not synchronised.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has reported for 15 minutes that its clock is not synchronised
-            (source: {{ $labels.source }}).
-            {{- if eq $labels.source "kernel" }} The clock may still be correct: without `rtcsync` in its configuration, chronyd does not
-            update the kernel's status.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ if eq $labels.member "localhost" }}{{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}{{ else }}{{
+            $labels.member }}{{ end }}
+            has reported for 15 minutes that its clock is not synchronised, so the clock may drift.
+            {{- if eq $labels.source "kernel" }} This is the kernel's status, which chronyd updates only if its configuration has `rtcsync`.
+            {{- else }} The source of this status is {{ $labels.source }}.{{ end }}
           first_step: >-
             Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
           host: *host

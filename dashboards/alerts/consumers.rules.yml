@@ -1,5 +1,6 @@
 # Consumer lag and its causes. The status is evaluated over a time window, so none of these alerts fires for consumers that are only idle.
 # `instance`, `node` and `pod` are dropped so that the alert is the same whichever daemon probes the target (placement: one_node).
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-consumers
     rules:
@@ -23,11 +24,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
       - alert: QuorumwatchConsumerStopped
@@ -37,12 +40,14 @@ groups:
           summary: Consumer group has a backlog and no active members.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
@@ -52,8 +57,8 @@ groups:
         annotations:
           summary: Consumer group lost its committed offsets while it had a backlog.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
-            are gone, and the group had unconsumed messages.
+            {{ $labels.system }} {{ $labels.target }}: the group "{{ $labels.consumer_group }}" has lost its committed offsets on
+            "{{ $labels.topic }}" while it had unconsumed messages. When it starts again, it may skip or repeat messages.
           first_step: >-
             Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
@@ -65,17 +70,22 @@ groups:
           summary: Consumer group is not making progress.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-          cause: &cause >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_lag >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
             {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
             {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       # A consumer that is expected to run has made no progress on a partition for 15 minutes, or for its longer `consumer_window`.
       - alert: QuorumwatchConsumerStalled
@@ -86,12 +96,17 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-          cause: *cause
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerBlocked
@@ -101,12 +116,14 @@ groups:
           summary: Consumer group is blocked by an open transaction.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
       # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerSlow
@@ -116,12 +133,14 @@ groups:
           summary: Consumer lag keeps growing.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
       # usual interval.
@@ -132,13 +151,18 @@ groups:
           summary: Consumer lag exceeds the warning threshold.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-          cause: *cause
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
       # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
       # which lag is worth a page.
@@ -150,12 +174,17 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-          cause: *cause
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
       # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
       - alert: QuorumwatchRetentionOvertakes
@@ -166,11 +195,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-            Time left: {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
       # The same for a consumer that has not been seen in regular use, such as a leftover group.
       - alert: QuorumwatchRetentionOvertakes
@@ -180,12 +211,14 @@ groups:
           summary: Retention is about to delete unconsumed messages.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-            Time left: {{ .Value | humanizeDuration }}.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
       - alert: QuorumwatchMessagesLost
         expr: >-
@@ -195,19 +228,22 @@ groups:
         annotations: &messages_lost
           summary: Messages were deleted before they were consumed.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
-            {{ $value | humanize }} messages of {{ $labels.topic }} were deleted before group {{ $labels.consumer_group }} consumed them.
-            {{- with printf "quorumwatch_consumer_lost_messages_total{system=%q,target=%q,consumer_group=%q,topic=%q}" $labels.system $labels.target
+            {{ $labels.system }} {{ $labels.target }}: {{ if lt $value 1.5 }}at least one message of "{{ $labels.topic }}"
+            was{{ else }}{{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
+            {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} messages of "{{ $labels.topic }}" were{{ end }} deleted in the
+            last 15 minutes, before {{ with $labels.consumer_group }}the group "{{ . }}"{{ else }}a consumer{{ end }} had read
+            {{ if lt $value 1.5 }}it{{ else }}them{{ end }}.
+            {{- range printf "quorumwatch_consumer_lost_messages_total{system=%q,target=%q,consumer_group=%q,topic=%q}" $labels.system $labels.target
             $labels.consumer_group $labels.topic
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-            The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
+            The latest loss was detected within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            {{ if eq $labels.system "kafka" }}Increase the retention of {{ $labels.topic }}
-            {{- else if eq $labels.system "redis" }}Change MAXLEN or MINID in the producer of {{ $labels.topic }} to keep more entries
-            {{- else }}Raise the limits of {{ $labels.topic }}{{ end }},
+            {{ if eq $labels.system "kafka" }}Increase the retention of "{{ $labels.topic }}"
+            {{- else if eq $labels.system "redis" }}Change MAXLEN or MINID in the producer of "{{ $labels.topic }}" to keep more entries
+            {{- else }}Raise the limits of "{{ $labels.topic }}"{{ end }},
             if there is enough space, to stop the loss. Then tell the owner of the data.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
       # The same for a consumer that has not been seen in regular use, such as a leftover group.
@@ -227,10 +263,10 @@ groups:
         annotations:
           summary: Consumer group's committed offset is beyond the log end offset.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the committed offset of group {{ $labels.consumer_group }} is beyond the end of
-            {{ $labels.topic }}, because the topic was {{ $labels.status }}.
+            {{ $labels.system }} {{ $labels.target }}: "{{ $labels.topic }}" was truncated, and has lost messages that the group
+            "{{ $labels.consumer_group }}" had already consumed. The group's committed offset is now beyond the end of the log.
           first_step: >-
-            Stop group {{ $labels.consumer_group }}, save its offsets and tell the owner of {{ $labels.topic }}. Keep the group's output,
+            Stop the group "{{ $labels.consumer_group }}", save its offsets and tell the owner of "{{ $labels.topic }}". Keep the group's output,
             which may be the only copy of the lost messages.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated
       - alert: QuorumwatchRebalanceStorm
@@ -241,8 +277,8 @@ groups:
         annotations:
           summary: Consumer group rebalanced too often in the last 15 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
-            times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
+            {{ $labels.system }} {{ $labels.target }}: the group "{{ $labels.consumer_group }}" rebalanced about {{ $value | printf "%.0f" }} times in
+            the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
           first_step: >-
             Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
@@ -285,14 +321,19 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-            This affects {{ .Value }} partition(s) or shard(s).{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_damage >-
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
       - alert: QuorumwatchPartitionsUnderMinIsr
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code="under_min_isr"}) == 2
@@ -302,11 +343,16 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
-            This affects {{ .Value }} partition(s).{{ end }}
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
       # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
       - alert: QuorumwatchPartitionsUnderReplicated
@@ -316,12 +362,17 @@ groups:
           summary: Kafka partitions are under-replicated.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.text }}
-            This affects {{ .Value }} partition(s).{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
-            $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
       - alert: QuorumwatchCanaryLost
         expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
@@ -329,11 +380,12 @@ groups:
         annotations:
           summary: Kafka lost acknowledged canary messages.
           description: >-
-            kafka {{ $labels.target }}: in the last 15 minutes, about {{ $value | humanize }} canary message(s) were
-            acknowledged but never consumed.
-            {{- with printf "quorumwatch_kafka_canary_lost_total{system=%q,target=%q}" $labels.system $labels.target
+            kafka {{ $labels.target }}: in the last 15 minutes, the brokers acknowledged {{ if lt $value 1.5 }}a test message{{ else }}about
+            {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} test messages{{ end }} that quorumwatch could not read back.
+            Other producers may have lost messages too.
+            {{- range printf "quorumwatch_kafka_canary_lost_total{system=%q,target=%q}" $labels.system $labels.target
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-            The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
+            The latest loss was detected within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}
           first_step: >-
             Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check
             quorumwatch_kafka_canary_late_total.
@@ -347,11 +399,12 @@ groups:
         annotations:
           summary: Kafka canary cannot produce or consume.
           description: >-
-            kafka {{ $labels.target }}: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients
-            may be affected too.
-            {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            kafka {{ $labels.target }}: for more than 5 minutes, quorumwatch has been unable to produce or consume its test messages (the canary).
+            Other clients may be affected too.
+            {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)" $labels.system $labels.target | query | sortByLabel "member" }}
+            {{ if eq (len .) 1 }}The unavailable broker is{{ else }}The unavailable brokers are{{ end }}
+            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+            others{{ end }}{{ end }}.{{ end }}
           first_step: >-
             Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails

@@ -1,4 +1,5 @@
 # Alerts about quorumwatch itself. A monitor that fails silently is worse than no monitor.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-daemon
     rules:
@@ -24,6 +25,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
             $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitor_isolated',host=%q,instance=%q})"
+            $labels.host $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
       # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
       - alert: QuorumwatchHostUnreachable
@@ -37,6 +41,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_unreachable',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
       # Critical, because clients that still reach the host get stale data or write to a former leader.
       - alert: QuorumwatchHostPartitioned
@@ -50,6 +57,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_partitioned',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
       - alert: QuorumwatchLinkFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
@@ -62,6 +72,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchLinkFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
@@ -74,6 +87,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchDiskFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
@@ -86,6 +102,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='leader_disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchDiskFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
@@ -98,6 +117,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchProbingBlocked
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
@@ -110,6 +132,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       - alert: QuorumwatchProbingBlocked
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
@@ -122,6 +147,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
       # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
@@ -155,14 +183,19 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_target >-
+            {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
       - alert: QuorumwatchMemberUnanswered
         expr: >-
@@ -174,14 +207,20 @@ groups:
           summary: A member of the target is unreachable.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
-          cause: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_host >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
             $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
       # Requests that need an unreachable member fail on the other members too.
       - alert: QuorumwatchMonitoringIncomplete
@@ -195,8 +234,14 @@ groups:
           summary: Monitoring of the target is incomplete.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q})"
-            $labels.system $labels.target $labels.part $labels.reason | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
       # Fires only in Prometheus, for a daemon that is older than these rules.
       - alert: QuorumwatchMonitoringIncomplete
@@ -207,8 +252,10 @@ groups:
         annotations:
           summary: The daemon is older than the alert rules.
           description: >-
-            The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules
-            cannot report an outage of its targets. Upgrade the daemon, or load the rules of its release.
+            The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules cannot report
+            an outage of its targets.
+          first_step: >-
+            Upgrade the daemon, or load the rules of its release.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
       # An outage of all targets adds up to half to the daemon's own memory. For a daemon that is alone in its cgroup, this is two thirds of the limit.
       - alert: QuorumwatchMemoryNearLimit
@@ -221,8 +268,11 @@ groups:
         annotations:
           summary: The quorumwatch daemon may exceed its memory limit during an outage.
           description: >-
-            {{ $value | humanizePercentage }} of the daemon's memory limit is in use, without reclaimable cache. An outage of many targets
-            can add half to the daemon's memory, and the kernel would then kill it.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} uses
+            {{ $value | printf "%.2g" | humanizePercentage }} of its memory limit, without reclaimable cache. An outage of many targets can add half
+            to the daemon's memory, and the kernel would then kill it.
+          first_step: >-
+            Raise the daemon's memory limit to twice the memory in use.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemoryNearLimit
       # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
       - alert: QuorumwatchLoopLag
@@ -232,8 +282,11 @@ groups:
         annotations:
           summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
           description: >-
-            In the last 5 minutes, the 99th percentile scheduling delay of the event loop was {{ $value | humanizeDuration }}, so
-            measurements were delayed.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} is short of CPU time, so
+            its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by
+            {{ $value | printf "%.2g" | humanizeDuration }} or more.
+          first_step: >-
+            Check the CPU limit of the daemon and the load of its host. Give the daemon one core, or probe less often.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
       # Keeps the configured labels of a target. For a target without any, the alert has only `system` and `target`.
       # One or two pauses of the daemon, as in a migration of its virtual machine, are reported for only 90 s.
@@ -247,10 +300,13 @@ groups:
         annotations:
           summary: quorumwatch skipped probe rounds of a target.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
-            because the previous probe round was still running or the daemon was delayed.
+            {{ $labels.system }} {{ $labels.target }}: quorumwatch skipped about
+            {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} probe rounds in the last 15 minutes, so it may detect a fault
+            late. The previous round was still running, or the daemon was delayed.
             {{- range printf "topk(1, increase(quorumwatch_probe_rounds_missed_total{system=%q,target=%q,instance!=''}[15m]))"
             $labels.system $labels.target | query }} The daemon on {{ or .Labels.node .Labels.instance }} skipped the most.{{ end }}
+          first_step: >-
+            If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
       - alert: QuorumwatchConfigNotLoaded
         expr: quorumwatch_config_last_reload_successful == 0
@@ -259,9 +315,12 @@ groups:
         annotations:
           summary: quorumwatch configuration reload failed.
           description: >-
-            The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} could not load the
+            configuration on disk. The previous configuration is still active, and a restart will fail.
             {{ with printf "quorumwatch_config_last_reload_error_info{instance=%q}" $labels.instance | query -}}
-            Error: {{ . | first | label "reason" }}{{ else }}The log shows the error.{{ end }}
+            The error is: {{ . | first | label "reason" }}{{ else }}The log shows the error.{{ end }}
+          first_step: >-
+            Fix the file, check it with `quorumwatch check`, and reload the daemon. Do not restart the daemon until the check passes.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded
       # Two reads of a file, or a few DNS lookups, can fail while the file or record is being replaced.
       - alert: QuorumwatchMembersNotFound
@@ -271,7 +330,7 @@ groups:
         annotations:
           summary: Service discovery for a target's members is failing.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: discovery is failing.
+            {{ $labels.system }} {{ $labels.target }}: the discovery of members is failing.
             {{- range printf "count by (reason) (quorumwatch_members_discovery_error{system=%q,target=%q})" $labels.system $labels.target
             | query | sortByLabel "reason" }}{{ $reason := .Labels.reason }}
             {{ if eq $reason "file" }}A file with members is missing or invalid.
@@ -285,7 +344,9 @@ groups:
             {{- else if eq $reason "limit" }}The selector matches too much.
             {{- else if eq $reason "no_pods" }}No Pod matches the selector.
             {{- end }}{{ end }}
-            Known members are still probed, but new members are not discovered. The log shows the error.
+            Known members are still probed, but new members are not discovered.
+          first_step: >-
+            Read the error in the daemon's log, and repair the file, the DNS name or the access to Kubernetes that it names.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound
       # The daemon exits when a task fails, so the next process usually reports the failure, for 1 hour.
       - alert: QuorumwatchTaskFailed
@@ -296,10 +357,13 @@ groups:
         annotations:
           summary: quorumwatch crashed or was killed, and has restarted.
           description: >-
-            The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} had an internal error, was killed or went down with its host
-            {{- with printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job
-            | query }}, and restarted within the last {{ . | first | value }}m{{ end }}.
-            Nothing was monitored while it was down. The last log lines before the restart show the cause.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} had an internal error, was
+            killed or went down with its host
+            {{- range printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job | query }},
+            and restarted within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}{{ end }}. It monitored nothing while it
+            was down.
+          first_step: >-
+            Read the daemon's last log lines before the restart, and check the kernel log for an out-of-memory kill.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
       - alert: QuorumwatchSeriesDropped
         expr: increase(quorumwatch_series_dropped_total[15m]) > 0
@@ -307,7 +371,11 @@ groups:
         annotations:
           summary: quorumwatch dropped series because the series limit was reached.
           description: >-
-            About {{ $value | humanize }} samples were dropped in the last 15 minutes.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has reached its series
+            limit, and dropped {{ if lt $value 1.5 }}a sample{{ else }}about {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }}
+            samples{{ end }} in the last 15 minutes. Dashboards lack some series of the largest targets, but outages still page.
+          first_step: >-
+            Select fewer consumer groups, topics or queues in the largest targets, or split the targets between two daemons.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped
       - alert: QuorumwatchWallClockJumped
         expr: increase(quorumwatch_wall_clock_jumps_total[15m]) > 0
@@ -315,10 +383,14 @@ groups:
         annotations:
           summary: The wall clock of the quorumwatch host was stepped (time jump).
           description: >-
-            The clock was stepped in the last 15 minutes
-            {{- with printf "quorumwatch_wall_clock_last_jump_seconds{instance=%q}" $labels.instance | query }}, most recently by
-            {{ . | first | value | printf "%+.1f" }} s{{ end }}. Timestamps in logs and alerts have shifted. Durations, lag and round-trip
-            times are not affected, because they use a monotonic clock.
+            The clock of {{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }} was stepped in the last
+            15 minutes
+            {{- range printf "quorumwatch_wall_clock_last_jump_seconds{instance=%q}" $labels.instance | query }}, most recently
+            {{ if lt .Value 0.0 }}backward{{ else }}forward{{ end }} by
+            {{ .Value | printf "%.2g" | humanizeDuration | reReplaceAll "^-| 0[hms]" "" }}{{ end }}.
+            Timestamps in logs and alerts have shifted. Measurements of lag and round-trip time are not affected.
+          first_step: >-
+            Check that the clock is now correct, for example with `chronyc tracking`. If it keeps jumping, check that only one time service runs.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped
       # A page if all Alertmanagers of a daemon fail, and otherwise a warning.
       - record: quorumwatch:scraped:notifications_fail
@@ -334,11 +406,13 @@ groups:
         annotations:
           summary: quorumwatch cannot deliver alerts to any Alertmanager.
           description: >-
-            {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute. This daemon has no other working
-            Alertmanager, so its alerts are queued.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} cannot deliver any alert.
+            {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are
+            queued.
           first_step: >-
-            Check whether {{ $labels.alertmanager }} is running and reachable from the quorumwatch host. Until delivery works, watch
-            the status page for firing alerts.
+            Check whether {{ $labels.alertmanager }} is running and reachable from
+            {{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}. Until delivery works, watch the
+            status page for firing alerts.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
       - alert: QuorumwatchNotificationsFail
         expr: >-
@@ -350,8 +424,11 @@ groups:
         annotations:
           summary: quorumwatch cannot deliver alerts to one of its Alertmanagers.
           description: >-
-            {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute. Another Alertmanager of this
-            daemon is not failing.
+            {{ $labels.alertmanager }} has not acknowledged notifications from the
+            daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} for more than 1 minute.
+            Another Alertmanager of this daemon is not failing.
+          first_step: >-
+            Check whether {{ $labels.alertmanager }} is running, and read the delivery error in the daemon's log.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
       - alert: QuorumwatchRuleFails
         expr: increase(quorumwatch_rule_evaluation_failures_total[5m]) > 0
@@ -360,8 +437,10 @@ groups:
         annotations:
           summary: quorumwatch rule evaluations failed in the last 5 minutes.
           description: >-
-            Rules in group {{ $labels.rule_group }} failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither
-            fire nor resolve. /api/v1/rules shows the error.
+            Rules in the group "{{ $labels.rule_group }}" failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither fire
+            nor resolve.
+          first_step: >-
+            Read the rule's error at /api/v1/rules of the daemon, and fix or remove the rule.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRuleFails
       - alert: QuorumwatchAlertStateNotSaved
         expr: increase(quorumwatch_alert_state_save_errors_total[5m]) > 0
@@ -370,7 +449,10 @@ groups:
         annotations:
           summary: quorumwatch failed to save alert state to disk in the last 5 minutes.
           description: >-
-            Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} cannot save its alert
+            state. Alerts are still delivered, but a restart would lose how long they have been pending.
+          first_step: >-
+            Check the free space and the permissions of the directory in --storage.path. Avoid a restart until the state is saved again.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved
       # The second part is a node of the mesh that replies to ICMP or TCP, but whose daemon has gone.
       - alert: QuorumwatchPeersSilent
@@ -384,10 +466,15 @@ groups:
         annotations:
           summary: Peer quorumwatch daemons are unreachable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.member }}{{ . }} is reachable, but its STAMP reflector does not reply.
-            The quorumwatch daemon on that node is probably not running, or its UDP port is blocked.
-            {{- else }}{{ $value }} daemon(s) that take precedence for this target do not respond to this
-            daemon. They are either down, or partitioned and probing the target too. The status page lists them.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}: {{ with $labels.member }}the quorumwatch daemon on {{ . }} is probably not running, so that
+            node's clock and disks are not monitored. The node is reachable, but its STAMP reflector does not reply.
+            {{- else }}{{ if eq $value 1.0 }}1 daemon that takes precedence for this target does{{ else }}{{ $value }} daemons that take precedence
+            for this target do{{ end }} not respond, so this daemon probes the target. If the cause is a network partition, the target is probed
+            twice.{{ end }}
+          first_step: >-
+            {{ with $labels.member }}Check whether the daemon on {{ . }} is running, and whether its UDP port is open.
+            {{- else }}Find the silent daemons on the status page, and start them. If a host is gone for good, remove it from
+            `placement.peers`.{{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}

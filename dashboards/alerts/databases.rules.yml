@@ -1,4 +1,5 @@
 # Clusters without a single leader, and alerts specific to MySQL, Cassandra and CockroachDB.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-databases
     rules:
@@ -25,6 +26,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
       # One alert per network partition, although both sides see it.
@@ -40,10 +44,12 @@ groups:
         annotations:
           summary: Running nodes report each other as down (possible network partition).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node(s).
-            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on () quorumwatch_members_unseen{%[1]s} > 0)"
+            {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node{{ if ne $value 1.0 }}s{{ end }}, so the network
+            may be partitioned.
+            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on ()
+            quorumwatch_members_unseen{%[1]s} > 0)"
             (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
-            {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+            {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports an unreachable node{{ end }}.{{ end }}{{ end }}
           first_step: >-
             Check the network and the firewall between the named nodes, in both directions.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
@@ -59,9 +65,9 @@ groups:
         annotations:
           summary: A cluster node is down.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the cluster reports {{ $value }} of its nodes as down.
+            {{ $labels.system }} {{ $labels.target }}: the cluster has reported {{ $value }} of its nodes as down for 10 minutes
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='members_down'}"
-            $labels.system $labels.target | query | sortByLabel "reason" }} Down: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}.
           first_step: >-
             Check whether the node is running and reachable from its peers, and read its log. Do not stop another node in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
@@ -76,11 +82,14 @@ groups:
           summary: A member is reachable but not serving clients.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Read the member's log, and check its connections to the other members. Do not restart a member that is loading or synchronizing
-            its data.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
       - alert: QuorumwatchNoMajority
@@ -91,11 +100,16 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
       - alert: QuorumwatchGroupSplit
@@ -110,6 +124,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='group_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
       # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -124,7 +141,8 @@ groups:
         annotations:
           summary: Galera flow control is throttling writes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: writes are paused for a slow node {{ $value | humanizePercentage }} of the time.
+            {{ $labels.system }} {{ $labels.target }}: a slow node pauses the writes of the whole cluster
+            {{ $value | printf "%.2g" | humanizePercentage }} of the time.
             {{- with printf "topk(1, quorumwatch_galera_receive_queue_length{system=%q,target=%q} > 0)" $labels.system $labels.target | query }}
             {{ . | first | label "member" }} has the longest receive queue.{{ end }}
           first_step: >-
@@ -141,8 +159,9 @@ groups:
         annotations:
           summary: MySQL replica has errant transactions.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value }} transaction(s) that its primary does not have.
-            A failover to this replica would spread them or break replication.
+            {{ $labels.system }} {{ $labels.target }}: the replica {{ $labels.member }} has {{ if eq $value 1.0 }}1
+            transaction{{ else }}{{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} transactions{{ end }} that its primary does
+            not have. A failover to this replica would spread the difference or break replication.
           first_step: >-
             Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it.
           host: &host >-
@@ -158,9 +177,10 @@ groups:
         annotations:
           summary: Cassandra nodes disagree on the schema version.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
+            {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes
             {{- range printf "topk(1, quorumwatch_fault_info{system=%q,target=%q,what='cassandra_schema_odd',member=%q})"
-            $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
+            $labels.system $labels.target $labels.member | query }}: {{ .Labels.reason }}{{ end }}. Queries that use a recent schema change may fail
+            there.
           first_step: >-
             Pause schema changes, and compare the versions with `nodetool describecluster`.
           host: *host
@@ -192,8 +212,10 @@ groups:
         annotations:
           summary: Cassandra reads at consistency level ONE return stale data.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: reads at ONE through {{ $labels.member }} do not return data written
-            {{ $value | humanizeDuration }} ago.
+            {{ $labels.system }} {{ $labels.target }}: reads at consistency level ONE through {{ $labels.member }} return stale data. They lack a
+            write that was made
+            {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }} ago.
           first_step: >-
             Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes.
           host: *host
@@ -207,11 +229,16 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
-            This affects at least {{ .Value }} range(s).{{ end }}
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
       # A leftover replica of a merged range trips its breaker in a healthy cluster.
@@ -224,8 +251,9 @@ groups:
         annotations:
           summary: CockroachDB replica circuit breaker is tripped.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica(s) on {{ $labels.member }} have a tripped circuit breaker,
-            although all nodes are live and no range is reported as unavailable.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica{{ if ne $value 1.0 }}s{{ end }} on {{ $labels.member }}
+            {{ if eq $value 1.0 }}has{{ else }}have{{ end }} a tripped circuit breaker, so requests to {{ if eq $value 1.0 }}it{{ else }}them{{ end }}
+            fail. All nodes are live, and no range is reported as unavailable.
           first_step: >-
             Search the node's log for the affected ranges, and check its disk and its connections to the other nodes.
           host: *host
@@ -240,8 +268,8 @@ groups:
         annotations:
           summary: CockroachDB node's clock offset is approaching max-offset.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} is {{ $value | humanizePercentage }} of the
-            maximum. The node shuts down at 80%.
+            {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} has reached
+            {{ $value | printf "%.2g" | humanizePercentage }} of the cluster's `max-offset`. The node shuts down at 80%.
           first_step: >-
             Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node.
           host: *host

@@ -1,4 +1,5 @@
 # Infrastructure that clusters depend on: Pacemaker, proxies, DNS, certificates and storage paths. Alerts about one host keep `instance`.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-infrastructure
     rules:
@@ -25,11 +26,11 @@ groups:
         annotations:
           summary: Pacemaker resource may be running on two nodes (takeover without fencing).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has started {{ $labels.scope }}, which may still be running on a
-            lost node because fencing is disabled.
+            {{ $labels.system }} {{ $labels.target }}: the resource "{{ $labels.scope }}" may be running on two nodes. {{ $labels.member }} has
+            started it, but fencing is disabled, so it may also still run on a lost node.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_unfenced_takeover',member=%q,scope=%q}"
-            $labels.system $labels.target $labels.member $labels.scope | query | sortByLabel "reason" }} The lost node is {{ . | first | label
-            "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.scope | query | sortByLabel "reason" }} The lost node is
+            {{ . | first | label "reason" }}.{{ end }}
           first_step: >-
             Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use.
             Compare their data before it rejoins.
@@ -50,10 +51,11 @@ groups:
         annotations:
           summary: Pacemaker node is unclean (lost and not fenced).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are lost and have not been fenced. Their resources will not be
-            started elsewhere.
+            {{ $labels.system }} {{ $labels.target }}: {{ if eq $value 1.0 }}1 node is lost and has{{ else }}{{ $value }} nodes are lost and
+            have{{ end }} not been fenced
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_unclean_nodes'}"
-            $labels.system $labels.target | query | sortByLabel "reason" }} Unclean: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}. Pacemaker will not start the
+            resources of an unclean node elsewhere.
           first_step: >-
             Check whether the unclean node still serves clients. Power it off only if the other nodes can take over.
             Run `stonith_admin --confirm` only when you are certain that it is off.
@@ -71,6 +73,12 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
       # Only a warning, because a partition with quorum keeps running.
@@ -84,8 +92,14 @@ groups:
           summary: Pacemaker node is in a partition without quorum.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
       # Without this alert, the problem goes unnoticed until the first node failure.
@@ -96,9 +110,13 @@ groups:
         annotations:
           summary: Pacemaker fencing (STONITH) is unavailable.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: fencing is disabled, has failed, or has no running device.
-            {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_fencing_ready'}"
-            $labels.system $labels.target | query | sortByLabel "reason" }} Pacemaker reports: {{ . | first | label "reason" }}.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}: Pacemaker cannot fence a lost node:
+            {{ with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_fencing_ready'}"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ . | first | label "reason" }}{{ else }}fencing is disabled, has failed
+            or has no running device{{ end }}. After a network partition, resources may run twice or not at all.
+          first_step: >-
+            Repair or add the fence device. Enable fencing only after that, because Pacemaker starts no resource if fencing is enabled without a
+            device.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable
 
       # 4 hours is longer than planned maintenance takes.
@@ -109,10 +127,14 @@ groups:
         annotations:
           summary: Pacemaker has been in maintenance mode for more than 4 hours.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) have been in maintenance mode for 4 hours. Their resources are
-            neither monitored nor failed over.
+            {{ $labels.system }} {{ $labels.target }}: {{ if eq $value 1.0 }}1 node has{{ else }}{{ $value }} nodes have{{ end }} been in maintenance
+            mode for 4 hours
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_maintenance_nodes'}"
-            $labels.system $labels.target | query | sortByLabel "reason" }} In maintenance mode: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}. Resources in maintenance mode
+            are neither monitored nor failed over.
+          first_step: >-
+            Find out whether the maintenance is over. Check that the resources run where the cluster expects them before you turn maintenance mode
+            off.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
       - alert: QuorumwatchBackendDown
@@ -127,6 +149,12 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
       # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -140,10 +168,14 @@ groups:
         annotations:
           summary: Load balancer backend has only backup servers left.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no regular server of backend {{ $labels.backend }} on {{ $labels.member }} is usable,
-            so its backup servers receive all requests.
+            {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has no usable regular server, so
+            its backup servers receive all requests.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
+            {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Check whether the backup servers provide the service or only a maintenance page. Start the regular servers, or roll back their latest
+            deployment.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup
 
@@ -160,10 +192,13 @@ groups:
         annotations:
           summary: Load balancer backend has too few usable servers.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has only {{ $value }} usable
-            server(s).
+            {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has only {{ $value }} usable
+            server{{ if ne $value 1.0 }}s{{ end }}.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
+            {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Start the servers that are down. If they were retired, disable them in the proxy.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
 
@@ -175,10 +210,13 @@ groups:
         annotations:
           summary: Load balancer backend is unevenly loaded.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} has
-            {{ $value | printf "%.0f" }} times the load of the other servers, adjusted for weight.
+            {{ $labels.system }} {{ $labels.target }}: a server of the backend "{{ $labels.backend }}" on {{ $labels.member }} has
+            {{ $value | printf "%.2g" | humanize }} times the load of the other servers, adjusted for weight, so its requests may be slow.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_imbalance_ratio',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server
+            {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Check whether the other servers have reached `maxconn`. If old connections cause the imbalance, make the clients reconnect.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
 
@@ -192,10 +230,13 @@ groups:
         annotations:
           summary: Backend server passes health checks but fails requests.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} is marked up but
-            fails {{ $value | humanizePercentage }} of its requests.
+            {{ $labels.system }} {{ $labels.target }}: a server of the backend "{{ $labels.backend }}" on {{ $labels.member }} fails
+            {{ $value | printf "%.2g" | humanizePercentage }} of its requests, and the proxy keeps using it.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_failure_ratio',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server
+            {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            If the other servers are healthy, disable the failing server in the proxy. Then read its log.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
@@ -211,6 +252,12 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
             $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
       # No `for`, because the value is already a proven duration.
@@ -225,17 +272,22 @@ groups:
         annotations:
           summary: DNS name still resolves to the old address.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
-            {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has returned a stale address for "{{ $labels.name }}" for
+            {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }}
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='dns_behind_seconds',member=%q,name=%q}"
-            $labels.system $labels.target $labels.member $labels.name | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" |
-            reReplaceAll "; stale for.*" "" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.name | query | sortByLabel "reason" }}:
+            {{ . | first | label "reason" | reReplaceAll "; stale for.*" "" }}{{ end }}. Its clients may connect to the wrong server.
           cause: >-
-            {{ with printf "quorumwatch_dns_failover_age_seconds{system=%q,target=%q,name=%q} < %f + 120" $labels.system $labels.target
-            $labels.name $value | query }}The target that the name follows failed over {{ . | first | value | humanizeDuration }} ago.{{ end }}
+            {{ range printf "quorumwatch_dns_failover_age_seconds{system=%q,target=%q,name=%q} < %f + 120" $labels.system $labels.target $labels.name $value | query
+            }}The
+            target that the name follows failed over
+            {{ .Value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }}
+            ago.{{ end }}
           first_step: >-
-            Check the record of {{ $labels.name }} on the primary DNS server, and update it if it is wrong. If it is correct, flush the name
-            or transfer the zone on {{ $labels.member }}.
+            Check the record of "{{ $labels.name }}" on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or
+            transfer the zone on {{ $labels.member }}.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
@@ -249,10 +301,12 @@ groups:
         annotations:
           summary: Authoritative DNS servers return different answers.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the authoritative servers return answers for {{ $labels.name }} that have nothing
-            in common.
+            {{ $labels.system }} {{ $labels.target }}: the authoritative servers return entirely different answers for "{{ $labels.name }}"
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='dns_authoritative_conflict',name=%q}"
-            $labels.system $labels.target $labels.name | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.name | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}. The address that
+            a client gets depends on the server that its resolver queries.
+          first_step: >-
+            Find out which answer is correct. Then fix the record on the primary DNS server, increase the serial and reload the zone.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsServersDisagree
 
       # Warns before a failover is affected.
@@ -263,8 +317,12 @@ groups:
         annotations:
           summary: DNS TTL exceeds the failover budget.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: after a failover, the old address of {{ $labels.name }} may stay cached for
-            {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}: after a failover, clients may keep using the old address of "{{ $labels.name }}" for
+            {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }},
+            which is longer than `failover_budget` allows. Nothing fails at present.
+          first_step: >-
+            Lower the TTL of the record. If this delay is acceptable, increase `failover_budget` instead.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
 
       # 10% of the certificate's lifetime and at most 2 days, so that healthy 1-hour certificates do not fire.
@@ -281,9 +339,12 @@ groups:
         annotations:
           summary: TLS certificate has expired or expires soon.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }})
-            {{- if lt $value 0.0 }} expired {{ $value | humanizeDuration | reReplaceAll "^-" "" }} ago
-            {{- else }} has {{ $value | humanizeDuration }} of validity left{{ end }}.
+            {{ $time := $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" -}}
+            {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.part "authority" }}a CA{{ else }}the{{ end }} certificate
+            {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} {{ if lt $value 0.0 }}expired {{ $time }} ago, so clients that
+            verify it cannot connect.
+            {{- else }}expires in {{ $time }}. After that, clients that verify it cannot connect.{{ end }}
           first_step: >-
             Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
             CA first.
@@ -302,11 +363,11 @@ groups:
         annotations:
           summary: Clients reject a TLS certificate.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }}
+            {{ $labels.system }} {{ $labels.target }}: clients that verify the certificate of {{ $labels.member }} cannot connect, because it
             {{ if eq $labels.reason "wrong_name" }}is for another name{{ else if eq $labels.reason "untrusted" }}has no valid chain to a trusted
-            CA{{ else }}is not valid yet{{ end }}.
+            CA{{ else }}is not valid yet{{ end }}
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='certificate_invalid',member=%q}"
-            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}.
           first_step: >-
             {{ if eq $labels.reason "wrong_name" }}Compare the names in the certificate of {{ $labels.member }} with the name that clients use.
             {{- else if eq $labels.reason "untrusted" }}Check that {{ $labels.member }} sends its full certificate chain, and that clients trust the CA.
@@ -325,8 +386,13 @@ groups:
         annotations:
           summary: TLS certificate renewal is overdue.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) should have been renewed
-            by now and expires in {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.part "authority" }}a CA{{ else }}the{{ end }} certificate
+            {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} expires in
+            {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }},
+            and should have been renewed by now.
+          first_step: >-
+            Find out why the renewal has not happened. Renew the certificate, and reload the server.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
@@ -344,8 +410,9 @@ groups:
         annotations:
           summary: Clock skew makes a member reject a valid TLS certificate.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: a certificate that is valid by the quorumwatch host's clock is {{ $labels.reason }}
-            by the clock of {{ $labels.member }}. The member's next TLS handshake will fail.
+            {{ $labels.system }} {{ $labels.target }}: the next TLS handshake of {{ $labels.member }} will fail. By its clock, a certificate is
+            {{ $labels.reason | reReplaceAll "_" " " }}, although it is valid by the clock of
+            {{ or $labels.daemon $externalLabels.daemon "the quorumwatch host" }}.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -363,10 +430,12 @@ groups:
         annotations:
           summary: Renewed TLS certificate has not been loaded.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} serves an older certificate than the one in its certificate
-            file. Reload or restart the member.
+            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} still serves an old certificate, although its certificate file has been
+            renewed. Connections will fail when the old one expires.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='certificate_file_newer',member=%q}"
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} The file is {{ . | first | label "reason" }}.{{ end }}
+          first_step: >-
+            Reload the server. If that needs a restart, restart one member at a time, and move the leadership away first.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
@@ -382,10 +451,11 @@ groups:
         annotations:
           summary: Multipath device has no active path.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has no active path, so its I/O hangs or fails.
+            {{ $labels.system }} {{ $labels.target }}: the device
+            "{{ $labels.map }}"{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has no active
+            path, so its I/O hangs or fails.
           first_step: >-
-            Run `multipath -ll` on the host, and restore one path of {{ $labels.map }}. Do not disable queueing, because that fails all
-            queued I/O.
+            Run `multipath -ll` on the host, and restore one path of "{{ $labels.map }}". Do not disable queueing, because that fails all queued I/O.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsLost
 
       # A controller restart takes less than 5 minutes.
@@ -396,7 +466,11 @@ groups:
         annotations:
           summary: Multipath device has lost paths.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has only {{ $value }} usable path(s).
+            {{ $labels.system }} {{ $labels.target }}: the device
+            "{{ $labels.map }}"{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has lost
+            redundancy, and has only {{ $value }} usable path{{ if ne $value 1.0 }}s{{ end }} left.
+          first_step: >-
+            Run `multipath -ll` on the host to find the failed paths. Repair their link, or log in to their portal again.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded
 
       # Requires 3 separate failures. Three paths of one portal that fail together do not count.
@@ -408,5 +482,10 @@ groups:
         annotations:
           summary: Multipath device had flapping paths in the last 10 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: paths of {{ $labels.map }} have failed {{ $value }} times in the last 10 minutes.
+            {{ $labels.system }} {{ $labels.target }}: paths of the device
+            "{{ $labels.map }}"{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} have failed
+            {{ $value }} times in the last 10 minutes. I/O can pause at each failure.
+          first_step: >-
+            Run `multipath -ll` on the host, and check the error counters and the MTU of the failing link. Disable that link only if the other paths
+            are healthy.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap

@@ -1,7 +1,8 @@
 # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
 # of clean failovers when measured with a 5 s poll interval.
-# "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
-# Descriptions name a member's host only if it differs from the member's address. The time of an event allows for a scrape interval of 30 s.
+# Descriptions name the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
+# The time of an event allows for a scrape interval of 30 s.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-leadership
     rules:
@@ -25,12 +26,18 @@ groups:
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          sides: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.sides }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_damage >-
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
       # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
@@ -67,15 +74,16 @@ groups:
         annotations:
           summary: Daemons on different sides of a partition see different leaders (split brain).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ $value }} members are leaders at the same time, and none is fenced.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} members are leaders at the same time, and
+            none is fenced.
             {{- $site := printf "scope=%q" $labels.scope }}
             {{- range $name, $is := $labels }}{{ if ne $name "__name__" }}{{ $site = printf "%s,%s=%q" $site $name $is }}{{ end }}{{ end }}
             {{- range printf `(count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s})
             or ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
             and on (member) quorumwatch_leader_claim{%[1]s} == 1` $site | query | sortByLabel "member" }}
-            {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
-            {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
+            {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from
+            {{ . }}
+            {{- else }}was promoted within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}{{ end }}.{{ end }}
             If both sides take writes, their data will differ, and the writes of one side will be lost.
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
@@ -96,13 +104,17 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
-            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} This was observed from {{ . }}.{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
       - alert: QuorumwatchClusterIdentitySplit
@@ -117,6 +129,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
       # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
@@ -128,11 +143,13 @@ groups:
         annotations:
           summary: A standby belongs to a different cluster than its leader.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} member(s) belong to a different
-            cluster, possibly the one from before an upgrade, and receive none of the leader's writes.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ if eq $value 1.0 }}1 member
+            belongs{{ else }}{{ $value }} members belong{{ end }} to a different cluster, possibly the one from before an upgrade
             {{- with printf "count by (member) (quorumwatch_member_of_another_cluster{system=%q,target=%q,scope=%q} == 1)"
-            $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Affected members:
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            $labels.system $labels.target $labels.scope | query | sortByLabel "member" }}:
+            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+            others{{ end }}{{ end }}{{ end }}.
+            Such a member receives none of the leader's writes.
           first_step: >-
             Check that the primary has your data before you rebuild the standby, which may have the only copy.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
@@ -148,12 +165,11 @@ groups:
         annotations:
           summary: A former leader still claims leadership (stale leader).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has claimed leadership alongside
-            the new leader for more than 30 seconds.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has kept claiming leadership for more
+            than 30 seconds. It cannot commit, but its clients get stale responses or none.
             {{- range printf "sort(quorumwatch_split_brain_leader_order{system=%q,target=%q,scope=%q,instance=%q} > 0)"
             $labels.system $labels.target $labels.scope $labels.instance | query }}
             The {{ if eq .Value 1.0 }}former{{ else }}new{{ end }} leader is {{ .Labels.member }}.{{ end }}
-            The stale leader cannot commit, but its clients get stale responses or none.
           first_step: >-
             Check that the new leader accepts writes, and move the clients there. Then check the disk and the network of the former leader.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
@@ -166,16 +182,19 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
-            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} This was observed from {{ . }}.{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
       # In Prometheus, the description also says whether another daemon of the site sees a leader. That daemon's scrape must be at least
@@ -196,16 +215,19 @@ groups:
             or -topk(1, quorumwatch:scraped:recent_claims{%[1]s,instance!=%[2]q} == 1
             and ignoring (daemon, instance, node, pod, member, code, exported_code, worsened) quorumwatch_problem{%[1]s,instance=%[2]q}))`
             (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance $labels.worsened | query }}
-            {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
-            {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
+            {{- or .Labels.text (printf " Another daemon reports that %s is the leader, so do not promote another member." .Labels.member) }}{{ end }}
             {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
-            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} This was observed from {{ . }}.{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
       # Above 10 per minute, leadership changes faster than clients can follow.
@@ -219,24 +241,28 @@ groups:
         annotations:
           summary: Cluster has more than 10 leader elections per minute.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} leader elections in the last
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: there were {{ $value }} leader elections in the last
             minute. {{ if $labels.scope }}The leader's work stops{{ else }}Writes can fail or wait{{ end }} during each election.
             {{- with printf "count by (member) (max_over_time(quorumwatch_leader_claim{system=%q,target=%q,scope=%q}[2m]) == 1)"
-            $labels.system $labels.target $labels.scope | query | sortByLabel "member" }}
-            Recent leaders: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.{{ end }}
-            Check the members' network and disk latency first.
-            {{- if $labels.scope }} If this is a lock that workers take in turn, remove it from the target.{{ end }}
-          cause: >-
+            $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} The recent {{ if eq (len .) 1 }}leader was{{ else }}leaders
+            were{{ end }}
+            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+            others{{ end }}{{ end }}.{{ end }}
+          cause: &cause_of_elections >-
             {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
             or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
-            or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"})`
+            or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"}) or topk(1, max by (member) (
+            quantile_over_time(0.75, quorumwatch_rtt_seconds{%[1]s}[2m]) > 2 * min_over_time(quorumwatch_rtt_seconds{%[1]s}[15m]) + 0.1))`
             (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
-            {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
-            {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
-            {{- end }} {{ end }}
+            {{- $time := .Value | printf "%.2g" | humanizeDuration }}
+            {{- if .Labels.reason }}{{ .Labels.reason }}
+            {{- else if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ $time }}.
+            {{- else if .Labels.method }}The round-trip time between {{ .Labels.member }} and the other members is too long for the election timeout.
+            {{- else }}The response time of {{ .Labels.member }} has risen to {{ $time }}.{{ end }} {{ end }}
           first_step: >-
-            Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and
-            a majority remains without it.
+            Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without
+            it.
+            {{- if $labels.scope }} If this is a lock that workers take in turn, remove it from the target instead.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
       # The count at an election that followed the previous one within a minute. Such a series is over after 100 s of calm.
@@ -278,25 +304,22 @@ groups:
         annotations:
           summary: Cluster had repeated leader elections, or a lock keeps expiring.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ if gt $value 2.5 }}about {{ $value | printf "%.0f" }} leader elections in the last 15 minutes were unplanned or of unknown cause.
-            {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the
-            holder keeps pausing or restarting.{{ end }}
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ if gt $value 2.5 }}about
+            {{ $value | printf "%.0f" }} leader elections in the last 15 minutes were unplanned or of unknown cause.
+            {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the holder
+            keeps pausing or restarting.{{ end }}
             {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
             {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
-            or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})`
+            or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1,
+            quorumwatch_problem_info{code="missing_members",%[2]s})`
             (printf "quorumwatch_leader_elections_total{%s,scope=%q,cause!='planned'}" $target $labels.scope) $target $labels.scope | query }}
-            {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
-          cause: >-
-            {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-            or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
-            or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"})`
-            (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
-            {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
-            {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
-            {{- end }} {{ end }}
+            {{ if .Labels.member }}The current leader is {{ .Labels.member }}.{{ else if .Labels.text }}{{ .Labels.text }}
+            {{- else }}The latest was within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}{{ end }}
+          cause: *cause_of_elections
           first_step: >-
-            Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders.
+            {{ if gt $value 2.5 }}Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former
+            leaders.
+            {{- else }}Read the holder's log for pauses and restarts, and compare the lock's TTL with its renewal interval.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
       # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -306,14 +329,15 @@ groups:
         annotations:
           summary: A member's leader epoch (term) went backwards.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
-            The cause is a restored backup, a wiped disk or a different cluster.
-            {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a leader epoch (term) has gone backwards, so committed
+            writes may be missing. The cause is a restored backup, a wiped disk or a different cluster.
+            {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}{{ $members := "" }}
             {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[30m:15s]))) / 60)
             or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`
             (print "quorumwatch_leader_epoch_regressions_total" $cluster) $cluster | query | sortByLabel "member" }}
-            {{ with .Labels.member }}The epoch of {{ . }} has decreased since the daemon started.
-            {{- else }}The latest decrease was within the last {{ .Value }}m.{{ end }}{{ end }}
+            {{- with .Labels.member }}{{ $members = print $members (and $members ", ") . }}
+            {{- else }} The latest decrease was within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}{{ end }}
+            {{- with $members }} Since the daemon started, the epoch has decreased on {{ . }}.{{ end }}
           first_step: >-
             Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of
             the data that later writes are missing.
@@ -321,7 +345,8 @@ groups:
 
       - alert: QuorumwatchQuorumAtRisk
         expr: >-
-          max without (code) (quorumwatch_problem{code="quorum_at_risk"} unless on (instance, system, target, scope) quorumwatch:folded:warning:link
+          max without (code) (quorumwatch_problem{code="quorum_at_risk"}
+          unless on (instance, system, target, scope) quorumwatch:folded:warning:link
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
         for: 30s
         labels: {severity: warning}
@@ -332,7 +357,14 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until it is back.
+            {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
       - alert: QuorumwatchLeaderViewsDisagree
@@ -345,8 +377,8 @@ groups:
         annotations:
           summary: Members disagree about which member is the leader.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different
-            leaders for the latest epoch.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different leaders, so
+            clients may reach the wrong one.
             {{- range printf "quorumwatch_leader_dissent_info{%s} or topk(5, quorumwatch_leader_claim{%[1]s} == 1)"
             (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance)
             | query | sortByLabel "member" }} {{ or .Labels.reason (print .Labels.member " claims leadership.") }}{{ end }}
@@ -366,6 +398,12 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
       - alert: QuorumwatchAlarmActive
@@ -380,6 +418,12 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
       - alert: QuorumwatchSlotsUnserved
@@ -390,11 +434,16 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
-            This affects {{ .Value }} of 16384 slots.{{ end }}
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
       # 10 minutes leave time to restart a node, or to add the replica of a new shard.
@@ -426,11 +475,12 @@ groups:
         annotations:
           summary: Consul servers disagree about which nodes are alive.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are alive according to one server but not another. Their
-            services may not be discoverable, and their locks are lost.
-            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on () quorumwatch_gossip_disputed_members{%[1]s} > 0)"
+            {{ $labels.system }} {{ $labels.target }}: the servers disagree about whether {{ if eq $value 1.0 }}1 node is{{ else }}{{ $value }} nodes
+            are{{ end }} alive. The services of such a node may not be discoverable, and its locks are lost.
+            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on ()
+            quorumwatch_gossip_disputed_members{%[1]s} > 0)"
             (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
-            {{ .Labels.member }} {{ with .Labels.reason }}has lost {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+            {{ .Labels.member }} has lost {{ or .Labels.reason "a node" }}.{{ end }}{{ end }}
           first_step: >-
             Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
@@ -451,10 +501,10 @@ groups:
           summary: An instance is acting as leader without holding its lock.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader
-            {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
-            lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
-            longer than the renewal interval.
-            {{- else }} but does not hold the lock {{ $labels.scope }}. Its work may be done twice.{{ end }}
+            {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but
+            its
+            lock "{{ $labels.scope }}" keeps expiring between renewals. Another instance can acquire the lock in each gap, and do the same work.
+            {{- else }} but does not hold the lock "{{ $labels.scope }}". Its work may be done twice.{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -476,14 +526,17 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
       # Only a warning, because a wrong name looks the same as an application that is down.
@@ -494,8 +547,8 @@ groups:
         annotations:
           summary: A configured lock has never been seen held.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock {{ $labels.scope }}. Either its
-            application is down or the name is wrong.
+            {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock "{{ $labels.scope }}". Either its application is
+            down or the name is wrong.
           first_step: >-
             Check that the application is running, and that it uses the lock name in the quorumwatch configuration.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
@@ -512,8 +565,11 @@ groups:
         annotations:
           summary: Leader is not making progress.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} reports that it is the
-            leader, but its progress value has not changed for {{ $value | humanizeDuration }}.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the leader {{ $labels.member }} has made no progress
+            for
+            {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+            | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }}.
+            It still reports that it is the leader, which can keep another instance from taking over.
           first_step: >-
             Check whether {{ $labels.member }} is only idle. If it is stuck, save a thread dump and restart it.
           host: *host
@@ -528,12 +584,13 @@ groups:
         annotations:
           summary: Lock canary failed to acquire locks in the last 15 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
-            failed in the last 15 minutes.
+            {{ $labels.system }} {{ $labels.target }}: {{ $value | printf "%.2g" | humanizePercentage }} of quorumwatch's attempts to acquire and
+            release a test lock (the canary) failed in the last 15 minutes. Applications may be unable to acquire their locks too.
             {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
             {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
             or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
-            | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
+            | query }} {{ with .Labels.text }}{{ . }}{{ else }}The latest failure was within the last {{ if gt .Value 1.0 }}{{ .Value }}
+            minutes{{ else }}minute{{ end }}.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}

@@ -1,4 +1,5 @@
 # Alerts specific to queues and to event ordering. The alerts in consumers.rules.yml also apply to queues.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-queues
     rules:
@@ -21,8 +22,8 @@ groups:
         annotations:
           summary: A message is being redelivered repeatedly (poison message).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
-            redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
+            {{ $labels.system }} {{ $labels.target }}: a message in "{{ $labels.topic }}" keeps being redelivered{{ with $labels.consumer_group }} to
+            the group "{{ . }}"{{ end }}, and is never acknowledged. The consumer probably fails on it each time.
           first_step: >-
             Find the error in the consumer's log, and fix or roll back the consumer. Do not discard the message without its owner's consent.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
@@ -34,8 +35,8 @@ groups:
         annotations:
           summary: Consumers reject messages or move them to an error queue.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: consumers of {{ $labels.topic }} reject messages, which are then dropped, or move
-            most of them to an error, dead-letter or retry queue.
+            {{ $labels.system }} {{ $labels.target }}: the consumers of "{{ $labels.topic }}" fail to process messages. They reject messages, which
+            are then dropped, or move most of them to an error, dead-letter or retry queue.
           first_step: >-
             Find the error in the consumers' logs, and check their latest deployment and their dependencies.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing
@@ -47,8 +48,8 @@ groups:
         annotations:
           summary: An old message was delivered and never acknowledged.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is making progress on
-            {{ $labels.topic }}, but a message that was delivered long ago is still unacknowledged.
+            {{ $labels.system }} {{ $labels.target }}: a message of "{{ $labels.topic }}" was delivered long ago, and is still unacknowledged.
+            {{ with $labels.consumer_group }}The group "{{ . }}"{{ else }}The consumer{{ end }} is making progress on the other messages.
           first_step: >-
             Check whether the consumer that received the message is still working on it. If it is not, let another consumer claim the message.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned
@@ -61,10 +62,11 @@ groups:
         annotations:
           summary: Queue of uncertain purpose has a backlog and no consumer.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no consumer. Start its consumer, or set the
-            queue's purpose under `consumers`.
+            {{ $labels.system }} {{ $labels.target }}: the queue "{{ $labels.topic }}" has a backlog and no consumer. quorumwatch does not know
+            whether it should have one.
           first_step: >-
-            Find out from the queue's owner whether it should have a consumer.
+            Find out from the queue's owner whether it should have a consumer. If so, start the consumer. Otherwise set the queue's `purpose` under
+            `consumers`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
       - alert: QuorumwatchQueueUnavailable
@@ -79,6 +81,12 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
       # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
@@ -89,8 +97,9 @@ groups:
         annotations:
           summary: Dead-letter queue grew in the last 15 minutes.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} grew by about {{ $value | printf "%.0f" }} messages in the last 15 minutes,
-            and also in every 15-minute period of the 30 minutes before.
+            {{ $labels.system }} {{ $labels.target }}: the dead-letter queue "{{ $labels.topic }}" grew by {{ if lt $value 1.5 }}1
+            message{{ else }}about {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} messages{{ end }} in the last 15 minutes,
+            and has kept growing for over 30 minutes. These messages were not processed.
           first_step: >-
             Inspect a recent dead letter for its original queue and the reason, and read the log of that queue's consumer.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
@@ -103,9 +112,10 @@ groups:
         annotations:
           summary: Dead-lettered messages cannot be delivered.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}workers of group {{ $labels.consumer_group }} have rejected
-            at least {{ $value }} message(s) of {{ $labels.topic }} with XNACK FATAL, and these are still pending.
-            {{- else }}{{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no queue accepts them.{{ end }}
+            {{ $count := "1 message" }}{{ if gt $value 1.0 }}{{ $count = printf "%.0f messages" $value }}{{ end -}}
+            {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}the group "{{ $labels.consumer_group }}" has rejected at
+            least {{ $count }} of "{{ $labels.topic }}" with XNACK FATAL. Such messages stay pending.
+            {{- else }}"{{ $labels.topic }}" holds {{ $count }} that cannot be dead-lettered, because no queue accepts its dead letters.{{ end }}
           first_step: >-
             {{ if eq $labels.system "redis" }}List the rejected messages with XPENDING, and read the workers' logs for the reason.
             {{- else }}Check that the dead-letter exchange exists, and that a queue with free space is bound to it.{{ end }}
@@ -118,8 +128,8 @@ groups:
         annotations:
           summary: Events are missing from a stream (sequence gap).
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, expected events in {{ $labels.topic }} never arrived. The
-            target's status page shows the first affected offset.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, the sequence of events in "{{ $labels.topic }}" had a gap, so its
+            consumers may have missed events.
           first_step: >-
             Find the first affected offset on the status page, and check the producer's log for failed sends at that time.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
@@ -131,8 +141,8 @@ groups:
         annotations:
           summary: Events in a stream are out of order.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} arrived after a later event of
-            the same stream. The target's status page shows the first affected offset.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in "{{ $labels.topic }}" arrived after a later event of the same
+            stream. Consumers may have applied them in the wrong order.
           first_step: >-
             Find the first affected offset on the status page, and check the producer's retries and partition key.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
@@ -144,8 +154,8 @@ groups:
         annotations:
           summary: Different events have the same event ID.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} reused the ID of a different
-            event. The target's status page shows the first affected offset.
+            {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in "{{ $labels.topic }}" reused the ID of a different event.
+            Consumers may have dropped them as duplicates.
           first_step: >-
             Find the first affected offset on the status page, and check how the producers generate event IDs.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions

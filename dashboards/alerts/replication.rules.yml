@@ -1,6 +1,7 @@
 # Replication lag. Lag in seconds comes from the daemon's own history of the leader's positions. It therefore needs no remote clock, is 0
 # while nothing is written, and grows while a replica is disconnected. `instance`, `node` and `pod` are dropped so that the alert is the
 # same whichever daemon probes the target (placement: one_node).
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-replication
     rules:
@@ -31,15 +32,21 @@ groups:
           summary: Replication link from a replica to its leader is down.
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
-            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}{{ end }}
-          cause: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_member >-
             {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
             and on (system, target, host) quorumwatch_member_up{member=%q})`
             $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
-            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
       # quorumwatch_replication_lag_seconds exceeds `replication_lag` (30 s). Most teams accept losing at most that much of their writes.
@@ -49,17 +56,19 @@ groups:
         annotations:
           summary: Replication lag exceeds the warning threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
-            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-          cause: >-
-            {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
-            and on (system, target, host) quorumwatch_member_up{member=%q})`
-            $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+            {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
-            $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_member
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
       - alert: QuorumwatchReplicationLagLong
@@ -68,13 +77,18 @@ groups:
         annotations:
           summary: Replication lag exceeds the critical threshold.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}:
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
-            The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
       # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
@@ -86,14 +100,16 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}
-            They amount to {{ .Value | humanize }}B.{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_damage >-
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
       - alert: QuorumwatchCommitsHang
@@ -104,14 +120,17 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
       # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
       - alert: QuorumwatchSemiSyncFallback
@@ -124,8 +143,8 @@ groups:
         annotations:
           summary: MySQL semi-synchronous replication has fallen back to asynchronous.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
-            fails now, its latest commits may be lost.
+            {{ $labels.system }} {{ $labels.target }}: the primary {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If
+            it fails now, its latest commits may be lost.
           first_step: >-
             Check why the semi-synchronous replicas do not acknowledge, and let them catch up before any failover.
           host: &host >-
@@ -145,6 +164,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
       # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
@@ -156,11 +178,12 @@ groups:
         annotations:
           summary: PostgreSQL monitoring role lacks permission to see replication status.
           description: >-
-            postgres {{ $labels.target }}: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go
-            undetected.
+            postgres {{ $labels.target }}: the monitoring role lacks pg_monitor
             {{- with printf "count by (member) (quorumwatch_postgres_hidden{system=%q,target=%q,part=~'receiver|senders'} == 1)"
-            $labels.system $labels.target | query | sortByLabel "member" }} Affected members:
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+            $labels.system $labels.target | query | sortByLabel "member" }} on
+            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+            others{{ end }}{{ end }}{{ end }},
+            so broken replication links and blocked commits may go undetected.
           first_step: >-
             On the primary, grant pg_monitor to the monitoring role.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
@@ -173,12 +196,17 @@ groups:
           summary: PostgreSQL replication slot is not advancing, or retains too much WAL.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
-            $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.text }}
-            It retains {{ .Value | humanize }}B of WAL.{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
-            $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
@@ -193,13 +221,14 @@ groups:
         annotations:
           summary: Cluster would not survive the loss of one host.
           description: >-
-            {{ $labels.system }} {{ $labels.target }} would not survive the loss of
+            {{ $labels.system }} {{ $labels.target }}: the cluster would not survive the loss of
             {{- $hosts := printf "quorumwatch_single_point_of_failure{system=%q,target=%q,instance=%q}"
             $labels.system $labels.target $labels.instance | query | sortByLabel "host" }}
             {{- range $i, $host := $hosts }}{{ if $i }} or{{ end }} {{ $host.Labels.host }}{{ else }} one host{{ end }}.
-            {{- with $hosts }} Without {{ . | first | label "host" }}: {{ . | first | label "reason" }}.{{ end }}
+            {{- with $hosts }} Without {{ . | first | label "host" }}, {{ . | first | label "reason" }}.{{ end }}
           first_step: >-
-            Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another.
+            Check that quorumwatch's Hosts page matches the real machines. If it does, add a member on another host, and let it catch up before you
+            remove one.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
 
       # Kept for compatibility: no shipped rule reads these series.

@@ -1,5 +1,6 @@
 # Network latency and packet loss. Loss is reported only when a sequential test over counted packets confirms it. A slow round trip is
 # attributed to the network, the peer or the quorumwatch host.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-round-trip
     rules:
@@ -24,14 +25,18 @@ groups:
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
+          first_step: >-
+            {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
           effects: &effects >-
             {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
             and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
             $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
-            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            {{ .Labels.system }} {{ .Labels.target }} has a member behind this path, and had
+            {{ if lt .Value 1.5 }}an election{{ else }}about {{ printf "%.0f" .Value }} elections{{ end }} in the last 15 minutes. {{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -45,12 +50,14 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}
-            The loss in the last minute was {{ .Value | humanizePercentage }}.{{ end }}
-          effects: *effects
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+          effects: *effects
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
       # The methods in both margin rules are the times between members. Any other method is Consul's estimate, or the
@@ -67,11 +74,13 @@ groups:
         annotations:
           summary: The round-trip time between members is too long for the election timeout.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.2f" }} times the recommended minimum of
-            10 round trips between {{ $labels.member }} and the other members. Elections can happen even when nothing has failed.
+            {{ $labels.system }} {{ $labels.target }}: elections can happen although nothing has failed, because the round-trip time between
+            {{ $labels.member }} and the other members is too long. The election timeout is only {{ $value | printf "%.2g" | humanizePercentage }} of
+            the recommended 10 round trips.
             {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-            (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query }}
-            A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
+            (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query
+            }}
+            A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
             of them.
@@ -87,11 +96,12 @@ groups:
         annotations:
           summary: The round-trip time between members exceeds the heartbeat interval.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than
-            the heartbeat interval.
+            {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than the
+            heartbeat interval, which makes needless elections more likely.
             {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-            (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query }}
-            A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
+            (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query
+            }}
+            A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}
           first_step: >-
             Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
             all of them.
@@ -127,10 +137,11 @@ groups:
             {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
             {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
             (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
-            {{ if .Labels.part }}It is now {{ .Value | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
-            {{- else }}The usual time of the slowest pair is {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+            {{ if .Labels.part }}It is now {{ .Value | printf "%.2g" | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
+            {{- else }}The usual time of the slowest pair is {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}{{ end }}
             {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
-            best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
+            best value of the last hour. The delay is {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }},
+            as measured with {{ $labels.method }}.
             {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
             includes the network and the server's own work.{{ end }}
           first_step: >-
@@ -139,10 +150,11 @@ groups:
             < on (member, peer) quorumwatch:member_rtt:risen{%[1]s,source!~"mesh|coordinates"} / 2) unless on ()
             quorumwatch_member_rtt_seconds{%[1]s,source="mesh"} > 2 * quorumwatch_member_rtt_baseline_seconds{%[1]s} + 0.01`
             (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query -}}
-            The network is fast: the mesh measures {{ .Value | humanizeDuration }} between the hosts of {{ .Labels.member }} and {{ .Labels.peer }}.
+            The network is fast: the mesh measures {{ .Value | printf "%.2g" | humanizeDuration }} between the hosts of {{ .Labels.member }} and {{ .Labels.peer }}.
             Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too.
             {{- else }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.{{ end }}
-            {{- else if eq $labels.system "nodes" "clocks" }}If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
+            {{- else if eq $labels.system "nodes" "clocks" }}Check the {{ if eq $labels.part "wire" }}path to {{ $labels.member }} for saturation
+            or a changed route{{ else }}CPU load of {{ $labels.member }}{{ end }}.
             {{- else }}Check the member's load, and the path from the daemon to the member.{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
@@ -156,8 +168,10 @@ groups:
         annotations:
           summary: Round-trip time is measured with a less accurate method than configured.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured with {{ $labels.method }} because no better method
-            is available. The log shows which setting would enable a better one.
+            {{ $labels.system }} {{ $labels.target }}: the round-trip time to {{ $labels.member }} is measured with {{ $labels.method }}, which is
+            less precise than the configured method. Clients are not affected.
+          first_step: >-
+            Read the daemon's log, which shows the setting that would enable a better method.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
       # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
@@ -173,10 +187,11 @@ groups:
         annotations:
           summary: The TCP retransmission rate to a peer was high in the last 5 minutes.
           description: >-
-            {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) were retransmitted
-            in the last 5 minutes.
+            The host{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} {{ . }}{{ else }} of quorumwatch{{ end }}
+            retransmitted {{ $value | printf "%.2g" | humanizePercentage }} of its TCP segments to {{ $labels.peer }} in the last 5 minutes, so
+            {{ if eq $labels.port_class "other" "" }}these{{ else }}its {{ $labels.port_class }}{{ end }} connections are slow.
           first_step: >-
-            Check the path to the peer with `ping`, with both small and large packets.
+            Check the path to {{ $labels.peer }} with `ping`, with both small and large packets.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
 
       # Kept for compatibility: no shipped rule reads this series.

@@ -1,5 +1,6 @@
 # Whether the cluster does its clients' work, and keeps its data.
 # QuorumwatchWritesFailing and QuorumwatchReadsFailing have two rules each: a page for the target, and a warning for a spare member.
+# Rules that start with `max without (code` are generated from verdict.toml (README.md).
 groups:
   - name: quorumwatch-service
     rules:
@@ -22,14 +23,19 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: &cause_of_damage >-
+            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchWritesFailing
@@ -42,11 +48,14 @@ groups:
           summary: A member cannot write, but other members serve the clients.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchReadsFailing
@@ -57,14 +66,17 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-            {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-          cause: >-
-            {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-            $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+          members: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+          cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       - alert: QuorumwatchReadsFailing
@@ -77,11 +89,14 @@ groups:
           summary: A member cannot serve reads, but other members can.
           description: >-
             {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
-            $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -97,10 +112,11 @@ groups:
         annotations:
           summary: The cluster serves reads or writes slowly.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: for 4 minutes, at least a third of the checks have taken longer than 400 ms.
+            {{ $labels.system }} {{ $labels.target }}: the cluster is slow. For 4 minutes, at least a third of quorumwatch's test requests
+            have taken longer than 400ms.
             {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67, quorumwatch_service_duration_seconds{%s}[2m])) > 0.4)
             or count by (member) (quorumwatch_leader_claim{%[1]s,scope=""} == 1)` (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
-            {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.
+            {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | printf "%.2g" | humanizeDuration }}.
             {{- else }}The leader is {{ .Labels.member }}.{{ end }}{{ end }}
           cause: >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
@@ -136,9 +152,9 @@ groups:
           summary: A member restarted repeatedly.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted {{ $value }} times within 20 minutes.
-            {{- with printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
+            {{- range printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
             | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[20m:15s]))) / 60)" | query }}
-            The latest restart was within the last {{ . | first | value }}m.{{ end }}
+            The latest restart was within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}
           first_step: >-
             Read the member's log before its latest start, and check the kernel log for out-of-memory kills.
           host: &host >-
@@ -154,11 +170,13 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}
-            This was detected {{ .Value | humanizeDuration }} ago.{{ end }}
+            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
       - alert: QuorumwatchMemberDiverged
@@ -173,6 +191,9 @@ groups:
           first_step: >-
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+          resolution: >-
+            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
       # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
@@ -187,10 +208,21 @@ groups:
         annotations:
           summary: A member is close to a hard limit.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
-            {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }}{{ if eq $labels.resource "connections" }} to{{ end }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ if eq $labels.member "localhost" }}{{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}{{ else }}{{
+            $labels.member }}{{ end }}
+            has only {{ $value | printf "%.2g" | humanizePercentage }} of its
+            {{ if eq $labels.resource "disk" }}disk space{{ else if eq $labels.resource "quota" }}storage
+            quota{{ else }}{{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ end }}
+            {{- with $labels.name }} {{ if eq $labels.resource "connections" }}to{{ else }}in{{ end }} "{{ . }}"{{ end }} left. Requests fail when the
+            limit is reached.
           first_step: >-
-            Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
+            {{ if eq $labels.resource "disk" }}Find out what fills the disk, and extend the file system. Never delete a server's data or log files
+            manually.
+            {{- else if eq $labels.resource "connections" }}Find the client that holds the most connections, and reduce its pool.
+            {{- else if match "_ids$" $labels.resource }}Find the old transaction or replication slot that holds back VACUUM, and then vacuum the
+            oldest tables.
+            {{- else }}Find out what uses the {{ $labels.resource }} and how fast that grows. Reduce the use, or raise the limit.{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
 

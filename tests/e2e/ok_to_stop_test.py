@@ -76,7 +76,7 @@ class OkToStop(unittest.TestCase):
 
     def test_two_voters_on_one_host(self):
         daemon = self.start_daemon(hosts={"db-1": ADDRESSES[1:]})
-        daemon.expect_alert("SinglePointOfFailure", "the loss of db-1. Without db-1: ")
+        daemon.expect_alert("SinglePointOfFailure", "the loss of db-1.")
         self.expect_permanent_risk("db-1")
         report = json.loads(self.expect(YES, ADDRESSES[1], "--accept=store", "--json", "--wait=1m"))
         self.assertTrue(report["clusters"][0]["accepted"])

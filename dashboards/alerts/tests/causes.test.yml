@@ -102,7 +102,7 @@ tests:
           - exp_labels: {severity: critical, system: etcd, target: a, window: 1m}
             exp_annotations:
               cause: "The round-trip time between h:1 and the other members is too long for the election timeout. The network path to h is slow. "
-              description: "etcd a: 12 leader elections in the last minute. Writes can fail or wait during each election. Check the members' network and disk latency first."
+              description: "etcd a: there were 12 leader elections in the last minute. Writes can fail or wait during each election."
               first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
@@ -119,7 +119,7 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: a}
             exp_annotations:
               cause: "The network path to h is slow. "
-              description: "etcd a: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1m."
+              description: "etcd a: 50% of quorumwatch's attempts to acquire and release a test lock (the canary) failed in the last 15 minutes. Applications may be unable to acquire their locks too. The latest failure was within the last minute."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
               first_step: "Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks."
               summary: "Lock canary failed to acquire locks in the last 15 minutes."
@@ -135,7 +135,7 @@ tests:
           - exp_labels: {severity: critical, system: etcd, target: a, member: "h:1", reason: expired}
             exp_annotations:
               cause: "The clock of host h is 5 min ahead. "
-              description: "etcd a: a certificate that is valid by the quorumwatch host's clock is expired by the clock of h:1. The member's next TLS handshake will fail."
+              description: "etcd a: the next TLS handshake of h:1 will fail. By its clock, a certificate is expired, although it is valid by the clock of the quorumwatch host."
               first_step: "Check the time service on the host of h:1, for example with `chronyc tracking`. Do not step the clock under a running database."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
@@ -155,10 +155,12 @@ tests:
           - exp_labels: {severity: warning, system: kafka, target: a, consumer_group: g, topic: t}
             exp_annotations:
               cause: "The cluster has partitions without a leader. The consumer group keeps rebalancing. "
-              description: "kafka a: g is more than 10 min behind on t. The lag is about 11m 40s."
+              description: "kafka a: g is more than 10 min behind on t."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               first_step: "Check on the status page whether the lag is falling."
               summary: "Consumer lag exceeds the warning threshold."
+              resolution: ""
+              members: ""
   - name: packet loss lists the elections behind the path
     interval: 15s
     input_series:
@@ -174,12 +176,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, system: nodes, target: mesh, member: h, direction: any, method: stamp}
             exp_annotations:
-              effects: "etcd a has a member behind this path and had about 4 elections in 15 minutes. "
+              effects: "etcd a has a member behind this path, and had about 4 elections in the last 15 minutes. "
               description: "nodes mesh: about 1% or more of the packets to h are lost (stamp)."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
               first_step: "Check whether other paths to the member also lose packets."
               summary: "Packet loss on the network path to a member."
+              resolution: ""
   - name: a stale DNS answer names the failover
     interval: 15s
     input_series:
@@ -192,9 +195,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: dns, target: a, name: db, member: r}
             exp_annotations:
-              cause: "The target that the name follows failed over 1m 40s ago."
-              description: "dns a: r has been returning a stale address for db for 1m 40s."
-              first_step: "Check the record of db on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on r."
+              cause: "The target that the name follows failed over 1 minute 40 seconds ago."
+              description: "dns a: r has returned a stale address for \"db\" for 1 minute 40 seconds. Its clients may connect to the wrong server."
+              first_step: "Check the record of \"db\" on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on r."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."

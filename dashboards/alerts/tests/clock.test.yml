@@ -19,9 +19,10 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 is ahead of that of the quorumwatch host by more than 500 ms. The offset is about 2.5s."
+              description: "postgres broken: the clock of db2:5432 is ahead of that of the quorumwatch host by more than 500 ms."
               first_step: "Check the time service on the host of db2:5432."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
               summary: "Clock offset exceeds the system's tolerance."
       - {alertname: QuorumwatchClockSkewed, eval_time: 2m, exp_alerts: []}
@@ -39,8 +40,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 is ahead of that of db1:5432 by more than 500 ms. The offset is at least 4s."
+              description: "postgres broken: the clock of db2:5432 is ahead of that of db1:5432 by more than 500 ms."
               first_step: "Compare the time sources of the members."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
               summary: "Clock skew between two members exceeds the system's tolerance."
       - {alertname: QuorumwatchClocksApart, eval_time: 2m, exp_alerts: []}
@@ -59,9 +61,10 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 differs from the clocks of most members by more than 100 ms. The offset is about 250ms."
+              description: "postgres broken: the clock of db2:5432 differs from the clocks of most members by more than 100 ms."
               first_step: "Check the time service on the host of db2:5432."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier"
               summary: "A member's clock offset exceeds the warning threshold."
       - {alertname: QuorumwatchClockOutlier, eval_time: 2m, exp_alerts: []}
@@ -79,8 +82,9 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: the clock of the quorumwatch host is behind the clocks of most members by more than 100 ms. The offset is about 1m 30s."
+              description: "postgres broken: the clock of the quorumwatch host is behind the clocks of most members by more than 100 ms."
               first_step: "Check the time service on the quorumwatch host."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier"
               summary: "The quorumwatch host's clock disagrees with the majority of members."
       - {alertname: QuorumwatchOwnClockOutlier, eval_time: 2m, exp_alerts: []}
@@ -96,7 +100,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", state: "cannot_prove", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 cannot be shown to be in sync or skewed, because the error bound of the measurement is wider than the tolerance."
+              description: "postgres broken: for 15 minutes, quorumwatch has been unable to tell whether the clock of db2:5432 is correct, because the measurement is less precise than the tolerance."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved"
               first_step: "If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert."
@@ -113,7 +117,7 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 4m."
+              description: "postgres broken: the clock of db2:5432 was stepped forward within the last 4 minutes. Timestamps from before and after the step are not comparable."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
               first_step: "Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped."
@@ -134,14 +138,14 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", source: "ntp", system: "clocks", target: "broken"}
             exp_annotations:
-              description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised (source: ntp)."
+              description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised, so the clock may drift. The source of this status is ntp."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
               first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."
               summary: "A member reports that its clock is not synchronised."
           - exp_labels: {member: "localhost", severity: "warning", source: "kernel", system: "host", target: "pod"}
             exp_annotations:
-              description: "host pod: localhost has reported for 15 minutes that its clock is not synchronised (source: kernel). The clock may still be correct: without `rtcsync` in its configuration, chronyd does not update the kernel's status."
+              description: "host pod: the quorumwatch host has reported for 15 minutes that its clock is not synchronised, so the clock may drift. This is the kernel's status, which chronyd updates only if its configuration has `rtcsync`."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
               first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."
@@ -161,7 +165,7 @@ tests:
         exp_alerts:
           - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "orders"}
             exp_annotations:
-              description: "postgres orders: the clock of db2:5432 was stepped forward in the last 10 minutes. The latest step was within the last 3m."
+              description: "postgres orders: the clock of db2:5432 was stepped forward within the last 3 minutes. Timestamps from before and after the step are not comparable."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockStepped"
               first_step: "Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped."

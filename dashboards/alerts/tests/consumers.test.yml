@@ -18,8 +18,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop on orders: the group has no members. The lag is at least 1m 30s."
+              description: "kafka broken: group shop on orders: the group has no members."
               first_step: "Check why the consumers of group shop stopped, and start them."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
               summary: "Consumer group has a backlog and no active members."
       - {alertname: QuorumwatchConsumerStopped, eval_time: 2m, exp_alerts: []}
@@ -35,7 +36,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "forgotten", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: the committed offsets of group shop on orders are gone, and the group had unconsumed messages."
+              description: "kafka broken: the group \"shop\" has lost its committed offsets on \"orders\" while it had unconsumed messages. When it starts again, it may skip or repeat messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten"
               first_step: "Unless the group was deleted on purpose, keep its application stopped until you have restored its position."
               summary: "Consumer group lost its committed offsets while it had a backlog."
@@ -54,8 +55,10 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced. The lag is at least 1m 30s."
+              description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced."
               first_step: "Read the log of the consumer that is not advancing."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
               summary: "Consumer group is not making progress."
       - {alertname: QuorumwatchConsumerStalled, eval_time: 2m, exp_alerts: []}
@@ -73,8 +76,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop on orders: the backlog is blocked. The lag is at least 1m 30s."
+              description: "kafka broken: group shop on orders: the backlog is blocked."
               first_step: "Find the producer that has the open transaction, and read its log."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked"
               summary: "Consumer group is blocked by an open transaction."
       - {alertname: QuorumwatchConsumerBlocked, eval_time: 2m, exp_alerts: []}
@@ -92,8 +96,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: group shop on orders: messages are produced faster than they are consumed. The lag is at least 1m 30s."
+              description: "kafka broken: group shop on orders: messages are produced faster than they are consumed."
               first_step: "Check whether the producers have become faster or the consumers slower."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow"
               summary: "Consumer lag keeps growing."
       - {alertname: QuorumwatchConsumerSlow, eval_time: 2m, exp_alerts: []}
@@ -110,8 +115,8 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", status: "truncated", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: the committed offset of group shop is beyond the end of orders, because the topic was truncated."
-              first_step: "Stop group shop, save its offsets and tell the owner of orders. Keep the group's output, which may be the only copy of the lost messages."
+              description: "kafka broken: \"orders\" was truncated, and has lost messages that the group \"shop\" had already consumed. The group's committed offset is now beyond the end of the log."
+              first_step: "Stop the group \"shop\", save its offsets and tell the owner of \"orders\". Keep the group's output, which may be the only copy of the lost messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated"
               summary: "Consumer group's committed offset is beyond the log end offset."
   - name: QuorumwatchConsumerLagging
@@ -129,8 +134,10 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: shop is more than 10 min behind on orders. The lag is about 11m 40s."
+              description: "kafka broken: shop is more than 10 min behind on orders."
               first_step: "Check on the status page whether the lag is falling."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               summary: "Consumer lag exceeds the warning threshold."
       - {alertname: QuorumwatchConsumerLagging, eval_time: 2m, exp_alerts: []}
@@ -149,8 +156,10 @@ tests:
           - exp_labels: {severity: "critical", system: "redis", target: "broken", team: "a", topic: "jobs"}
             exp_annotations:
               cause: ""
-              description: "redis broken: the consumer is more than 2 min behind on jobs. The lag is at least 2m 30s."
+              description: "redis broken: the consumer is more than 2 min behind on jobs."
               first_step: "Check whether the consumers of jobs are running and making progress."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
               summary: "Consumer lag exceeds the critical threshold."
       - {alertname: QuorumwatchConsumerLagLong, eval_time: 2m, exp_alerts: []}
@@ -168,8 +177,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", team: "a", topic: "orders"}
             exp_annotations:
-              description: "kafka broken: retention may soon delete messages of orders that group shop has not consumed. Time left: 25m 0s."
+              description: "kafka broken: retention may soon delete messages of orders that group shop has not consumed."
               first_step: "If there is enough disk space, double the retention of orders to gain time."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
               summary: "Retention is about to delete unconsumed messages."
       - {alertname: QuorumwatchRetentionOvertakes, eval_time: 2m, exp_alerts: []}
@@ -186,8 +196,8 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka broken: in the last 15 minutes, about 10 messages of orders were deleted before group shop consumed them. The latest loss was detected within the last 5m."
-              first_step: "Increase the retention of orders, if there is enough space, to stop the loss. Then tell the owner of the data."
+              description: "kafka broken: about 10 messages of \"orders\" were deleted in the last 15 minutes, before the group \"shop\" had read them. The latest loss was detected within the last 5 minutes."
+              first_step: "Increase the retention of \"orders\", if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."
   - name: a consumer that is not in use only warns
@@ -221,7 +231,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: group shop rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
+              description: "kafka broken: the group \"shop\" rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
               first_step: "Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`."
               summary: "Consumer group rebalanced too often in the last 15 minutes."
@@ -239,8 +249,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken", team: "a"}
             exp_annotations:
-              description: "kafka broken: partitions are under-replicated. Affected: orders. This affects 2 partition(s)."
+              description: "kafka broken: partitions are under-replicated. Affected: orders."
               first_step: "Do not restart another broker in the meantime."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated"
               summary: "Kafka partitions are under-replicated."
       - {alertname: QuorumwatchPartitionsUnderReplicated, eval_time: 2m, exp_alerts: []}
@@ -256,7 +268,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes, about 2 canary message(s) were acknowledged but never consumed. The latest loss was detected within the last 5m."
+              description: "kafka broken: in the last 15 minutes, the brokers acknowledged about 2 test messages that quorumwatch could not read back. Other producers may have lost messages too. The latest loss was detected within the last 5 minutes."
               first_step: "Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check quorumwatch_kafka_canary_late_total."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryLost"
               summary: "Kafka lost acknowledged canary messages."
@@ -275,10 +287,12 @@ tests:
           - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "moves", topic: "orders"}
             exp_annotations:
               cause: ""
-              description: "kafka moves: shop is more than 10 min behind on orders. The lag is about 11m 40s."
+              description: "kafka moves: shop is more than 10 min behind on orders."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging"
               first_step: "Check on the status page whether the lag is falling."
               summary: "Consumer lag exceeds the warning threshold."
+              resolution: ""
+              members: ""
       - {alertname: QuorumwatchConsumerLagging, eval_time: 8m, exp_alerts: *moves}
   - name: QuorumwatchCanaryFails
     interval: 1m
@@ -293,7 +307,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients may be affected too."
+              description: "kafka broken: for more than 5 minutes, quorumwatch has been unable to produce or consume its test messages (the canary). Other clients may be affected too."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails"
               first_step: "Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume."
               summary: "Kafka canary cannot produce or consume."
@@ -310,7 +324,7 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a"}
             exp_annotations:
-              description: "kafka strict: group g rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
+              description: "kafka strict: the group \"g\" rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
               first_step: "Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`."
               summary: "Consumer group rebalanced too often in the last 15 minutes."
@@ -325,7 +339,7 @@ tests:
           - exp_labels: {severity: "critical", target: "bus", system: "nats", consumer_group: "workers", topic: "jobs"}
             exp_annotations:
               cause: ""
-              description: "nats bus: in the last 15 minutes, at least 10 messages of jobs were deleted before group workers consumed them. The latest loss was detected within the last 10m."
-              first_step: "Raise the limits of jobs, if there is enough space, to stop the loss. Then tell the owner of the data."
+              description: "nats bus: at least 10 messages of \"jobs\" were deleted in the last 15 minutes, before the group \"workers\" had read them. The latest loss was detected within the last 10 minutes."
+              first_step: "Raise the limits of \"jobs\", if there is enough space, to stop the loss. Then tell the owner of the data."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost"
               summary: "Messages were deleted before they were consumed."

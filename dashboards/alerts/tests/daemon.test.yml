@@ -16,7 +16,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "In the last 5 minutes, the 99th percentile scheduling delay of the event loop was 989.2ms, so measurements were delayed."
+              description: "The daemon on broken is short of CPU time, so its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by 990ms or more."
+              first_step: "Check the CPU limit of the daemon and the load of its host. Give the daemon one core, or probe less often."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLoopLag"
               summary: "The quorumwatch event loop lagged in the last 5 minutes (CPU starvation)."
   - name: QuorumwatchMemoryNearLimit
@@ -38,7 +39,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "70% of the daemon's memory limit is in use, without reclaimable cache. An outage of many targets can add half to the daemon's memory, and the kernel would then kill it."
+              description: "The daemon on broken uses 70% of its memory limit, without reclaimable cache. An outage of many targets can add half to the daemon's memory, and the kernel would then kill it."
+              first_step: "Raise the daemon's memory limit to twice the memory in use."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemoryNearLimit"
               summary: "The quorumwatch daemon may exceed its memory limit during an outage."
   - name: QuorumwatchRoundsMissed
@@ -55,12 +57,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed."
+              description: "etcd broken: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous round was still running, or the daemon was delayed."
+              first_step: "If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
           - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a"}
             exp_annotations:
-              description: "etcd owned: about 15 probe rounds were skipped in the last 15 minutes, because the previous probe round was still running or the daemon was delayed. The daemon on n1 skipped the most."
+              description: "etcd owned: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous round was still running, or the daemon was delayed. The daemon on n1 skipped the most."
+              first_step: "If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
   - name: QuorumwatchRoundsMissed ends soon after a single pause
@@ -87,7 +91,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail. The log shows the error."
+              description: "The daemon on broken could not load the configuration on disk. The previous configuration is still active, and a restart will fail. The log shows the error."
+              first_step: "Fix the file, check it with `quorumwatch check`, and reload the daemon. Do not restart the daemon until the check passes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded"
               summary: "quorumwatch configuration reload failed."
   - name: QuorumwatchMembersNotFound
@@ -106,7 +111,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: discovery is failing. A DNS name does not resolve. The account lacks permission to read Pods or EndpointSlices. Known members are still probed, but new members are not discovered. The log shows the error."
+              description: "etcd broken: the discovery of members is failing. A DNS name does not resolve. The account lacks permission to read Pods or EndpointSlices. Known members are still probed, but new members are not discovered."
+              first_step: "Read the error in the daemon's log, and repair the file, the DNS name or the access to Kubernetes that it names."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound"
               summary: "Service discovery for a target's members is failing."
   - name: QuorumwatchTaskFailed
@@ -127,12 +133,14 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations: &failed
-              description: "The daemon on broken had an internal error, was killed or went down with its host. Nothing was monitored while it was down. The last log lines before the restart show the cause."
+              description: "The daemon on broken had an internal error, was killed or went down with its host. It monitored nothing while it was down."
+              first_step: "Read the daemon's last log lines before the restart, and check the kernel log for an out-of-memory kill."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
               summary: "quorumwatch crashed or was killed, and has restarted."
           - exp_labels: {instance: "restarted", severity: "warning"}
             exp_annotations:
-              description: "The daemon on restarted had an internal error, was killed or went down with its host, and restarted within the last 4m. Nothing was monitored while it was down. The last log lines before the restart show the cause."
+              description: "The daemon on restarted had an internal error, was killed or went down with its host, and restarted within the last 4 minutes. It monitored nothing while it was down."
+              first_step: "Read the daemon's last log lines before the restart, and check the kernel log for an out-of-memory kill."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
               summary: "quorumwatch crashed or was killed, and has restarted."
       - {alertname: QuorumwatchTaskFailed, eval_time: 62m, exp_alerts: []}
@@ -148,7 +156,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "About 7 samples were dropped in the last 15 minutes."
+              description: "The daemon on broken has reached its series limit, and dropped about 7 samples in the last 15 minutes. Dashboards lack some series of the largest targets, but outages still page."
+              first_step: "Select fewer consumer groups, topics or queues in the largest targets, or split the targets between two daemons."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped"
               summary: "quorumwatch dropped series because the series limit was reached."
   - name: QuorumwatchWallClockJumped
@@ -163,7 +172,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "The clock was stepped in the last 15 minutes. Timestamps in logs and alerts have shifted. Durations, lag and round-trip times are not affected, because they use a monotonic clock."
+              description: "The clock of broken was stepped in the last 15 minutes. Timestamps in logs and alerts have shifted. Measurements of lag and round-trip time are not affected."
+              first_step: "Check that the clock is now correct, for example with `chronyc tracking`. If it keeps jumping, check that only one time service runs."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped"
               summary: "The wall clock of the quorumwatch host was stepped (time jump)."
   - name: QuorumwatchNotificationsFail pages only if all Alertmanagers of a daemon fail
@@ -187,25 +197,26 @@ tests:
         exp_alerts:
           - exp_labels: {alertmanager: "http://a", instance: "single", severity: "critical"}
             exp_annotations:
-              description: "http://a has not acknowledged notifications for more than 1 minute. This daemon has no other working Alertmanager, so its alerts are queued."
-              first_step: "Check whether http://a is running and reachable from the quorumwatch host. Until delivery works, watch the status page for firing alerts."
+              description: "The daemon on single cannot deliver any alert. http://a has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are queued."
+              first_step: "Check whether http://a is running and reachable from single. Until delivery works, watch the status page for firing alerts."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to any Alertmanager."
           - exp_labels: {alertmanager: "http://a", instance: "both", severity: "critical"}
             exp_annotations:
-              description: "http://a has not acknowledged notifications for more than 1 minute. This daemon has no other working Alertmanager, so its alerts are queued."
-              first_step: "Check whether http://a is running and reachable from the quorumwatch host. Until delivery works, watch the status page for firing alerts."
+              description: "The daemon on both cannot deliver any alert. http://a has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are queued."
+              first_step: "Check whether http://a is running and reachable from both. Until delivery works, watch the status page for firing alerts."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to any Alertmanager."
           - exp_labels: {alertmanager: "http://b", instance: "both", severity: "critical"}
             exp_annotations:
-              description: "http://b has not acknowledged notifications for more than 1 minute. This daemon has no other working Alertmanager, so its alerts are queued."
-              first_step: "Check whether http://b is running and reachable from the quorumwatch host. Until delivery works, watch the status page for firing alerts."
+              description: "The daemon on both cannot deliver any alert. http://b has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are queued."
+              first_step: "Check whether http://b is running and reachable from both. Until delivery works, watch the status page for firing alerts."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to any Alertmanager."
           - exp_labels: {alertmanager: "http://a", instance: "one", severity: "warning"}
             exp_annotations:
-              description: "http://a has not acknowledged notifications for more than 1 minute. Another Alertmanager of this daemon is not failing."
+              description: "http://a has not acknowledged notifications from the daemon on one for more than 1 minute. Another Alertmanager of this daemon is not failing."
+              first_step: "Check whether http://a is running, and read the delivery error in the daemon's log."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to one of its Alertmanagers."
       - alertname: QuorumwatchNotificationsFail
@@ -213,7 +224,8 @@ tests:
         exp_alerts:
           - exp_labels: {alertmanager: "http://a", instance: "both", severity: "warning"}
             exp_annotations:
-              description: "http://a has not acknowledged notifications for more than 1 minute. Another Alertmanager of this daemon is not failing."
+              description: "http://a has not acknowledged notifications from the daemon on both for more than 1 minute. Another Alertmanager of this daemon is not failing."
+              first_step: "Check whether http://a is running, and read the delivery error in the daemon's log."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to one of its Alertmanagers."
   - name: QuorumwatchRuleFails
@@ -228,7 +240,8 @@ tests:
         exp_alerts:
           - exp_labels: {rule_group: "broken", severity: "warning"}
             exp_annotations:
-              description: "Rules in group broken failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither fire nor resolve. /api/v1/rules shows the error."
+              description: "Rules in the group \"broken\" failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither fire nor resolve."
+              first_step: "Read the rule's error at /api/v1/rules of the daemon, and fix or remove the rule."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRuleFails"
               summary: "quorumwatch rule evaluations failed in the last 5 minutes."
   - name: QuorumwatchAlertStateNotSaved
@@ -243,7 +256,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning"}
             exp_annotations:
-              description: "Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path."
+              description: "The daemon on broken cannot save its alert state. Alerts are still delivered, but a restart would lose how long they have been pending."
+              first_step: "Check the free space and the permissions of the directory in --storage.path. Avoid a restart until the state is saved again."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved"
               summary: "quorumwatch failed to save alert state to disk in the last 5 minutes."
   - name: QuorumwatchPeersSilent
@@ -259,7 +273,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
             exp_annotations:
-              description: "kafka broken: 2 daemon(s) that take precedence for this target do not respond to this daemon. They are either down, or partitioned and probing the target too. The status page lists them."
+              description: "kafka broken: 2 daemons that take precedence for this target do not respond, so this daemon probes the target. If the cause is a network partition, the target is probed twice."
+              first_step: "Find the silent daemons on the status page, and start them. If a host is gone for good, remove it from `placement.peers`."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Peer quorumwatch daemons are unreachable."
@@ -280,7 +295,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "nodes", target: "mesh", member: "node3", host: "node3"}
             exp_annotations:
-              description: "nodes mesh: node3 is reachable, but its STAMP reflector does not reply. The quorumwatch daemon on that node is probably not running, or its UDP port is blocked."
+              description: "nodes mesh: the quorumwatch daemon on node3 is probably not running, so that node's clock and disks are not monitored. The node is reachable, but its STAMP reflector does not reply."
+              first_step: "Check whether the daemon on node3 is running, and whether its UDP port is open."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPeersSilent"
               summary: "Peer quorumwatch daemons are unreachable."
@@ -301,15 +317,19 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: a}
             exp_annotations:
               cause: ""
-              description: "redis a: The login fails. The problem began 5m 0s ago."
+              description: "redis a: The login fails."
               first_step: "Check the password."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
               summary: "All members of the target are unreachable or return errors."
           - exp_labels: {severity: critical, system: redis, target: a, worsened: outage}
             exp_annotations:
               cause: ""
-              description: "redis a: No reply. The problem began 20s ago."
+              description: "redis a: No reply."
               first_step: "Check the server."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
               summary: "All members of the target are unreachable or return errors."
       - alertname: QuorumwatchDiskFault
@@ -319,5 +339,6 @@ tests:
             exp_annotations:
               description: "A leader is affected."
               first_step: "New."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDiskFault"
               summary: "A disk is faulty on a host that runs a leader."

@@ -13,7 +13,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
             exp_annotations:
-              description: "cassandra broken: a member cannot reach 2 running node(s). n1 reports this."
+              description: "cassandra broken: a member cannot reach 2 running nodes, so the network may be partitioned. n1 reports an unreachable node."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer"
               first_step: "Check the network and the firewall between the named nodes, in both directions."
               summary: "Running nodes report each other as down (possible network partition)."
@@ -28,7 +28,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
             exp_annotations:
-              description: "cassandra broken: the cluster reports 1 of its nodes as down."
+              description: "cassandra broken: the cluster has reported 1 of its nodes as down for 10 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberDown"
               first_step: "Check whether the node is running and reachable from its peers, and read its log. Do not stop another node in the meantime."
               summary: "A cluster node is down."
@@ -43,7 +43,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "mysql"}
             exp_annotations:
-              description: "mysql broken: writes are paused for a slow node 50% of the time."
+              description: "mysql broken: a slow node pauses the writes of the whole cluster 50% of the time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchFlowControl"
               first_step: "Check the disk, the CPU and any running backup on the node with the longest receive queue."
               summary: "Galera flow control is throttling writes."
@@ -58,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1"}
             exp_annotations:
-              description: "mysql broken: n1 has 3 transaction(s) that its primary does not have. A failover to this replica would spread them or break replication."
+              description: "mysql broken: the replica n1 has 3 transactions that its primary does not have. A failover to this replica would spread the difference or break replication."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchErrantTransactions"
               first_step: "Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it."
@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
             exp_annotations:
-              description: "cassandra broken: the schema version of n1 differs from that of most other nodes."
+              description: "cassandra broken: the schema version of n1 differs from that of most other nodes. Queries that use a recent schema change may fail there."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSchemaDisagreement"
               first_step: "Pause schema changes, and compare the versions with `nodetool describecluster`."
@@ -105,7 +105,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
             exp_annotations:
-              description: "cassandra broken: reads at ONE through n1 do not return data written 30s ago."
+              description: "cassandra broken: reads at consistency level ONE through n1 return stale data. They lack a write that was made 30 seconds ago."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
               first_step: "Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes."
@@ -126,7 +126,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "leftover", system: "cockroachdb", member: "n1"}
             exp_annotations:
-              description: "cockroachdb leftover: 1 replica(s) on n1 have a tripped circuit breaker, although all nodes are live and no range is reported as unavailable."
+              description: "cockroachdb leftover: 1 replica on n1 has a tripped circuit breaker, so requests to it fail. All nodes are live, and no range is reported as unavailable."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCircuitBreakerTripped"
               first_step: "Search the node's log for the affected ranges, and check its disk and its connections to the other nodes."
@@ -142,7 +142,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "cockroachdb", member: "n1"}
             exp_annotations:
-              description: "cockroachdb broken: the clock offset of n1 is 50% of the maximum. The node shuts down at 80%."
+              description: "cockroachdb broken: the clock offset of n1 has reached 50% of the cluster's `max-offset`. The node shuts down at 80%."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockNearMaxOffset"
               first_step: "Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node."
@@ -169,7 +169,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "c1", severity: "warning", system: "cassandra", target: "strict", team: "a"}
             exp_annotations:
-              description: "cassandra strict: reads at ONE through c1 do not return data written 5s ago."
+              description: "cassandra strict: reads at consistency level ONE through c1 return stale data. They lack a write that was made 5 seconds ago."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleReads"
               first_step: "Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes."

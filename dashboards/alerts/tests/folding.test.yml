@@ -235,6 +235,8 @@ tests:
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
               first_step: ""
               summary: "Replication link from a replica to its leader is down."
+              members: ""
+              resolution: ""
   - name: everything that follows from a dead host has its host label, except an outage
     interval: 15s
     input_series:

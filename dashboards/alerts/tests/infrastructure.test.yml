@@ -13,7 +13,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "pacemaker", member: "n1", scope: "vip"}
             exp_annotations:
-              description: "pacemaker broken: n1 has started vip, which may still be running on a lost node because fencing is disabled."
+              description: "pacemaker broken: the resource \"vip\" may be running on two nodes. n1 has started it, but fencing is disabled, so it may also still run on a lost node."
               first_step: "Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use. Compare their data before it rejoins."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnfencedTakeover"
@@ -31,7 +31,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "pacemaker"}
             exp_annotations:
-              description: "pacemaker broken: 1 node(s) are lost and have not been fenced. Their resources will not be started elsewhere."
+              description: "pacemaker broken: 1 node is lost and has not been fenced. Pacemaker will not start the resources of an unclean node elsewhere."
               first_step: "Check whether the unclean node still serves clients. Power it off only if the other nodes can take over. Run `stonith_admin --confirm` only when you are certain that it is off."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNodeUnclean"
               summary: "Pacemaker node is unclean (lost and not fenced)."
@@ -46,7 +46,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "pacemaker"}
             exp_annotations:
-              description: "pacemaker broken: fencing is disabled, has failed, or has no running device."
+              description: "pacemaker broken: Pacemaker cannot fence a lost node: fencing is disabled, has failed or has no running device. After a network partition, resources may run twice or not at all."
+              first_step: "Repair or add the fence device. Enable fencing only after that, because Pacemaker starts no resource if fencing is enabled without a device."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable"
               summary: "Pacemaker fencing (STONITH) is unavailable."
   - name: QuorumwatchMaintenanceForgotten
@@ -60,7 +61,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "pacemaker"}
             exp_annotations:
-              description: "pacemaker broken: 2 node(s) have been in maintenance mode for 4 hours. Their resources are neither monitored nor failed over."
+              description: "pacemaker broken: 2 nodes have been in maintenance mode for 4 hours. Resources in maintenance mode are neither monitored nor failed over."
+              first_step: "Find out whether the maintenance is over. Check that the resources run where the cluster expects them before you turn maintenance mode off."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten"
               summary: "Pacemaker has been in maintenance mode for more than 4 hours."
   - name: QuorumwatchBackendDegraded
@@ -76,7 +78,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: backend web on n1 has only 1 usable server(s)."
+              description: "haproxy broken: the backend \"web\" on n1 has only 1 usable server."
+              first_step: "Start the servers that are down. If they were retired, disable them in the proxy."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded"
               summary: "Load balancer backend has too few usable servers."
@@ -91,7 +94,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: a server in backend web on n1 has 3 times the load of the other servers, adjusted for weight."
+              description: "haproxy broken: a server of the backend \"web\" on n1 has 3 times the load of the other servers, adjusted for weight, so its requests may be slow."
+              first_step: "Check whether the other servers have reached `maxconn`. If old connections cause the imbalance, make the clients reconnect."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven"
               summary: "Load balancer backend is unevenly loaded."
@@ -106,7 +110,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy broken: a server in backend web on n1 is marked up but fails 100% of its requests."
+              description: "haproxy broken: a server of the backend \"web\" on n1 fails 100% of its requests, and the proxy keeps using it."
+              first_step: "If the other servers are healthy, disable the failing server in the proxy. Then read its log."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing"
               summary: "Backend server passes health checks but fails requests."
@@ -124,8 +129,8 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "dns", member: "n1", name: "db.example"}
             exp_annotations:
               cause: ""
-              description: "dns broken: n1 has been returning a stale address for db.example for 1m 30s."
-              first_step: "Check the record of db.example on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on n1."
+              description: "dns broken: n1 has returned a stale address for \"db.example\" for 1 minute 30 seconds. Its clients may connect to the wrong server."
+              first_step: "Check the record of \"db.example\" on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or transfer the zone on n1."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind"
               summary: "DNS name still resolves to the old address."
@@ -149,7 +154,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "haproxy", target: "works", member: "n1", backend: "web"}
             exp_annotations:
-              description: "haproxy works: no regular server of backend web on n1 is usable, so its backup servers receive all requests."
+              description: "haproxy works: the backend \"web\" on n1 has no usable regular server, so its backup servers receive all requests."
+              first_step: "Check whether the backup servers provide the service or only a maintenance page. Start the regular servers, or roll back their latest deployment."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup"
               summary: "Load balancer backend has only backup servers left."
@@ -184,7 +190,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "dns", target: "broken", name: "db"}
             exp_annotations:
-              description: "dns broken: the authoritative servers return answers for db that have nothing in common."
+              description: "dns broken: the authoritative servers return entirely different answers for \"db\". The address that a client gets depends on the server that its resolver queries."
+              first_step: "Find out which answer is correct. Then fix the record on the primary DNS server, increase the serial and reload the zone."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsServersDisagree"
               summary: "Authoritative DNS servers return different answers."
   - name: QuorumwatchCertificateInvalid
@@ -201,21 +208,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n0", reason: "wrong_name"}
             exp_annotations:
-              description: "certificates api: the certificate of n0 is for another name."
+              description: "certificates api: clients that verify the certificate of n0 cannot connect, because it is for another name."
               first_step: "Compare the names in the certificate of n0 with the name that clients use. If the certificate was just replaced and the previous one is still valid, restore it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
           - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n1", reason: "untrusted"}
             exp_annotations:
-              description: "certificates api: the certificate of n1 has no valid chain to a trusted CA."
+              description: "certificates api: clients that verify the certificate of n1 cannot connect, because it has no valid chain to a trusted CA."
               first_step: "Check that n1 sends its full certificate chain, and that clients trust the CA. If the certificate was just replaced and the previous one is still valid, restore it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
           - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n2", reason: "not_yet_valid"}
             exp_annotations:
-              description: "certificates api: the certificate of n2 is not valid yet."
+              description: "certificates api: clients that verify the certificate of n2 cannot connect, because it is not valid yet."
               first_step: "Compare the start date of the certificate of n2 with the current time. If the certificate was just replaced and the previous one is still valid, restore it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
@@ -233,7 +240,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "dns", name: "db.example"}
             exp_annotations:
-              description: "dns broken: after a failover, the old address of db.example may stay cached for 5m 0s."
+              description: "dns broken: after a failover, clients may keep using the old address of \"db.example\" for 5 minutes, which is longer than `failover_budget` allows. Nothing fails at present."
+              first_step: "Lower the TTL of the record. If this delay is acceptable, increase `failover_budget` instead."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong"
               summary: "DNS TTL exceeds the failover budget."
   - name: QuorumwatchCertificateExpires
@@ -249,7 +257,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", part: "leaf"}
             exp_annotations:
-              description: "etcd broken: the certificate of n1 (leaf) has 1d 0h 0m 0s of validity left."
+              description: "etcd broken: the certificate of n1 expires in 1 day. After that, clients that verify it cannot connect."
               first_step: "Renew the certificate of n1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
@@ -269,7 +277,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "etcd", member: "n1", part: "leaf"}
             exp_annotations:
-              description: "etcd broken: the certificate of n1 (leaf) should have been renewed by now and expires in 12d 0h 0m 0s."
+              description: "etcd broken: the certificate of n1 expires in 12 days, and should have been renewed by now."
+              first_step: "Find out why the renewal has not happened. Renew the certificate, and reload the server."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue"
               summary: "TLS certificate renewal is overdue."
@@ -285,7 +294,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", reason: "expired"}
             exp_annotations:
               cause: ""
-              description: "etcd broken: a certificate that is valid by the quorumwatch host's clock is expired by the clock of n1. The member's next TLS handshake will fail."
+              description: "etcd broken: the next TLS handshake of n1 will fail. By its clock, a certificate is expired, although it is valid by the clock of the quorumwatch host."
               first_step: "Check the time service on the host of n1, for example with `chronyc tracking`. Do not step the clock under a running database."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateRefused"
@@ -301,7 +310,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "certificates", member: "n1"}
             exp_annotations:
-              description: "certificates broken: n1 serves an older certificate than the one in its certificate file. Reload or restart the member."
+              description: "certificates broken: n1 still serves an old certificate, although its certificate file has been renewed. Connections will fail when the old one expires."
+              first_step: "Reload the server. If that needs a restart, restart one member at a time, and move the leadership away first."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded"
               summary: "Renewed TLS certificate has not been loaded."
@@ -318,8 +328,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "multipath", map: "mpatha"}
             exp_annotations:
-              description: "multipath broken: mpatha has no active path, so its I/O hangs or fails."
-              first_step: "Run `multipath -ll` on the host, and restore one path of mpatha. Do not disable queueing, because that fails all queued I/O."
+              description: "multipath broken: the device \"mpatha\" has no active path, so its I/O hangs or fails."
+              first_step: "Run `multipath -ll` on the host, and restore one path of \"mpatha\". Do not disable queueing, because that fails all queued I/O."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsLost"
               summary: "Multipath device has no active path."
   - name: QuorumwatchPathsDegraded
@@ -335,7 +345,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha"}
             exp_annotations:
-              description: "multipath broken: mpatha has only 1 usable path(s)."
+              description: "multipath broken: the device \"mpatha\" has lost redundancy, and has only 1 usable path left."
+              first_step: "Run `multipath -ll` on the host to find the failed paths. Repair their link, or log in to their portal again."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded"
               summary: "Multipath device has lost paths."
   - name: QuorumwatchPathsFlap
@@ -351,7 +362,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha"}
             exp_annotations:
-              description: "multipath broken: paths of mpatha have failed 3 times in the last 10 minutes."
+              description: "multipath broken: paths of the device \"mpatha\" have failed 3 times in the last 10 minutes. I/O can pause at each failure."
+              first_step: "Run `multipath -ll` on the host, and check the error counters and the MTU of the failing link. Disable that link only if the other paths are healthy."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap"
               summary: "Multipath device had flapping paths in the last 10 minutes."
   - name: the warnings of a load balancer are folded under the dead host of its servers

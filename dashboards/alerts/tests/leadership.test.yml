@@ -14,7 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {kind: "fenced", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: a former leader has claimed leadership alongside the new leader for more than 30 seconds. The stale leader cannot commit, but its clients get stale responses or none."
+              description: "etcd broken: a former leader has kept claiming leadership for more than 30 seconds. It cannot commit, but its clients get stale responses or none."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader"
               first_step: "Check that the new leader accepts writes, and move the clients there. Then check the disk and the network of the former leader."
               summary: "A former leader still claims leadership (stale leader)."
@@ -31,7 +31,7 @@ tests:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken", window: "1m"}
             exp_annotations:
               cause: ""
-              description: "etcd broken: 12 leader elections in the last minute. Writes can fail or wait during each election. Check the members' network and disk latency first."
+              description: "etcd broken: there were 12 leader elections in the last minute. Writes can fail or wait during each election."
               first_step: "Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm"
               summary: "Cluster has more than 10 leader elections per minute."
@@ -54,14 +54,14 @@ tests:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               cause: ""
-              description: "etcd broken: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8m."
+              description: "etcd broken: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
           - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
             exp_annotations:
               cause: ""
-              description: "nats flapping: about 3 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 9m."
+              description: "nats flapping: about 3 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 9 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
@@ -78,7 +78,7 @@ tests:
           - exp_labels: {severity: "warning", system: "etcd", target: "a"}
             exp_annotations:
               cause: "The round-trip time from n1 to n2 has risen to 400ms. "
-              description: "etcd a: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8m."
+              description: "etcd a: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
@@ -94,7 +94,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: an epoch decreased in the last 30 minutes. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6m."
+              description: "etcd broken: a leader epoch (term) has gone backwards, so committed writes may be missing. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6 minutes."
               first_step: "Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of the data that later writes are missing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression"
               summary: "A member's leader epoch (term) went backwards."
@@ -111,7 +111,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the members report 2 different leaders for the latest epoch. c names b as the leader."
+              description: "etcd broken: the members report 2 different leaders, so clients may reach the wrong one. c names b as the leader."
               first_step: "Compare the configuration and the log of the dissenting member with those of the others."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree"
               summary: "Members disagree about which member is the leader."
@@ -136,7 +136,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "postgres", target: "upgraded"}
             exp_annotations:
-              description: "postgres upgraded: 1 member(s) belong to a different cluster, possibly the one from before an upgrade, and receive none of the leader's writes."
+              description: "postgres upgraded: 1 member belongs to a different cluster, possibly the one from before an upgrade. Such a member receives none of the leader's writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster"
               first_step: "Check that the primary has your data before you rebuild the standby, which may have the only copy."
               summary: "A standby belongs to a different cluster than its leader."
@@ -152,7 +152,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "consul"}
             exp_annotations:
-              description: "consul broken: 2 node(s) are alive according to one server but not another. Their services may not be discoverable, and their locks are lost. a reports this."
+              description: "consul broken: the servers disagree about whether 2 nodes are alive. The services of such a node may not be discoverable, and its locks are lost. a has lost a node."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer"
               first_step: "Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP."
               summary: "Consul servers disagree about which nodes are alive."
@@ -169,7 +169,7 @@ tests:
           - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs"}
             exp_annotations:
               cause: ""
-              description: "application broken: a reports that it is the leader but does not hold the lock jobs. Its work may be done twice."
+              description: "application broken: a reports that it is the leader but does not hold the lock \"jobs\". Its work may be done twice."
               first_step: "Check whether another instance holds the lock and is working. Only then restart a. Do not delete the lock."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
@@ -220,7 +220,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "jobs"}
             exp_annotations:
-              description: "redis broken: no live holder has ever been seen for the lock jobs. Either its application is down or the name is wrong."
+              description: "redis broken: no live holder has ever been seen for the lock \"jobs\". Either its application is down or the name is wrong."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse"
               first_step: "Check that the application is running, and that it uses the lock name in the quorumwatch configuration."
               summary: "A configured lock has never been seen held."
@@ -236,7 +236,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a"}
             exp_annotations:
-              description: "application broken: a reports that it is the leader, but its progress value has not changed for 6m 0s."
+              description: "application broken: the leader a has made no progress for 6 minutes. It still reports that it is the leader, which can keep another instance from taking over."
               first_step: "Check whether a is only idle. If it is stuck, save a thread dump and restart it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
@@ -257,7 +257,7 @@ tests:
           - exp_labels: {severity: "warning", target: "broken", system: "consul"}
             exp_annotations:
               cause: ""
-              description: "consul broken: 50% of the attempts to acquire and release a lock failed in the last 15 minutes. The latest failure was within the last 1m."
+              description: "consul broken: 50% of quorumwatch's attempts to acquire and release a test lock (the canary) failed in the last 15 minutes. Applications may be unable to acquire their locks too. The latest failure was within the last minute."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockCanaryFails"
               first_step: "Read the canary's error in the quorumwatch log, and check whether applications can acquire their locks."
               summary: "Lock canary failed to acquire locks in the last 15 minutes."
@@ -329,7 +329,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "a1", severity: "critical", system: "application", target: "strict", team: "a"}
             exp_annotations:
-              description: "application strict: a1 reports that it is the leader, but its progress value has not changed for 45s."
+              description: "application strict: the leader a1 has made no progress for 45 seconds. It still reports that it is the leader, which can keep another instance from taking over."
               first_step: "Check whether a1 is only idle. If it is stuck, save a thread dump and restart it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderStalled"
@@ -347,7 +347,7 @@ tests:
               cause: ""
               description: "etcd store /leader: the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the holder keeps pausing or restarting."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
-              first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
+              first_step: "Read the holder's log for pauses and restarts, and compare the lock's TTL with its renewal interval."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
       - {alertname: QuorumwatchUnplannedElections, eval_time: 3m, exp_alerts: []}
   - name: a lock that keeps expiring is reported only by its application, if that is a target
@@ -365,7 +365,7 @@ tests:
           - exp_labels: {severity: critical, system: application, target: patroni, scope: /leader, member: "db1:8008"}
             exp_annotations:
               cause: ""
-              description: "application patroni: db1:8008 reports that it is the leader, but its lock /leader keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is longer than the renewal interval."
+              description: "application patroni: db1:8008 reports that it is the leader, but its lock \"/leader\" keeps expiring between renewals. Another instance can acquire the lock in each gap, and do the same work."
               first_step: "Increase the lock's TTL, or fix what delays its renewals. Do not restart the instance."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderWithoutLock"
@@ -387,3 +387,5 @@ tests:
               first_step: "Step."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
               summary: "Cluster has lost quorum."
+              members: ""
+              resolution: ""

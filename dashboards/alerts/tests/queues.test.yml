@@ -13,7 +13,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "poison"}
             exp_annotations:
-              description: "rabbitmq broken: a message in jobs keeps being redelivered and is never acknowledged."
+              description: "rabbitmq broken: a message in \"jobs\" keeps being redelivered, and is never acknowledged. The consumer probably fails on it each time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned"
               first_step: "Find the error in the consumer's log, and fix or roll back the consumer. Do not discard the message without its owner's consent."
               summary: "A message is being redelivered repeatedly (poison message)."
@@ -28,7 +28,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "failing"}
             exp_annotations:
-              description: "rabbitmq broken: consumers of jobs reject messages, which are then dropped, or move most of them to an error, dead-letter or retry queue."
+              description: "rabbitmq broken: the consumers of \"jobs\" fail to process messages. They reject messages, which are then dropped, or move most of them to an error, dead-letter or retry queue."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing"
               first_step: "Find the error in the consumers' logs, and check their latest deployment and their dependencies."
               summary: "Consumers reject messages or move them to an error queue."
@@ -43,7 +43,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "redis", topic: "jobs", consumer_group: "workers", status: "abandoned"}
             exp_annotations:
-              description: "redis broken: workers is making progress on jobs, but a message that was delivered long ago is still unacknowledged."
+              description: "redis broken: a message of \"jobs\" was delivered long ago, and is still unacknowledged. The group \"workers\" is making progress on the other messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned"
               first_step: "Check whether the consumer that received the message is still working on it. If it is not, let another consumer claim the message."
               summary: "An old message was delivered and never acknowledged."
@@ -58,9 +58,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "unattended"}
             exp_annotations:
-              description: "rabbitmq broken: jobs has a backlog and no consumer. Start its consumer, or set the queue's purpose under `consumers`."
+              description: "rabbitmq broken: the queue \"jobs\" has a backlog and no consumer. quorumwatch does not know whether it should have one."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended"
-              first_step: "Find out from the queue's owner whether it should have a consumer."
+              first_step: "Find out from the queue's owner whether it should have a consumer. If so, start the consumer. Otherwise set the queue's `purpose` under `consumers`."
               summary: "Queue of uncertain purpose has a backlog and no consumer."
   - name: QuorumwatchDeadLettersPileUp
     interval: 1m
@@ -73,7 +73,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "failed"}
             exp_annotations:
-              description: "rabbitmq broken: failed grew by about 150 messages in the last 15 minutes, and also in every 15-minute period of the 30 minutes before."
+              description: "rabbitmq broken: the dead-letter queue \"failed\" grew by about 150 messages in the last 15 minutes, and has kept growing for over 30 minutes. These messages were not processed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp"
               first_step: "Inspect a recent dead letter for its original queue and the reason, and read the log of that queue's consumer."
               summary: "Dead-letter queue grew in the last 15 minutes."
@@ -89,13 +89,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs"}
             exp_annotations:
-              description: "rabbitmq broken: 900 dead-lettered message(s) are stuck in jobs because no queue accepts them."
+              description: "rabbitmq broken: \"jobs\" holds 900 messages that cannot be dead-lettered, because no queue accepts its dead letters."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
               first_step: "Check that the dead-letter exchange exists, and that a queue with free space is bound to it."
               summary: "Dead-lettered messages cannot be delivered."
           - exp_labels: {severity: "warning", target: "broken", system: "redis", consumer_group: "workers", topic: "jobs"}
             exp_annotations:
-              description: "redis broken: workers of group workers have rejected at least 2 message(s) of jobs with XNACK FATAL, and these are still pending."
+              description: "redis broken: the group \"workers\" has rejected at least 2 messages of \"jobs\" with XNACK FATAL. Such messages stay pending."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
               first_step: "List the rejected messages with XPENDING, and read the workers' logs for the reason."
               summary: "Dead-lettered messages cannot be delivered."
@@ -110,7 +110,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes, expected events in video.events never arrived. The target's status page shows the first affected offset."
+              description: "kafka broken: in the last 15 minutes, the sequence of events in \"video.events\" had a gap, so its consumers may have missed events."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing"
               first_step: "Find the first affected offset on the status page, and check the producer's log for failed sends at that time."
               summary: "Events are missing from a stream (sequence gap)."
@@ -125,7 +125,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes, events in video.events arrived after a later event of the same stream. The target's status page shows the first affected offset."
+              description: "kafka broken: in the last 15 minutes, events in \"video.events\" arrived after a later event of the same stream. Consumers may have applied them in the wrong order."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder"
               first_step: "Find the first affected offset on the status page, and check the producer's retries and partition key."
               summary: "Events in a stream are out of order."
@@ -140,7 +140,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
             exp_annotations:
-              description: "kafka broken: in the last 15 minutes, events in video.events reused the ID of a different event. The target's status page shows the first affected offset."
+              description: "kafka broken: in the last 15 minutes, events in \"video.events\" reused the ID of a different event. Consumers may have dropped them as duplicates."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions"
               first_step: "Find the first affected offset on the status page, and check how the producers generate event IDs."
               summary: "Different events have the same event ID."

@@ -22,8 +22,10 @@ tests:
           - exp_labels: {member: "b:6379", scope: "0-5460", severity: "warning", system: "redis", target: "broken", team: "a"}
             exp_annotations:
               cause: "A disk of host h is full. "
-              description: "redis broken: b:6379 is more than 30 s behind its leader. The lag is about 1m 30s."
+              description: "redis broken 0-5460: b:6379 is more than 30 s behind its leader."
               first_step: "Check whether the lag is falling."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag"
               summary: "Replication lag exceeds the warning threshold."
       - {alertname: QuorumwatchReplicationLag, eval_time: 2m, exp_alerts: []}
@@ -41,8 +43,10 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "critical", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: db2:5432 is more than 10 min behind its leader. The lag is at least 1h 0m 0s."
+              description: "postgres broken: db2:5432 is more than 10 min behind its leader."
               first_step: "Check whether the lag is falling."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
       - {alertname: QuorumwatchReplicationLagLong, eval_time: 2m, exp_alerts: []}
@@ -59,7 +63,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go undetected. Affected members: db1:5432, db2:5432."
+              description: "postgres broken: the monitoring role lacks pg_monitor on db1:5432, db2:5432, so broken replication links and blocked commits may go undetected."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden"
               first_step: "On the primary, grant pg_monitor to the monitoring role."
               summary: "PostgreSQL monitoring role lacks permission to see replication status."
@@ -81,6 +85,7 @@ tests:
               description: "postgres broken: slot s on db1:5432 has been invalidated."
               first_step: "Find the standby or subscriber that uses slot s."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
               summary: "PostgreSQL has invalidated a replication slot."
       - {alertname: QuorumwatchSlotLost, eval_time: 2m, exp_alerts: []}
@@ -99,9 +104,11 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:5432", severity: "warning", slot: "s", system: "postgres", target: "broken", team: "a"}
             exp_annotations:
-              description: "postgres broken: slot s on db1:5432 is not advancing. It retains 21.47GB of WAL."
+              description: "postgres broken: slot s on db1:5432 is not advancing."
               first_step: "Check the free disk space."
               host: "node-7"
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog"
               summary: "PostgreSQL replication slot is not advancing, or retains too much WAL."
       - {alertname: QuorumwatchSlotHoldsLog, eval_time: 2m, exp_alerts: []}
@@ -121,8 +128,8 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db1:3306", severity: "warning", system: "mysql", target: "broken"}
             exp_annotations:
-              description: "mysql broken: db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
-              host: node-7
+              description: "mysql broken: the primary db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
+              host: "node-7"
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSemiSyncFallback"
               first_step: "Check why the semi-synchronous replicas do not acknowledge, and let them catch up before any failover."
               summary: "MySQL semi-synchronous replication has fallen back to asynchronous."
@@ -145,7 +152,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken would not survive the loss of a or b. Without a: no quorum; add a voter."
+              description: "etcd broken: the cluster would not survive the loss of a or b. Without a, no quorum; add a voter."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure"
-              first_step: "Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another."
+              first_step: "Check that quorumwatch's Hosts page matches the real machines. If it does, add a member on another host, and let it catch up before you remove one."
               summary: "Cluster would not survive the loss of one host."

@@ -23,6 +23,7 @@ tests:
               effects: ""
               first_step: "Check whether other paths to the member also lose packets."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
               summary: "Packet loss on the network path to a member."
       - {alertname: QuorumwatchPacketLoss, eval_time: 2m, exp_alerts: []}
@@ -41,10 +42,11 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "a:10979", member: "n2", method: "stamp", node: "n", pod: "p", severity: "critical", system: "nodes", target: "broken", team: "a"}
             exp_annotations:
-              description: "nodes broken: more than 20% of the packets to n2 are lost (stamp). The loss in the last minute was 40%."
+              description: "nodes broken: more than 20% of the packets to n2 are lost (stamp)."
               effects: ""
               first_step: "Check the network interfaces and links."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeded 20% in the last minute."
       - {alertname: QuorumwatchHeavyPacketLoss, eval_time: 2m, exp_alerts: []}
@@ -64,7 +66,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the election timeout is only 0.80 times the recommended minimum of 10 round trips between n2 and the other members. Elections can happen even when nothing has failed. A round trip from n1 to n2 takes 125ms."
+              description: "etcd broken: elections can happen although nothing has failed, because the round-trip time between n2 and the other members is too long. The election timeout is only 80% of the recommended 10 round trips. A round trip from n1 to n2 takes 120ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all of them."
@@ -82,7 +84,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the round-trip time between n2 and the other members is longer than the heartbeat interval."
+              description: "etcd broken: the round-trip time between n2 and the other members is longer than the heartbeat interval, which makes needless elections more likely."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on all of them."
@@ -102,10 +104,10 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The slow part is the wire (stamp)."
+              description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The delay is in the network, as measured with stamp."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
-              first_step: "If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host."
+              first_step: "Check the path to n2 for saturation or a changed route."
               summary: "A round-trip time or a response time has increased."
   - name: QuorumwatchRoundTripSlow reports a lasting rise between members once, and not a constant distance
     interval: 1m
@@ -205,7 +207,8 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "tcp_info", severity: "info", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: n2 is measured with tcp_info because no better method is available. The log shows which setting would enable a better one."
+              description: "nodes broken: the round-trip time to n2 is measured with tcp_info, which is less precise than the configured method. Clients are not affected."
+              first_step: "Read the daemon's log, which shows the setting that would enable a better method."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded"
               summary: "Round-trip time is measured with a less accurate method than configured."
@@ -234,7 +237,7 @@ tests:
         exp_alerts:
           - exp_labels: {peer: "10.0.0.2", port_class: "etcd", severity: "warning", system: "host", target: "broken"}
             exp_annotations:
-              description: "6% of the TCP segments to 10.0.0.2 (etcd) were retransmitted in the last 5 minutes."
+              description: "The host of quorumwatch retransmitted 6% of its TCP segments to 10.0.0.2 in the last 5 minutes, so its etcd connections are slow."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits"
-              first_step: "Check the path to the peer with `ping`, with both small and large packets."
+              first_step: "Check the path to 10.0.0.2 with `ping`, with both small and large packets."
               summary: "The TCP retransmission rate to a peer was high in the last 5 minutes."

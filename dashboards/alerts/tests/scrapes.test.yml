@@ -75,6 +75,8 @@ tests:
               cause: ""
               first_step: "Start it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
+              members: ""
+              resolution: ""
   # The scrapes fail from 2m to 9m30s, and the next scrape shows the recovery.
   - name: the pages about lag, clocks and packet loss keep their texts and values while scrapes fail
     interval: 30s
@@ -115,9 +117,10 @@ tests:
         exp_alerts:
           - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", severity: "critical", state: "proved_skewed", system: "postgres", target: "s"}
             exp_annotations:
-              description: "postgres s: Text of member_clock_skewed. The offset is about 2s."
+              description: "postgres s: Text of member_clock_skewed."
               first_step: "Step for member_clock_skewed."
               host: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockSkewed"
               summary: "Clock offset exceeds the system's tolerance."
       - alertname: QuorumwatchClocksApart
@@ -125,8 +128,9 @@ tests:
         exp_alerts:
           - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", severity: "critical", state: "proved_skewed", system: "postgres", target: "s"}
             exp_annotations:
-              description: "postgres s: Text of clocks_apart. The offset is at least 2s."
+              description: "postgres s: Text of clocks_apart."
               first_step: "Step for clocks_apart."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClocksApart"
               summary: "Clock skew between two members exceeds the system's tolerance."
       - alertname: QuorumwatchConsumerStopped
@@ -134,8 +138,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", status: "stopped", system: "postgres", target: "s", topic: "t"}
             exp_annotations:
-              description: "postgres s: Text of consumer_stopped. The lag is about 1m 30s."
+              description: "postgres s: Text of consumer_stopped."
               first_step: "Step for consumer_stopped."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped"
               summary: "Consumer group has a backlog and no active members."
       - alertname: QuorumwatchConsumerLagLong
@@ -144,8 +149,10 @@ tests:
           - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t"}
             exp_annotations:
               cause: ""
-              description: "postgres s: Text of consumer_lag_long. The lag is about 1m 30s."
+              description: "postgres s: Text of consumer_lag_long."
               first_step: "Step for consumer_lag_long."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong"
               summary: "Consumer lag exceeds the critical threshold."
       - alertname: QuorumwatchRetentionOvertakes
@@ -153,8 +160,9 @@ tests:
         exp_alerts:
           - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t"}
             exp_annotations:
-              description: "postgres s: Text of retention_overtakes. Time left: 1m 30s."
+              description: "postgres s: Text of retention_overtakes."
               first_step: "Step for retention_overtakes."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes"
               summary: "Retention is about to delete unconsumed messages."
       - alertname: QuorumwatchReplicationLagLong
@@ -162,8 +170,10 @@ tests:
         exp_alerts:
           - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", system: "postgres", target: "s"}
             exp_annotations:
-              description: "postgres s: Text of replication_lag_long. The lag is about 11m 40s."
+              description: "postgres s: Text of replication_lag_long."
               first_step: "Step for replication_lag_long."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
       - alertname: QuorumwatchSlotLost
@@ -174,6 +184,7 @@ tests:
               description: "postgres s: Text of slot_lost."
               first_step: "Step for slot_lost."
               host: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotLost"
               summary: "PostgreSQL has invalidated a replication slot."
       - alertname: QuorumwatchHeavyPacketLoss
@@ -181,10 +192,11 @@ tests:
         exp_alerts:
           - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", method: "stamp", severity: "critical", system: "postgres", target: "s"}
             exp_annotations:
-              description: "postgres s: Text of heavy_packet_loss. The loss in the last minute was 40%."
+              description: "postgres s: Text of heavy_packet_loss."
               effects: ""
               first_step: "Step for heavy_packet_loss."
               host: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeded 20% in the last minute."
   - name: a replaced Pod hands its page over, and does not delay the recovery
@@ -349,17 +361,21 @@ tests:
           - exp_labels: {severity: critical, job: quorumwatch, instance: a, daemon: a, system: redis, target: s}
             exp_annotations:
               summary: "Cluster has no leader."
-              description: "redis s: No response. The problem began 15s ago. Seen from a."
+              description: "redis s: No response. This was observed from a."
               cause: ""
               first_step: "Start it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
+              members: ""
+              resolution: ""
       - alertname: QuorumwatchNoLeader
         eval_time: 1m
         exp_alerts:
           - exp_labels: {severity: critical, job: quorumwatch, instance: a, daemon: a, system: redis, target: s}
             exp_annotations:
               summary: "Cluster has no leader."
-              description: "redis s: No response. The problem began 45s ago. Another daemon reports that m1 is the leader, so do not promote another member. Seen from a."
+              description: "redis s: No response. Another daemon reports that m1 is the leader, so do not promote another member. This was observed from a."
               cause: ""
               first_step: "Start it."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
+              members: ""
+              resolution: ""

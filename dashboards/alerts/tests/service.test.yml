@@ -65,7 +65,7 @@ tests:
           - exp_labels: {severity: warning, system: etcd, target: slow}
             exp_annotations:
               cause: ""
-              description: "etcd slow: for 4 minutes, at least a third of the checks have taken longer than 400 ms. A write through n1 takes 500ms. The leader is n1. A read through n2 takes 800ms."
+              description: "etcd slow: the cluster is slow. For 4 minutes, at least a third of quorumwatch's test requests have taken longer than 400ms. A write through n1 takes 500ms. The leader is n1. A read through n2 takes 800ms."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchServiceSlow"
               first_step: "Check the members' disk latency and CPU, and the network between them."
               summary: "The cluster serves reads or writes slowly."
@@ -87,7 +87,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, system: etcd, target: loop, member: n1}
             exp_annotations:
-              description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2m."
+              description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2 minutes."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberRestarting"
               first_step: "Read the member's log before its latest start, and check the kernel log for out-of-memory kills."
@@ -148,16 +148,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, system: postgres, target: low, member: a, resource: transaction_ids}
             exp_annotations:
-              description: "postgres low: a has 8% of its transaction IDs left. Requests fail when the limit is reached."
+              description: "postgres low: a has only 8% of its transaction IDs left. Requests fail when the limit is reached."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
-              first_step: "Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit."
+              first_step: "Find the old transaction or replication slot that holds back VACUUM, and then vacuum the oldest tables."
               summary: "A member is close to a hard limit."
           - exp_labels: {severity: warning, system: host, target: local, member: db-1, resource: disk, name: /data}
             exp_annotations:
-              description: "host local: db-1 has 5% of its disk /data left. Requests fail when the limit is reached."
+              description: "host local: db-1 has only 5% of its disk space in \"/data\" left. Requests fail when the limit is reached."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
-              first_step: "Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit."
+              first_step: "Find out what fills the disk, and extend the file system. Never delete a server's data or log files manually."
               summary: "A member is close to a hard limit."
       - {alertname: QuorumwatchHeadroomLow, eval_time: 7m, exp_alerts: []}

@@ -57,16 +57,16 @@ tests:
       - {series: 'quorumwatch_problem_info{code="target_down",system="etcd",target="target_down",instance="n:10979",text="the text of target_down.",first_step="The step for target_down."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="member_unanswered",member="10.0.0.2:2379",host="10.0.0.2",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="member_unanswered",member="10.0.0.2:2379",host="10.0.0.2",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="member_unanswered",system="etcd",target="member_unanswered",member="10.0.0.2:2379",host="10.0.0.2",instance="n:10979",text="the text of member_unanswered."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="member_unanswered",system="etcd",target="member_unanswered",member="10.0.0.2:2379",host="10.0.0.2",instance="n:10979",text="the text of member_unanswered.",first_step="The step for member_unanswered."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="n:10979",text="the text of monitoring_incomplete."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="n:10979",text="the text of monitoring_incomplete.",first_step="The step for monitoring_incomplete."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="metadata_split",target="metadata_split",system="rabbitmq",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="metadata_split",target="metadata_split",system="rabbitmq",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="metadata_split",target="metadata_split",system="rabbitmq",instance="n:10979",text="the text of metadata_split.",first_step="The step for metadata_split."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="n:10979",text="the text of member_not_serving."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="n:10979",text="the text of member_not_serving.",first_step="The step for member_not_serving."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="no_majority",target="no_majority",system="mysql",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="no_majority",target="no_majority",system="mysql",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="no_majority",target="no_majority",system="mysql",instance="n:10979",text="the text of no_majority.",first_step="The step for no_majority."}', values: "90x3"}
@@ -81,7 +81,7 @@ tests:
       - {series: 'quorumwatch_problem_info{code="clone_stopped",target="clone_stopped",system="pacemaker",scope="haproxy",instance="n:10979",text="the text of clone_stopped.",first_step="The step for clone_stopped."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="member_without_quorum",target="member_without_quorum",system="pacemaker",member="n1",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_without_quorum",target="member_without_quorum",system="pacemaker",member="n1",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="member_without_quorum",target="member_without_quorum",system="pacemaker",member="n1",instance="n:10979",text="the text of member_without_quorum."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="member_without_quorum",target="member_without_quorum",system="pacemaker",member="n1",instance="n:10979",text="the text of member_without_quorum.",first_step="The step for member_without_quorum."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="backend_down",target="backend_down",system="haproxy",member="n1",backend="web",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="backend_down",target="backend_down",system="haproxy",member="n1",backend="web",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="backend_down",target="backend_down",system="haproxy",member="n1",backend="web",instance="n:10979",text="the text of backend_down.",first_step="The step for backend_down."}', values: "90x3"}
@@ -109,7 +109,7 @@ tests:
       - {series: 'quorumwatch_cause_info{system="etcd",target="no_leader",cause="disk_fault",reason="An unrelated fault."}', values: "1x3"}
       - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="quorum_at_risk",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="quorum_at_risk",instance="o:10979",node="o",pod="p"}', values: "1x3 stale"}
-      - {series: 'quorumwatch_problem_info{code="quorum_at_risk",system="etcd",target="quorum_at_risk",instance="n:10979",text="the text of quorum_at_risk."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="quorum_at_risk",system="etcd",target="quorum_at_risk",instance="n:10979",text="the text of quorum_at_risk.",first_step="The step for quorum_at_risk."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="sentinels_unreachable",system="redis",target="sentinels_unreachable",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="sentinels_unreachable",system="redis",target="sentinels_unreachable",instance="o:10979",node="o",pod="p"}', values: "1x3 stale"}
       - {series: 'quorumwatch_problem_info{code="sentinels_unreachable",system="redis",target="sentinels_unreachable",instance="n:10979",text="the text of sentinels_unreachable.",first_step="The step for sentinels_unreachable."}', values: "90x3"}
@@ -127,7 +127,7 @@ tests:
       - {series: 'quorumwatch_problem_info{code="queue_unavailable",target="queue_unavailable",system="nats",topic="jobs",consumer_group="workers",status="leaderless",instance="n:10979",text="the text of queue_unavailable.",first_step="The step for queue_unavailable."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="link_down",member="h:1",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="link_down",member="h:1",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="link_down",system="etcd",target="link_down",member="h:1",instance="n:10979",text="the text of link_down."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="link_down",system="etcd",target="link_down",member="h:1",instance="n:10979",text="the text of link_down.",first_step="The step for link_down."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="diverged_writes",system="redis",target="diverged_writes",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="diverged_writes",system="redis",target="diverged_writes",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="diverged_writes",system="redis",target="diverged_writes",instance="n:10979",text="the text of diverged_writes.",first_step="The step for diverged_writes."}', values: "90x3"}
@@ -142,7 +142,7 @@ tests:
       - {series: 'quorumwatch_cause_info{system="etcd",target="writes_failing",cause="disk_fault",reason="An unrelated fault."}', values: "1x3"}
       - {series: 'quorumwatch_problem{code="member_writes_failing",system="etcd",target="member_writes_failing",member="n1",operation="write",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_writes_failing",system="etcd",target="member_writes_failing",member="n1",operation="write",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="member_writes_failing",system="etcd",target="member_writes_failing",member="n1",operation="write",instance="n:10979",text="the text of member_writes_failing."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="member_writes_failing",system="etcd",target="member_writes_failing",member="n1",operation="write",instance="n:10979",text="the text of member_writes_failing.",first_step="The step for member_writes_failing."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="reads_failing",system="etcd",target="reads_failing",operation="read",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="reads_failing",system="etcd",target="reads_failing",operation="read",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="reads_failing",system="etcd",target="reads_failing",operation="read",instance="n:10979",text="the text of reads_failing.",first_step="The step for reads_failing."}', values: "90x3"}
@@ -151,7 +151,7 @@ tests:
       - {series: 'quorumwatch_cause_info{system="etcd",target="reads_failing",cause="clock_skewed",reason="An unrelated fault."}', values: "1x3"}
       - {series: 'quorumwatch_problem{code="member_reads_failing",system="etcd",target="member_reads_failing",member="n1",operation="read",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_reads_failing",system="etcd",target="member_reads_failing",member="n1",operation="read",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="member_reads_failing",system="etcd",target="member_reads_failing",member="n1",operation="read",instance="n:10979",text="the text of member_reads_failing."}', values: "90x3"}
+      - {series: 'quorumwatch_problem_info{code="member_reads_failing",system="etcd",target="member_reads_failing",member="n1",operation="read",instance="n:10979",text="the text of member_reads_failing.",first_step="The step for member_reads_failing."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="cluster_reset",system="etcd",target="cluster_reset",reason="identity",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="cluster_reset",system="etcd",target="cluster_reset",reason="identity",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="cluster_reset",system="etcd",target="cluster_reset",reason="identity",instance="n:10979",text="the text of cluster_reset.",first_step="The step for cluster_reset."}', values: "90x3"}
@@ -169,6 +169,7 @@ tests:
             exp_annotations:
               description: "The text of clock_skewed."
               first_step: "The step for clock_skewed."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed"
               summary: "A host's clock disagrees with the majority of hosts."
       - alertname: QuorumwatchPartitionsLeaderless
@@ -177,8 +178,10 @@ tests:
           - exp_labels: {severity: critical, system: kafka, target: partitions_leaderless}
             exp_annotations:
               cause: ""
-              description: "kafka partitions_leaderless: the text of partitions_leaderless. This affects 90 partition(s) or shard(s)."
+              description: "kafka partitions_leaderless: the text of partitions_leaderless."
               first_step: "The step for partitions_leaderless."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless"
               summary: "Partitions or shards are offline (no leader)."
       - alertname: QuorumwatchPartitionsUnderMinIsr
@@ -186,8 +189,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: kafka, target: under_min_isr}
             exp_annotations:
-              description: "kafka under_min_isr: the text of under_min_isr. This affects 90 partition(s)."
+              description: "kafka under_min_isr: the text of under_min_isr."
               first_step: "The step for under_min_isr."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr"
               summary: "Kafka partitions are below min ISR and reject acks=all writes."
       - alertname: QuorumwatchMonitorIsolated
@@ -197,6 +202,7 @@ tests:
             exp_annotations:
               description: "The text of monitor_isolated."
               first_step: "The step for monitor_isolated."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated"
               summary: "quorumwatch cannot reach most other hosts."
       - alertname: QuorumwatchHostUnreachable
@@ -206,6 +212,7 @@ tests:
             exp_annotations:
               description: "The text of host_unreachable."
               first_step: "The step for host_unreachable."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable"
               summary: "A host is unreachable."
       - alertname: QuorumwatchHostPartitioned
@@ -215,6 +222,7 @@ tests:
             exp_annotations:
               description: "The text of host_partitioned."
               first_step: "The step for host_partitioned."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned"
               summary: "A host is cut off from its peers (network partition)."
       - alertname: QuorumwatchLinkFault
@@ -224,12 +232,14 @@ tests:
             exp_annotations:
               description: "The text of link_failing."
               first_step: "The step for link_failing."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLinkFault"
               summary: "A network path loses more than 20% of its packets."
           - exp_labels: {severity: warning, cause: link_fault, host: "f", peer: "h"}
             exp_annotations:
               description: "The text of link_degraded."
               first_step: "The step for link_degraded."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLinkFault"
               summary: "A network path is cut, unstable or degraded."
       - alertname: QuorumwatchDiskFault
@@ -239,12 +249,14 @@ tests:
             exp_annotations:
               description: "The text of leader_disk_fault."
               first_step: "The step for leader_disk_fault."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDiskFault"
               summary: "A disk is faulty on a host that runs a leader."
           - exp_labels: {severity: warning, cause: disk_fault, host: "f"}
             exp_annotations:
               description: "The text of disk_fault."
               first_step: "The step for disk_fault."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDiskFault"
               summary: "A disk is faulty."
       - alertname: QuorumwatchProbingBlocked
@@ -254,12 +266,14 @@ tests:
             exp_annotations:
               description: "The text of probing_blocked."
               first_step: "The step for probing_blocked."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked"
               summary: "quorumwatch cannot probe its targets."
           - exp_labels: {severity: warning, cause: login_rejected}
             exp_annotations:
               description: "The text of probing_at_risk."
               first_step: "The step for probing_at_risk."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked"
               summary: "quorumwatch may soon be unable to probe its targets."
       - alertname: QuorumwatchTargetDown
@@ -268,8 +282,10 @@ tests:
           - exp_labels: {severity: critical, system: etcd, target: target_down}
             exp_annotations:
               cause: ""
-              description: "etcd target_down: the text of target_down. The problem began 1m 30s ago."
+              description: "etcd target_down: the text of target_down."
               first_step: "The step for target_down."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
               summary: "All members of the target are unreachable or return errors."
       - alertname: QuorumwatchMemberUnanswered
@@ -280,14 +296,18 @@ tests:
               cause: ""
               description: "etcd member_unanswered: the text of member_unanswered."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered"
-              first_step: ""
+              first_step: "The step for member_unanswered."
               summary: "A member of the target is unreachable."
+              members: ""
+              resolution: ""
       - alertname: QuorumwatchMonitoringIncomplete
         eval_time: 90s
         exp_alerts:
           - exp_labels: {severity: warning, system: consul, target: monitoring_incomplete, part: lock_canary, reason: permission}
             exp_annotations:
               description: "consul monitoring_incomplete: the text of monitoring_incomplete."
+              first_step: "The step for monitoring_incomplete."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
               summary: "Monitoring of the target is incomplete."
       - alertname: QuorumwatchMetadataSplit
@@ -297,6 +317,7 @@ tests:
             exp_annotations:
               description: "rabbitmq metadata_split: the text of metadata_split."
               first_step: "The step for metadata_split."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit"
               summary: "RabbitMQ cluster is partitioned (split brain)."
       - alertname: QuorumwatchMemberNotServing
@@ -306,15 +327,18 @@ tests:
             exp_annotations:
               description: "mysql member_not_serving: the text of member_not_serving."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing"
-              first_step: "Read the member's log, and check its connections to the other members. Do not restart a member that is loading or synchronizing its data."
+              first_step: "The step for member_not_serving."
               summary: "A member is reachable but not serving clients."
+              resolution: ""
       - alertname: QuorumwatchNoMajority
         eval_time: 90s
         exp_alerts:
           - exp_labels: {severity: critical, target: no_majority, system: mysql}
             exp_annotations:
-              description: "mysql no_majority: the text of no_majority. The problem began 1m 30s ago."
+              description: "mysql no_majority: the text of no_majority."
               first_step: "The step for no_majority."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoMajority"
               summary: "MySQL cluster has lost quorum (no primary component)."
       - alertname: QuorumwatchGroupSplit
@@ -324,6 +348,7 @@ tests:
             exp_annotations:
               description: "mysql group_split: the text of group_split."
               first_step: "The step for group_split."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit"
               summary: "MySQL cluster has several primary components (split brain)."
       - alertname: QuorumwatchRangesUnavailable
@@ -331,8 +356,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, target: ranges_unavailable, system: cockroachdb}
             exp_annotations:
-              description: "cockroachdb ranges_unavailable: the text of ranges_unavailable. This affects at least 90 range(s)."
+              description: "cockroachdb ranges_unavailable: the text of ranges_unavailable."
               first_step: "The step for ranges_unavailable."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable"
               summary: "CockroachDB ranges are unavailable."
       - alertname: QuorumwatchCloneStopped
@@ -342,6 +369,8 @@ tests:
             exp_annotations:
               description: "pacemaker clone_stopped: the text of clone_stopped."
               first_step: "The step for clone_stopped."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped"
               summary: "Pacemaker clone is not running on any node."
       - alertname: QuorumwatchPartitionWithoutQuorum
@@ -350,6 +379,8 @@ tests:
           - exp_labels: {severity: warning, target: member_without_quorum, system: pacemaker, member: "n1"}
             exp_annotations:
               description: "pacemaker member_without_quorum: the text of member_without_quorum."
+              first_step: "The step for member_without_quorum."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum"
               summary: "Pacemaker node is in a partition without quorum."
       - alertname: QuorumwatchBackendDown
@@ -359,6 +390,8 @@ tests:
             exp_annotations:
               description: "haproxy backend_down: the text of backend_down."
               first_step: "The step for backend_down."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchBackendDown"
               summary: "Load balancer backend cannot serve requests."
       - alertname: QuorumwatchDnsNameMissing
@@ -368,6 +401,8 @@ tests:
             exp_annotations:
               description: "dns name_missing: the text of name_missing."
               first_step: "The step for name_missing."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing"
               summary: "DNS name does not resolve."
       - alertname: QuorumwatchSplitBrain
@@ -378,7 +413,9 @@ tests:
               cause: ""
               description: "redis split_brain: the text of split_brain."
               first_step: "The step for split_brain."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain"
+              sides: ""
               summary: "A split brain was detected."
       - alertname: QuorumwatchIsolatedLeader
         eval_time: 90s
@@ -386,8 +423,10 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: isolated_leader, member: "a:1", instance: "n:10979"}
             exp_annotations:
               cause: ""
-              description: "redis isolated_leader: the text of isolated_leader. Seen from n."
+              description: "redis isolated_leader: the text of isolated_leader. This was observed from n."
               first_step: "The step for isolated_leader."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader"
               summary: "A leader accepts writes while it is cut off from the majority."
       - alertname: QuorumwatchClusterIdentitySplit
@@ -397,6 +436,7 @@ tests:
             exp_annotations:
               description: "redis identity_split: the text of identity_split."
               first_step: "The step for identity_split."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit"
               summary: "Members of one target report different cluster IDs."
       - alertname: QuorumwatchQuorumLost
@@ -405,8 +445,10 @@ tests:
           - exp_labels: {severity: critical, system: redis, target: quorum_lost, instance: "n:10979"}
             exp_annotations:
               cause: ""
-              description: "redis quorum_lost: the text of quorum_lost. The problem began 1m 30s ago. Seen from n."
+              description: "redis quorum_lost: the text of quorum_lost. This was observed from n."
               first_step: "The step for quorum_lost."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost"
               summary: "Cluster has lost quorum."
       - alertname: QuorumwatchNoLeader
@@ -415,8 +457,10 @@ tests:
           - exp_labels: {severity: critical, system: etcd, target: no_leader, instance: "n:10979"}
             exp_annotations:
               cause: "Host h is down. "
-              description: "etcd no_leader: the text of no_leader. The problem began 1m 30s ago. Another daemon reports that m:1 is the leader, so do not promote another member. Seen from n."
+              description: "etcd no_leader: the text of no_leader. Another daemon reports that m:1 is the leader, so do not promote another member. This was observed from n."
               first_step: "The step for no_leader."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoLeader"
               summary: "Cluster has no leader."
       - alertname: QuorumwatchQuorumAtRisk
@@ -426,8 +470,10 @@ tests:
             exp_annotations:
               description: "etcd quorum_at_risk: the text of quorum_at_risk."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
-              first_step: "Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until it is back."
+              first_step: "The step for quorum_at_risk."
               summary: "Cluster will lose quorum if one more voter fails."
+              members: ""
+              resolution: ""
       - alertname: QuorumwatchNoFailOver
         eval_time: 90s
         exp_alerts:
@@ -435,6 +481,8 @@ tests:
             exp_annotations:
               description: "redis sentinels_unreachable: the text of sentinels_unreachable."
               first_step: "The step for sentinels_unreachable."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver"
               summary: "Redis Sentinel cannot perform a failover."
       - alertname: QuorumwatchAlarmActive
@@ -444,6 +492,8 @@ tests:
             exp_annotations:
               description: "elasticsearch alarm_active: the text of alarm_active."
               first_step: "The step for alarm_active."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive"
               summary: "A disk, memory or corruption alarm is active, and the cluster rejects writes."
       - alertname: QuorumwatchSlotsUnserved
@@ -451,8 +501,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, target: slots_unserved, system: redis, instance: "n:10979"}
             exp_annotations:
-              description: "redis slots_unserved: the text of slots_unserved. This affects 90 of 16384 slots."
+              description: "redis slots_unserved: the text of slots_unserved."
               first_step: "The step for slots_unserved."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved"
               summary: "Redis Cluster hash slots have no master."
       - alertname: QuorumwatchLocksUnavailable
@@ -461,8 +513,10 @@ tests:
           - exp_labels: {severity: critical, target: locks_unavailable, system: kubernetes, instance: "n:10979"}
             exp_annotations:
               cause: ""
-              description: "kubernetes locks_unavailable: the text of locks_unavailable. The problem began 1m 30s ago."
+              description: "kubernetes locks_unavailable: the text of locks_unavailable."
               first_step: "The step for locks_unavailable."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable"
               summary: "Lock reads are failing or timing out."
       - alertname: QuorumwatchQueueUnavailable
@@ -472,6 +526,8 @@ tests:
             exp_annotations:
               description: "nats queue_unavailable: the text of queue_unavailable."
               first_step: "The step for queue_unavailable."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable"
               summary: "Queue, consumer or mirror is down."
       - alertname: QuorumwatchReplicationLinkDown
@@ -482,16 +538,19 @@ tests:
               cause: ""
               description: "etcd link_down: the text of link_down."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown"
-              first_step: ""
+              first_step: "The step for link_down."
               summary: "Replication link from a replica to its leader is down."
+              members: ""
+              resolution: ""
       - alertname: QuorumwatchDivergedWrites
         eval_time: 90s
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: diverged_writes}
             exp_annotations:
               cause: ""
-              description: "redis diverged_writes: the text of diverged_writes. They amount to 90B."
+              description: "redis diverged_writes: the text of diverged_writes."
               first_step: "The step for diverged_writes."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites"
               summary: "Writes reached only one side of a split brain."
       - alertname: QuorumwatchCommitsHang
@@ -500,8 +559,10 @@ tests:
           - exp_labels: {severity: critical, member: "db1:5432", system: postgres, target: commits_hang}
             exp_annotations:
               cause: ""
-              description: "postgres commits_hang: the text of commits_hang. The problem began 1m 30s ago."
+              description: "postgres commits_hang: the text of commits_hang."
               first_step: "The step for commits_hang."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang"
               summary: "Commits on the database primary are hanging."
       - alertname: QuorumwatchWritesFailing
@@ -510,39 +571,46 @@ tests:
           - exp_labels: {severity: critical, system: etcd, target: writes_failing, operation: write}
             exp_annotations:
               cause: "Host h is down. "
-              description: "etcd writes_failing: the text of writes_failing. The problem began 1m 30s ago."
+              description: "etcd writes_failing: the text of writes_failing."
               first_step: "The step for writes_failing."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
               summary: "Writes to the cluster fail."
           - exp_labels: {severity: warning, system: etcd, target: member_writes_failing, member: "n1", operation: write}
             exp_annotations:
               description: "etcd member_writes_failing: the text of member_writes_failing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
-              first_step: ""
+              first_step: "The step for member_writes_failing."
               summary: "A member cannot write, but other members serve the clients."
+              resolution: ""
       - alertname: QuorumwatchReadsFailing
         eval_time: 90s
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: reads_failing, operation: read}
             exp_annotations:
               cause: "Host h is down. "
-              description: "etcd reads_failing: the text of reads_failing. The problem began 1m 30s ago."
+              description: "etcd reads_failing: the text of reads_failing."
               first_step: "The step for reads_failing."
+              members: ""
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
               summary: "The cluster responds, but reads fail."
           - exp_labels: {severity: warning, system: etcd, target: member_reads_failing, member: "n1", operation: read}
             exp_annotations:
               description: "etcd member_reads_failing: the text of member_reads_failing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
-              first_step: ""
+              first_step: "The step for member_reads_failing."
               summary: "A member cannot serve reads, but other members can."
+              resolution: ""
       - alertname: QuorumwatchClusterReset
         eval_time: 90s
         exp_alerts:
           - exp_labels: {severity: critical, system: etcd, target: cluster_reset, reason: identity}
             exp_annotations:
-              description: "etcd cluster_reset: the text of cluster_reset. This was detected 1m 30s ago."
+              description: "etcd cluster_reset: the text of cluster_reset."
               first_step: "The step for cluster_reset."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClusterReset"
               summary: "The cluster has a new identity or has lost its log."
       - alertname: QuorumwatchMemberDiverged
@@ -552,6 +620,7 @@ tests:
             exp_annotations:
               description: "etcd member_diverged: the text of member_diverged."
               first_step: "The step for member_diverged."
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged"
               summary: "A member holds different data than its peers."
   - name: the rules warn about a daemon that has no verdict

@@ -178,12 +178,12 @@ class FailoverPath(Watching):
         )
         daemon.expect_values("q_backend_usable_servers", 1, 1, 1)
         self.shell(f"curl -s 'http://{proxy}/{{discovered,sorry,broken,idle-blue}}/[1-20]'")
-        daemon.expect_alert("BackendOnBackup", "backend sorry")
-        daemon.expect_alert("BackendDown", f"backend broken on {proxy}:8404 fails every request")
+        daemon.expect_alert("BackendOnBackup", "sorry")
+        daemon.expect_alert("BackendDown", f'"broken" on {proxy}:8404 fails every request')
         daemon.expect_values('q_backend_expected_servers{backend="discovered"}', 1)
         self.write("hosts", "")
         os.kill(zone["pid"], signal.SIGHUP)
-        daemon.expect_alert("BackendDown", "backend discovered")
+        daemon.expect_alert("BackendDown", '"discovered"')
         daemon.expect_text("service discovery returns no address")
         self.assertEqual(
             sorted(alert["labels"]["backend"] for alert in daemon.alerts() if "backend" in alert["labels"]),
@@ -284,7 +284,7 @@ class FailoverPath(Watching):
         daemon = self.watch(
             printed("certificates", [address]) + f"- {{system: clocks, name: time, members: ['ntp://{address}']}}\n"
         )
-        daemon.expect_alert("CertificateRefused", f"by the clock of {address}:443")
+        daemon.expect_alert("CertificateRefused", f"{address}:443")
         daemon.expect_text(
             r"clock is [23]d.*? ahead, and certificate CN=api.example of \S+ is valid for another (2d|1d 23h) by the local clock"
         )

@@ -64,8 +64,8 @@ class EveryNode(Watching):
         self.lab("cut", "redis-1")
         with ask.Redis(hosts[0], 6379, timeout=30) as redis:
             redis.ask("SET", "doomed", "write")
-        isolated.expect_alert("IsolatedLeader", f"may be lost. The leader is {members[0]}")
-        isolated.expect_alert("QuorumLost", "Seen from ")
+        isolated.expect_alert("IsolatedLeader", members[0])
+        isolated.expect_alert("QuorumLost", "observed from ")
         isolated.expect_text("accepts writes while cut off from the majority")
         panels = [
             query.filled({})
@@ -121,7 +121,7 @@ class EveryNode(Watching):
         outside.expect_values("q_split_brain_unchecked")
 
         self.lab("cut", "postgres-1")
-        isolated.expect_alert("IsolatedLeader", f"The leader is {hosts[0]}:5432")
+        isolated.expect_alert("IsolatedLeader", f"{hosts[0]}:5432")
         self.assertEqual(outside.alerts("IsolatedLeader"), [], "this daemon sees that no standby was promoted")
         self.lab("heal")
         until(lambda: not isolated.alerts("IsolatedLeader"), PATIENCE, "the alert to resolve")

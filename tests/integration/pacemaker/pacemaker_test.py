@@ -43,7 +43,7 @@ class Pacemaker(PacemakerPair):
     def test_where_the_daemons_are_cut_too_it_is_a_danger(self):
         daemon = self.pair()
         self.lab("cut", "pacemaker-2")
-        daemon.expect_alert("UnfencedTakeover", "pacemaker-1 has started vip")
+        daemon.expect_alert("UnfencedTakeover", "pacemaker-1 has started")
         self.lab("heal")
         daemon.expect_values("q_pacemaker_unfenced_takeover", 0, 0)
 

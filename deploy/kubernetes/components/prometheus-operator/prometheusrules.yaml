@@ -9,6 +9,7 @@ metadata:
 spec:
   # Clock skew. An offset is always an interval that contains the true value. "Proven skewed" and "cannot be proven in sync" are different
   # states, and only the first can page. The target's `clock_profile` has the warning threshold and the critical threshold.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-clock
       rules:
@@ -34,6 +35,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_skewed',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
         # This rule belongs to the folding rules of daemon.rules.yml. It folds QuorumwatchCertificateRefused.
         - record: quorumwatch:folded:critical
@@ -50,11 +54,13 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
-              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -68,11 +74,13 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
-              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clocks_apart',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
         # quorumwatch_clock_offset_seconds differs from that of most members by more than the warning threshold of `clock_profile`. Without a
         # majority, the reference is the clock of the quorumwatch host or of another member.
@@ -84,11 +92,13 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}
-              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
         # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
@@ -100,11 +110,13 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
-              The offset is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
         # A long `for` and only a warning, because nothing is known to be wrong.
         - alert: QuorumwatchClockUnproved
@@ -119,8 +131,8 @@ spec:
           annotations:
             summary: Clock offset has been too uncertain to verify for 15 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} cannot be shown to be in sync or skewed, because
-              the error bound of the measurement is wider than the tolerance.
+              {{ $labels.system }} {{ $labels.target }}: for 15 minutes, quorumwatch has been unable to tell whether the clock of {{ $labels.member }}
+              is correct, because the measurement is less precise than the tolerance.
             first_step: >-
               If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert.
             host: *host
@@ -141,12 +153,12 @@ spec:
           annotations:
             summary: A member's clock was stepped (time jump).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} was stepped {{ $labels.direction }} in the last 10
-              minutes.
+              {{ $labels.system }} {{ $labels.target }}: the clock of {{ $labels.member }} was stepped {{ $labels.direction }}
               {{- with printf "quorumwatch_clock_steps_total{system=%q,target=%q,member=%q,direction=%q,instance=%q}" $labels.system $labels.target
               $labels.member $labels.direction $labels.instance
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[10m:15s]))) / 60)" | query }}
-              The latest step was within the last {{ . | first | value }}m.{{ end }}
+              {{- range . }} within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}{{ end }}{{ else }} within the last 10
+              minutes{{ end }}. Timestamps from before and after the step are not comparable.
             first_step: >-
               Check that the clock is now correct, and read the log of the host's time service to find out why it was stepped.
             host: *host
@@ -160,10 +172,12 @@ spec:
           annotations:
             summary: A member reports that its clock is not synchronised.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has reported for 15 minutes that its clock is not synchronised
-              (source: {{ $labels.source }}).
-              {{- if eq $labels.source "kernel" }} The clock may still be correct: without `rtcsync` in its configuration, chronyd does not
-              update the kernel's status.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ if eq $labels.member "localhost" }}{{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}{{ else }}{{
+              $labels.member }}{{ end }}
+              has reported for 15 minutes that its clock is not synchronised, so the clock may drift.
+              {{- if eq $labels.source "kernel" }} This is the kernel's status, which chronyd updates only if its configuration has `rtcsync`.
+              {{- else }} The source of this status is {{ $labels.source }}.{{ end }}
             first_step: >-
               Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
             host: *host
@@ -190,6 +204,7 @@ metadata:
 spec:
   # Consumer lag and its causes. The status is evaluated over a time window, so none of these alerts fires for consumers that are only idle.
   # `instance`, `node` and `pod` are dropped so that the alert is the same whichever daemon probes the target (placement: one_node).
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-consumers
       rules:
@@ -204,7 +219,7 @@ spec:
             and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
             unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-        # quorumwatch_consumer_status is "stopped". `consumer_window` sets the period of that status.
+        # quorumwatch_consumer_status is "stopped", and the consumer is expected to run (docs/concepts.md#when-a-consumer-pages).
         - alert: QuorumwatchConsumerStopped
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
           labels: {severity: critical}
@@ -213,11 +228,30 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
+        # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
+        - alert: QuorumwatchConsumerStopped
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_inactive"}) == 2
+          labels: {severity: warning}
+          annotations:
+            summary: Consumer group has a backlog and no active members.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
         - alert: QuorumwatchConsumerForgotten
@@ -227,8 +261,8 @@ spec:
           annotations:
             summary: Consumer group lost its committed offsets while it had a backlog.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the committed offsets of group {{ $labels.consumer_group }} on {{ $labels.topic }}
-              are gone, and the group had unconsumed messages.
+              {{ $labels.system }} {{ $labels.target }}: the group "{{ $labels.consumer_group }}" has lost its committed offsets on
+              "{{ $labels.topic }}" while it had unconsumed messages. When it starts again, it may skip or repeat messages.
             first_step: >-
               Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
@@ -240,33 +274,43 @@ spec:
             summary: Consumer group is not making progress.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-            cause: &cause >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_lag >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
               {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
               {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
-            first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
-        # quorumwatch_consumer_pause_seconds exceeds 5 minutes, `consumer_window` and three usual gaps between commits.
+        # A consumer that is expected to run has made no progress on a partition for 15 minutes, or for its longer `consumer_window`.
         - alert: QuorumwatchConsumerStalled
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_hung"}) == 2
           labels: {severity: critical}
           annotations:
-            summary: Consumer group hangs, and its backlog grows.
+            summary: Consumer group has a backlog and has made no progress for a long time.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-            cause: *cause
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_lag
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
         # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerBlocked
@@ -276,12 +320,14 @@ spec:
             summary: Consumer group is blocked by an open transaction.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
         # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerSlow
@@ -291,12 +337,14 @@ spec:
             summary: Consumer lag keeps growing.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
         # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
         # usual interval.
@@ -307,13 +355,18 @@ spec:
             summary: Consumer lag exceeds the warning threshold.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-            cause: *cause
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_lag
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
         # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
         # which lag is worth a page.
@@ -325,12 +378,17 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-            cause: *cause
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_lag
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
         # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
         - alert: QuorumwatchRetentionOvertakes
@@ -341,33 +399,64 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}
-              Time left: {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
+        # The same for a consumer that has not been seen in regular use, such as a leftover group.
+        - alert: QuorumwatchRetentionOvertakes
+          expr: max without (code, instance, node, pod) (quorumwatch_problem{code="retention_near"}) == 2
+          labels: {severity: warning}
+          annotations:
+            summary: Retention is about to delete unconsumed messages.
+            description: >-
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
         - alert: QuorumwatchMessagesLost
-          expr: max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])) > 0
+          expr: >-
+            max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
+            unless on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
           labels: {severity: critical}
-          annotations:
+          annotations: &messages_lost
             summary: Messages were deleted before they were consumed.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, {{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
-              {{ $value | humanize }} messages of {{ $labels.topic }} were deleted before group {{ $labels.consumer_group }} consumed them.
-              {{- with printf "quorumwatch_consumer_lost_messages_total{system=%q,target=%q,consumer_group=%q,topic=%q}" $labels.system $labels.target
+              {{ $labels.system }} {{ $labels.target }}: {{ if lt $value 1.5 }}at least one message of "{{ $labels.topic }}"
+              was{{ else }}{{ if eq $labels.system "kafka" }}about{{ else }}at least{{ end }}
+              {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} messages of "{{ $labels.topic }}" were{{ end }} deleted in the
+              last 15 minutes, before {{ with $labels.consumer_group }}the group "{{ . }}"{{ else }}a consumer{{ end }} had read
+              {{ if lt $value 1.5 }}it{{ else }}them{{ end }}.
+              {{- range printf "quorumwatch_consumer_lost_messages_total{system=%q,target=%q,consumer_group=%q,topic=%q}" $labels.system $labels.target
               $labels.consumer_group $labels.topic
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-              The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
+              The latest loss was detected within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              {{ if eq $labels.system "kafka" }}Increase the retention of {{ $labels.topic }}
-              {{- else if eq $labels.system "redis" }}Change MAXLEN or MINID in the producer of {{ $labels.topic }} to keep more entries
-              {{- else }}Raise the limits of {{ $labels.topic }}{{ end }},
+              {{ if eq $labels.system "kafka" }}Increase the retention of "{{ $labels.topic }}"
+              {{- else if eq $labels.system "redis" }}Change MAXLEN or MINID in the producer of "{{ $labels.topic }}" to keep more entries
+              {{- else }}Raise the limits of "{{ $labels.topic }}"{{ end }},
               if there is enough space, to stop the loss. Then tell the owner of the data.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesLost
+        # The same for a consumer that has not been seen in regular use, such as a leftover group.
+        - alert: QuorumwatchMessagesLost
+          expr: >-
+            max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
+            and on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
+          labels: {severity: warning}
+          annotations: *messages_lost
         - record: quorumwatch:scraped:topic_truncated
           expr: >-
             quorumwatch_consumer_status{status="truncated"} == 1 or quorumwatch:scraped:topic_truncated
@@ -378,10 +467,10 @@ spec:
           annotations:
             summary: Consumer group's committed offset is beyond the log end offset.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the committed offset of group {{ $labels.consumer_group }} is beyond the end of
-              {{ $labels.topic }}, because the topic was {{ $labels.status }}.
+              {{ $labels.system }} {{ $labels.target }}: "{{ $labels.topic }}" was truncated, and has lost messages that the group
+              "{{ $labels.consumer_group }}" had already consumed. The group's committed offset is now beyond the end of the log.
             first_step: >-
-              Stop group {{ $labels.consumer_group }}, save its offsets and tell the owner of {{ $labels.topic }}. Keep the group's output,
+              Stop the group "{{ $labels.consumer_group }}", save its offsets and tell the owner of "{{ $labels.topic }}". Keep the group's output,
               which may be the only copy of the lost messages.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTopicTruncated
         - alert: QuorumwatchRebalanceStorm
@@ -392,8 +481,8 @@ spec:
           annotations:
             summary: Consumer group rebalanced too often in the last 15 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: group {{ $labels.consumer_group }} rebalanced about {{ $value | printf "%.0f" }}
-              times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
+              {{ $labels.system }} {{ $labels.target }}: the group "{{ $labels.consumer_group }}" rebalanced about {{ $value | printf "%.0f" }} times in
+              the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally.
             first_step: >-
               Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
@@ -436,14 +525,19 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-              This affects {{ .Value }} partition(s) or shard(s).{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_damage >-
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
         - alert: QuorumwatchPartitionsUnderMinIsr
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code="under_min_isr"}) == 2
@@ -453,11 +547,16 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
-              This affects {{ .Value }} partition(s).{{ end }}
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
         # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
         - alert: QuorumwatchPartitionsUnderReplicated
@@ -467,12 +566,17 @@ spec:
             summary: Kafka partitions are under-replicated.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.text }}
-              This affects {{ .Value }} partition(s).{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q})"
-              $labels.system $labels.target | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
         - alert: QuorumwatchCanaryLost
           expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
@@ -480,11 +584,12 @@ spec:
           annotations:
             summary: Kafka lost acknowledged canary messages.
             description: >-
-              kafka {{ $labels.target }}: in the last 15 minutes, about {{ $value | humanize }} canary message(s) were
-              acknowledged but never consumed.
-              {{- with printf "quorumwatch_kafka_canary_lost_total{system=%q,target=%q}" $labels.system $labels.target
+              kafka {{ $labels.target }}: in the last 15 minutes, the brokers acknowledged {{ if lt $value 1.5 }}a test message{{ else }}about
+              {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} test messages{{ end }} that quorumwatch could not read back.
+              Other producers may have lost messages too.
+              {{- range printf "quorumwatch_kafka_canary_lost_total{system=%q,target=%q}" $labels.system $labels.target
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)" | query }}
-              The latest loss was detected within the last {{ . | first | value }}m.{{ end }}
+              The latest loss was detected within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}
             first_step: >-
               Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check
               quorumwatch_kafka_canary_late_total.
@@ -498,11 +603,12 @@ spec:
           annotations:
             summary: Kafka canary cannot produce or consume.
             description: >-
-              kafka {{ $labels.target }}: for more than 5 minutes, canary messages have been rejected or could not be consumed. Other clients
-              may be affected too.
-              {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Unavailable brokers:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              kafka {{ $labels.target }}: for more than 5 minutes, quorumwatch has been unable to produce or consume its test messages (the canary).
+              Other clients may be affected too.
+              {{- with printf "count by (member) (quorumwatch_kafka_broker_up{system=%q,target=%q} == 0)" $labels.system $labels.target | query | sortByLabel "member" }}
+              {{ if eq (len .) 1 }}The unavailable broker is{{ else }}The unavailable brokers are{{ end }}
+              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+              others{{ end }}{{ end }}.{{ end }}
             first_step: >-
               Read the canary's error in the quorumwatch log, and check whether other clients can produce and consume.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails
@@ -515,6 +621,7 @@ metadata:
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
   # Alerts about quorumwatch itself. A monitor that fails silently is worse than no monitor.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-daemon
       rules:
@@ -540,6 +647,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
               $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitor_isolated',host=%q,instance=%q})"
+              $labels.host $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
         # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
         - alert: QuorumwatchHostUnreachable
@@ -553,6 +663,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_unreachable',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
         # Critical, because clients that still reach the host get stale data or write to a former leader.
         - alert: QuorumwatchHostPartitioned
@@ -566,6 +679,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_partitioned',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
         - alert: QuorumwatchLinkFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
@@ -578,6 +694,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchLinkFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
@@ -590,6 +709,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchDiskFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
@@ -602,6 +724,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='leader_disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchDiskFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
@@ -614,6 +739,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchProbingBlocked
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
@@ -626,6 +754,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         - alert: QuorumwatchProbingBlocked
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
@@ -638,6 +769,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
         # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
@@ -671,14 +805,19 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_target >-
+              {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
         - alert: QuorumwatchMemberUnanswered
           expr: >-
@@ -690,14 +829,20 @@ spec:
             summary: A member of the target is unreachable.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
-            cause: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_host >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-            first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
         # Requests that need an unreachable member fail on the other members too.
         - alert: QuorumwatchMonitoringIncomplete
@@ -711,8 +856,14 @@ spec:
             summary: Monitoring of the target is incomplete.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q})"
-              $labels.system $labels.target $labels.part $labels.reason | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
         # Fires only in Prometheus, for a daemon that is older than these rules.
         - alert: QuorumwatchMonitoringIncomplete
@@ -723,8 +874,10 @@ spec:
           annotations:
             summary: The daemon is older than the alert rules.
             description: >-
-              The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules
-              cannot report an outage of its targets. Upgrade the daemon, or load the rules of its release.
+              The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} does not export quorumwatch_health, so these rules cannot report
+              an outage of its targets.
+            first_step: >-
+              Upgrade the daemon, or load the rules of its release.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
         # An outage of all targets adds up to half to the daemon's own memory. For a daemon that is alone in its cgroup, this is two thirds of the limit.
         - alert: QuorumwatchMemoryNearLimit
@@ -737,8 +890,11 @@ spec:
           annotations:
             summary: The quorumwatch daemon may exceed its memory limit during an outage.
             description: >-
-              {{ $value | humanizePercentage }} of the daemon's memory limit is in use, without reclaimable cache. An outage of many targets
-              can add half to the daemon's memory, and the kernel would then kill it.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} uses
+              {{ $value | printf "%.2g" | humanizePercentage }} of its memory limit, without reclaimable cache. An outage of many targets can add half
+              to the daemon's memory, and the kernel would then kill it.
+            first_step: >-
+              Raise the daemon's memory limit to twice the memory in use.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemoryNearLimit
         # The event loop is designed for a delay of 5 ms. At 100 ms, round-trip times and timeouts are inaccurate.
         - alert: QuorumwatchLoopLag
@@ -748,8 +904,11 @@ spec:
           annotations:
             summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
             description: >-
-              In the last 5 minutes, the 99th percentile scheduling delay of the event loop was {{ $value | humanizeDuration }}, so
-              measurements were delayed.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} is short of CPU time, so
+              its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by
+              {{ $value | printf "%.2g" | humanizeDuration }} or more.
+            first_step: >-
+              Check the CPU limit of the daemon and the load of its host. Give the daemon one core, or probe less often.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLoopLag
         # Keeps the configured labels of a target. For a target without any, the alert has only `system` and `target`.
         # One or two pauses of the daemon, as in a migration of its virtual machine, are reported for only 90 s.
@@ -763,10 +922,13 @@ spec:
           annotations:
             summary: quorumwatch skipped probe rounds of a target.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: about {{ $value | printf "%.0f" }} probe rounds were skipped in the last 15 minutes,
-              because the previous probe round was still running or the daemon was delayed.
+              {{ $labels.system }} {{ $labels.target }}: quorumwatch skipped about
+              {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} probe rounds in the last 15 minutes, so it may detect a fault
+              late. The previous round was still running, or the daemon was delayed.
               {{- range printf "topk(1, increase(quorumwatch_probe_rounds_missed_total{system=%q,target=%q,instance!=''}[15m]))"
               $labels.system $labels.target | query }} The daemon on {{ or .Labels.node .Labels.instance }} skipped the most.{{ end }}
+            first_step: >-
+              If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed
         - alert: QuorumwatchConfigNotLoaded
           expr: quorumwatch_config_last_reload_successful == 0
@@ -775,9 +937,12 @@ spec:
           annotations:
             summary: quorumwatch configuration reload failed.
             description: >-
-              The configuration on disk could not be loaded. The previous configuration is still active, and a restart will fail.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} could not load the
+              configuration on disk. The previous configuration is still active, and a restart will fail.
               {{ with printf "quorumwatch_config_last_reload_error_info{instance=%q}" $labels.instance | query -}}
-              Error: {{ . | first | label "reason" }}{{ else }}The log shows the error.{{ end }}
+              The error is: {{ . | first | label "reason" }}{{ else }}The log shows the error.{{ end }}
+            first_step: >-
+              Fix the file, check it with `quorumwatch check`, and reload the daemon. Do not restart the daemon until the check passes.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConfigNotLoaded
         # Two reads of a file, or a few DNS lookups, can fail while the file or record is being replaced.
         - alert: QuorumwatchMembersNotFound
@@ -787,7 +952,7 @@ spec:
           annotations:
             summary: Service discovery for a target's members is failing.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: discovery is failing.
+              {{ $labels.system }} {{ $labels.target }}: the discovery of members is failing.
               {{- range printf "count by (reason) (quorumwatch_members_discovery_error{system=%q,target=%q})" $labels.system $labels.target
               | query | sortByLabel "reason" }}{{ $reason := .Labels.reason }}
               {{ if eq $reason "file" }}A file with members is missing or invalid.
@@ -801,7 +966,9 @@ spec:
               {{- else if eq $reason "limit" }}The selector matches too much.
               {{- else if eq $reason "no_pods" }}No Pod matches the selector.
               {{- end }}{{ end }}
-              Known members are still probed, but new members are not discovered. The log shows the error.
+              Known members are still probed, but new members are not discovered.
+            first_step: >-
+              Read the error in the daemon's log, and repair the file, the DNS name or the access to Kubernetes that it names.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersNotFound
         # The daemon exits when a task fails, so the next process usually reports the failure, for 1 hour.
         - alert: QuorumwatchTaskFailed
@@ -812,10 +979,13 @@ spec:
           annotations:
             summary: quorumwatch crashed or was killed, and has restarted.
             description: >-
-              The daemon{{ with or $labels.node $labels.instance }} on {{ . }}{{ end }} had an internal error, was killed or went down with its host
-              {{- with printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job
-              | query }}, and restarted within the last {{ . | first | value }}m{{ end }}.
-              Nothing was monitored while it was down. The last log lines before the restart show the cause.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} had an internal error, was
+              killed or went down with its host
+              {{- range printf "ceil((time() - max(process_start_time_seconds{instance=%q,job=%q})) / 60) > 0" $labels.instance $labels.job | query }},
+              and restarted within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}{{ end }}. It monitored nothing while it
+              was down.
+            first_step: >-
+              Read the daemon's last log lines before the restart, and check the kernel log for an out-of-memory kill.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
         - alert: QuorumwatchSeriesDropped
           expr: increase(quorumwatch_series_dropped_total[15m]) > 0
@@ -823,7 +993,11 @@ spec:
           annotations:
             summary: quorumwatch dropped series because the series limit was reached.
             description: >-
-              About {{ $value | humanize }} samples were dropped in the last 15 minutes.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has reached its series
+              limit, and dropped {{ if lt $value 1.5 }}a sample{{ else }}about {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }}
+              samples{{ end }} in the last 15 minutes. Dashboards lack some series of the largest targets, but outages still page.
+            first_step: >-
+              Select fewer consumer groups, topics or queues in the largest targets, or split the targets between two daemons.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped
         - alert: QuorumwatchWallClockJumped
           expr: increase(quorumwatch_wall_clock_jumps_total[15m]) > 0
@@ -831,10 +1005,14 @@ spec:
           annotations:
             summary: The wall clock of the quorumwatch host was stepped (time jump).
             description: >-
-              The clock was stepped in the last 15 minutes
-              {{- with printf "quorumwatch_wall_clock_last_jump_seconds{instance=%q}" $labels.instance | query }}, most recently by
-              {{ . | first | value | printf "%+.1f" }} s{{ end }}. Timestamps in logs and alerts have shifted. Durations, lag and round-trip
-              times are not affected, because they use a monotonic clock.
+              The clock of {{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }} was stepped in the last
+              15 minutes
+              {{- range printf "quorumwatch_wall_clock_last_jump_seconds{instance=%q}" $labels.instance | query }}, most recently
+              {{ if lt .Value 0.0 }}backward{{ else }}forward{{ end }} by
+              {{ .Value | printf "%.2g" | humanizeDuration | reReplaceAll "^-| 0[hms]" "" }}{{ end }}.
+              Timestamps in logs and alerts have shifted. Measurements of lag and round-trip time are not affected.
+            first_step: >-
+              Check that the clock is now correct, for example with `chronyc tracking`. If it keeps jumping, check that only one time service runs.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWallClockJumped
         # A page if all Alertmanagers of a daemon fail, and otherwise a warning.
         - record: quorumwatch:scraped:notifications_fail
@@ -850,11 +1028,13 @@ spec:
           annotations:
             summary: quorumwatch cannot deliver alerts to any Alertmanager.
             description: >-
-              {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute. This daemon has no other working
-              Alertmanager, so its alerts are queued.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} cannot deliver any alert.
+              {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are
+              queued.
             first_step: >-
-              Check whether {{ $labels.alertmanager }} is running and reachable from the quorumwatch host. Until delivery works, watch
-              the status page for firing alerts.
+              Check whether {{ $labels.alertmanager }} is running and reachable from
+              {{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}. Until delivery works, watch the
+              status page for firing alerts.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
         - alert: QuorumwatchNotificationsFail
           expr: >-
@@ -866,8 +1046,11 @@ spec:
           annotations:
             summary: quorumwatch cannot deliver alerts to one of its Alertmanagers.
             description: >-
-              {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute. Another Alertmanager of this
-              daemon is not failing.
+              {{ $labels.alertmanager }} has not acknowledged notifications from the
+              daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} for more than 1 minute.
+              Another Alertmanager of this daemon is not failing.
+            first_step: >-
+              Check whether {{ $labels.alertmanager }} is running, and read the delivery error in the daemon's log.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
         - alert: QuorumwatchRuleFails
           expr: increase(quorumwatch_rule_evaluation_failures_total[5m]) > 0
@@ -876,8 +1059,10 @@ spec:
           annotations:
             summary: quorumwatch rule evaluations failed in the last 5 minutes.
             description: >-
-              Rules in group {{ $labels.rule_group }} failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither
-              fire nor resolve. /api/v1/rules shows the error.
+              Rules in the group "{{ $labels.rule_group }}" failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither fire
+              nor resolve.
+            first_step: >-
+              Read the rule's error at /api/v1/rules of the daemon, and fix or remove the rule.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRuleFails
         - alert: QuorumwatchAlertStateNotSaved
           expr: increase(quorumwatch_alert_state_save_errors_total[5m]) > 0
@@ -886,7 +1071,10 @@ spec:
           annotations:
             summary: quorumwatch failed to save alert state to disk in the last 5 minutes.
             description: >-
-              Alerts are still delivered, but a restart would lose how long they have been pending. Check the disk that holds --storage.path.
+              The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} cannot save its alert
+              state. Alerts are still delivered, but a restart would lose how long they have been pending.
+            first_step: >-
+              Check the free space and the permissions of the directory in --storage.path. Avoid a restart until the state is saved again.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlertStateNotSaved
         # The second part is a node of the mesh that replies to ICMP or TCP, but whose daemon has gone.
         - alert: QuorumwatchPeersSilent
@@ -900,10 +1088,15 @@ spec:
           annotations:
             summary: Peer quorumwatch daemons are unreachable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.member }}{{ . }} is reachable, but its STAMP reflector does not reply.
-              The quorumwatch daemon on that node is probably not running, or its UDP port is blocked.
-              {{- else }}{{ $value }} daemon(s) that take precedence for this target do not respond to this
-              daemon. They are either down, or partitioned and probing the target too. The status page lists them.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}: {{ with $labels.member }}the quorumwatch daemon on {{ . }} is probably not running, so that
+              node's clock and disks are not monitored. The node is reachable, but its STAMP reflector does not reply.
+              {{- else }}{{ if eq $value 1.0 }}1 daemon that takes precedence for this target does{{ else }}{{ $value }} daemons that take precedence
+              for this target do{{ end }} not respond, so this daemon probes the target. If the cause is a network partition, the target is probed
+              twice.{{ end }}
+            first_step: >-
+              {{ with $labels.member }}Check whether the daemon on {{ . }} is running, and whether its UDP port is open.
+              {{- else }}Find the silent daemons on the status page, and start them. If a host is gone for good, remove it from
+              `placement.peers`.{{ end }}
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -917,6 +1110,7 @@ metadata:
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
   # Clusters without a single leader, and alerts specific to MySQL, Cassandra and CockroachDB.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-databases
       rules:
@@ -943,6 +1137,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
         # One alert per network partition, although both sides see it.
@@ -958,10 +1155,12 @@ spec:
           annotations:
             summary: Running nodes report each other as down (possible network partition).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node(s).
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on () quorumwatch_members_unseen{%[1]s} > 0)"
+              {{ $labels.system }} {{ $labels.target }}: a member cannot reach {{ $value }} running node{{ if ne $value 1.0 }}s{{ end }}, so the network
+              may be partitioned.
+              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='members_unseen'} or on ()
+              quorumwatch_members_unseen{%[1]s} > 0)"
               (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
-              {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+              {{ .Labels.member }} {{ with .Labels.reason }}cannot reach {{ . }}{{ else }}reports an unreachable node{{ end }}.{{ end }}{{ end }}
             first_step: >-
               Check the network and the firewall between the named nodes, in both directions.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer
@@ -977,9 +1176,9 @@ spec:
           annotations:
             summary: A cluster node is down.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the cluster reports {{ $value }} of its nodes as down.
+              {{ $labels.system }} {{ $labels.target }}: the cluster has reported {{ $value }} of its nodes as down for 10 minutes
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='members_down'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} Down: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}.
             first_step: >-
               Check whether the node is running and reachable from its peers, and read its log. Do not stop another node in the meantime.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
@@ -994,11 +1193,14 @@ spec:
             summary: A member is reachable but not serving clients.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Read the member's log, and check its connections to the other members. Do not restart a member that is loading or synchronizing
-              its data.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
         - alert: QuorumwatchNoMajority
@@ -1009,11 +1211,16 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
         - alert: QuorumwatchGroupSplit
@@ -1028,6 +1235,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='group_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
         # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -1042,7 +1252,8 @@ spec:
           annotations:
             summary: Galera flow control is throttling writes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: writes are paused for a slow node {{ $value | humanizePercentage }} of the time.
+              {{ $labels.system }} {{ $labels.target }}: a slow node pauses the writes of the whole cluster
+              {{ $value | printf "%.2g" | humanizePercentage }} of the time.
               {{- with printf "topk(1, quorumwatch_galera_receive_queue_length{system=%q,target=%q} > 0)" $labels.system $labels.target | query }}
               {{ . | first | label "member" }} has the longest receive queue.{{ end }}
             first_step: >-
@@ -1059,8 +1270,9 @@ spec:
           annotations:
             summary: MySQL replica has errant transactions.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value }} transaction(s) that its primary does not have.
-              A failover to this replica would spread them or break replication.
+              {{ $labels.system }} {{ $labels.target }}: the replica {{ $labels.member }} has {{ if eq $value 1.0 }}1
+              transaction{{ else }}{{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} transactions{{ end }} that its primary does
+              not have. A failover to this replica would spread the difference or break replication.
             first_step: >-
               Find out what wrote to the replica, and do not fail over to it. Save its data before you rebuild it.
             host: &host >-
@@ -1076,9 +1288,10 @@ spec:
           annotations:
             summary: Cassandra nodes disagree on the schema version.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes.
+              {{ $labels.system }} {{ $labels.target }}: the schema version of {{ $labels.member }} differs from that of most other nodes
               {{- range printf "topk(1, quorumwatch_fault_info{system=%q,target=%q,what='cassandra_schema_odd',member=%q})"
-              $labels.system $labels.target $labels.member | query }} Details: {{ .Labels.reason }}.{{ end }}
+              $labels.system $labels.target $labels.member | query }}: {{ .Labels.reason }}{{ end }}. Queries that use a recent schema change may fail
+              there.
             first_step: >-
               Pause schema changes, and compare the versions with `nodetool describecluster`.
             host: *host
@@ -1110,8 +1323,10 @@ spec:
           annotations:
             summary: Cassandra reads at consistency level ONE return stale data.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: reads at ONE through {{ $labels.member }} do not return data written
-              {{ $value | humanizeDuration }} ago.
+              {{ $labels.system }} {{ $labels.target }}: reads at consistency level ONE through {{ $labels.member }} return stale data. They lack a
+              write that was made
+              {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }} ago.
             first_step: >-
               Check the node for dropped mutations with `nodetool tpstats`, and check its connections to the other nodes.
             host: *host
@@ -1125,11 +1340,16 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}
-              This affects at least {{ .Value }} range(s).{{ end }}
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
         # A leftover replica of a merged range trips its breaker in a healthy cluster.
@@ -1142,8 +1362,9 @@ spec:
           annotations:
             summary: CockroachDB replica circuit breaker is tripped.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica(s) on {{ $labels.member }} have a tripped circuit breaker,
-              although all nodes are live and no range is reported as unavailable.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value }} replica{{ if ne $value 1.0 }}s{{ end }} on {{ $labels.member }}
+              {{ if eq $value 1.0 }}has{{ else }}have{{ end }} a tripped circuit breaker, so requests to {{ if eq $value 1.0 }}it{{ else }}them{{ end }}
+              fail. All nodes are live, and no range is reported as unavailable.
             first_step: >-
               Search the node's log for the affected ranges, and check its disk and its connections to the other nodes.
             host: *host
@@ -1158,8 +1379,8 @@ spec:
           annotations:
             summary: CockroachDB node's clock offset is approaching max-offset.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} is {{ $value | humanizePercentage }} of the
-              maximum. The node shuts down at 80%.
+              {{ $labels.system }} {{ $labels.target }}: the clock offset of {{ $labels.member }} has reached
+              {{ $value | printf "%.2g" | humanizePercentage }} of the cluster's `max-offset`. The node shuts down at 80%.
             first_step: >-
               Check the time service on the node, for example with `chronyc tracking`. Do not step the clock under a running node.
             host: *host
@@ -1173,6 +1394,7 @@ metadata:
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
   # Infrastructure that clusters depend on: Pacemaker, proxies, DNS, certificates and storage paths. Alerts about one host keep `instance`.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-infrastructure
       rules:
@@ -1199,11 +1421,11 @@ spec:
           annotations:
             summary: Pacemaker resource may be running on two nodes (takeover without fencing).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has started {{ $labels.scope }}, which may still be running on a
-              lost node because fencing is disabled.
+              {{ $labels.system }} {{ $labels.target }}: the resource "{{ $labels.scope }}" may be running on two nodes. {{ $labels.member }} has
+              started it, but fencing is disabled, so it may also still run on a lost node.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_unfenced_takeover',member=%q,scope=%q}"
-              $labels.system $labels.target $labels.member $labels.scope | query | sortByLabel "reason" }} The lost node is {{ . | first | label
-              "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.scope | query | sortByLabel "reason" }} The lost node is
+              {{ . | first | label "reason" }}.{{ end }}
             first_step: >-
               Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use.
               Compare their data before it rejoins.
@@ -1224,10 +1446,11 @@ spec:
           annotations:
             summary: Pacemaker node is unclean (lost and not fenced).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are lost and have not been fenced. Their resources will not be
-              started elsewhere.
+              {{ $labels.system }} {{ $labels.target }}: {{ if eq $value 1.0 }}1 node is lost and has{{ else }}{{ $value }} nodes are lost and
+              have{{ end }} not been fenced
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_unclean_nodes'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} Unclean: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}. Pacemaker will not start the
+              resources of an unclean node elsewhere.
             first_step: >-
               Check whether the unclean node still serves clients. Power it off only if the other nodes can take over.
               Run `stonith_admin --confirm` only when you are certain that it is off.
@@ -1245,6 +1468,12 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
         # Only a warning, because a partition with quorum keeps running.
@@ -1258,8 +1487,14 @@ spec:
             summary: Pacemaker node is in a partition without quorum.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
         # Without this alert, the problem goes unnoticed until the first node failure.
@@ -1270,9 +1505,13 @@ spec:
           annotations:
             summary: Pacemaker fencing (STONITH) is unavailable.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: fencing is disabled, has failed, or has no running device.
-              {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_fencing_ready'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} Pacemaker reports: {{ . | first | label "reason" }}.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}: Pacemaker cannot fence a lost node:
+              {{ with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_fencing_ready'}"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ . | first | label "reason" }}{{ else }}fencing is disabled, has failed
+              or has no running device{{ end }}. After a network partition, resources may run twice or not at all.
+            first_step: >-
+              Repair or add the fence device. Enable fencing only after that, because Pacemaker starts no resource if fencing is enabled without a
+              device.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchFencingUnavailable
 
         # 4 hours is longer than planned maintenance takes.
@@ -1283,10 +1522,14 @@ spec:
           annotations:
             summary: Pacemaker has been in maintenance mode for more than 4 hours.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) have been in maintenance mode for 4 hours. Their resources are
-              neither monitored nor failed over.
+              {{ $labels.system }} {{ $labels.target }}: {{ if eq $value 1.0 }}1 node has{{ else }}{{ $value }} nodes have{{ end }} been in maintenance
+              mode for 4 hours
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='pacemaker_maintenance_nodes'}"
-              $labels.system $labels.target | query | sortByLabel "reason" }} In maintenance mode: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}. Resources in maintenance mode
+              are neither monitored nor failed over.
+            first_step: >-
+              Find out whether the maintenance is over. Check that the resources run where the cluster expects them before you turn maintenance mode
+              off.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMaintenanceForgotten
 
         - alert: QuorumwatchBackendDown
@@ -1301,6 +1544,12 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
         # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -1314,10 +1563,14 @@ spec:
           annotations:
             summary: Load balancer backend has only backup servers left.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no regular server of backend {{ $labels.backend }} on {{ $labels.member }} is usable,
-              so its backup servers receive all requests.
+              {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has no usable regular server, so
+              its backup servers receive all requests.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
+              {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Check whether the backup servers provide the service or only a maintenance page. Start the regular servers, or roll back their latest
+              deployment.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendOnBackup
 
@@ -1334,10 +1587,13 @@ spec:
           annotations:
             summary: Load balancer backend has too few usable servers.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: backend {{ $labels.backend }} on {{ $labels.member }} has only {{ $value }} usable
-              server(s).
+              {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has only {{ $value }} usable
+              server{{ if ne $value 1.0 }}s{{ end }}.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
+              {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Start the servers that are down. If they were retired, disable them in the proxy.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDegraded
 
@@ -1349,10 +1605,13 @@ spec:
           annotations:
             summary: Load balancer backend is unevenly loaded.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} has
-              {{ $value | printf "%.0f" }} times the load of the other servers, adjusted for weight.
+              {{ $labels.system }} {{ $labels.target }}: a server of the backend "{{ $labels.backend }}" on {{ $labels.member }} has
+              {{ $value | printf "%.2g" | humanize }} times the load of the other servers, adjusted for weight, so its requests may be slow.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_imbalance_ratio',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server
+              {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Check whether the other servers have reached `maxconn`. If old connections cause the imbalance, make the clients reconnect.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendUneven
 
@@ -1366,10 +1625,13 @@ spec:
           annotations:
             summary: Backend server passes health checks but fails requests.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: a server in backend {{ $labels.backend }} on {{ $labels.member }} is marked up but
-              fails {{ $value | humanizePercentage }} of its requests.
+              {{ $labels.system }} {{ $labels.target }}: a server of the backend "{{ $labels.backend }}" on {{ $labels.member }} fails
+              {{ $value | printf "%.2g" | humanizePercentage }} of its requests, and the proxy keeps using it.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_failure_ratio',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Server
+              {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              If the other servers are healthy, disable the failing server in the proxy. Then read its log.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendFailing
 
@@ -1385,6 +1647,12 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
               $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
         # No `for`, because the value is already a proven duration.
@@ -1399,17 +1667,22 @@ spec:
           annotations:
             summary: DNS name still resolves to the old address.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has been returning a stale address for {{ $labels.name }} for
-              {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has returned a stale address for "{{ $labels.name }}" for
+              {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }}
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='dns_behind_seconds',member=%q,name=%q}"
-              $labels.system $labels.target $labels.member $labels.name | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" |
-              reReplaceAll "; stale for.*" "" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.name | query | sortByLabel "reason" }}:
+              {{ . | first | label "reason" | reReplaceAll "; stale for.*" "" }}{{ end }}. Its clients may connect to the wrong server.
             cause: >-
-              {{ with printf "quorumwatch_dns_failover_age_seconds{system=%q,target=%q,name=%q} < %f + 120" $labels.system $labels.target
-              $labels.name $value | query }}The target that the name follows failed over {{ . | first | value | humanizeDuration }} ago.{{ end }}
+              {{ range printf "quorumwatch_dns_failover_age_seconds{system=%q,target=%q,name=%q} < %f + 120" $labels.system $labels.target $labels.name $value | query
+              }}The
+              target that the name follows failed over
+              {{ .Value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }}
+              ago.{{ end }}
             first_step: >-
-              Check the record of {{ $labels.name }} on the primary DNS server, and update it if it is wrong. If it is correct, flush the name
-              or transfer the zone on {{ $labels.member }}.
+              Check the record of "{{ $labels.name }}" on the primary DNS server, and update it if it is wrong. If it is correct, flush the name or
+              transfer the zone on {{ $labels.member }}.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsBehind
 
@@ -1423,10 +1696,12 @@ spec:
           annotations:
             summary: Authoritative DNS servers return different answers.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the authoritative servers return answers for {{ $labels.name }} that have nothing
-              in common.
+              {{ $labels.system }} {{ $labels.target }}: the authoritative servers return entirely different answers for "{{ $labels.name }}"
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='dns_authoritative_conflict',name=%q}"
-              $labels.system $labels.target $labels.name | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.name | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}. The address that
+              a client gets depends on the server that its resolver queries.
+            first_step: >-
+              Find out which answer is correct. Then fix the record on the primary DNS server, increase the serial and reload the zone.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsServersDisagree
 
         # Warns before a failover is affected.
@@ -1437,8 +1712,12 @@ spec:
           annotations:
             summary: DNS TTL exceeds the failover budget.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: after a failover, the old address of {{ $labels.name }} may stay cached for
-              {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}: after a failover, clients may keep using the old address of "{{ $labels.name }}" for
+              {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }},
+              which is longer than `failover_budget` allows. Nothing fails at present.
+            first_step: >-
+              Lower the TTL of the record. If this delay is acceptable, increase `failover_budget` instead.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsTtlTooLong
 
         # 10% of the certificate's lifetime and at most 2 days, so that healthy 1-hour certificates do not fire.
@@ -1455,9 +1734,12 @@ spec:
           annotations:
             summary: TLS certificate has expired or expires soon.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }})
-              {{- if lt $value 0.0 }} expired {{ $value | humanizeDuration | reReplaceAll "^-" "" }} ago
-              {{- else }} has {{ $value | humanizeDuration }} of validity left{{ end }}.
+              {{ $time := $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" -}}
+              {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.part "authority" }}a CA{{ else }}the{{ end }} certificate
+              {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} {{ if lt $value 0.0 }}expired {{ $time }} ago, so clients that
+              verify it cannot connect.
+              {{- else }}expires in {{ $time }}. After that, clients that verify it cannot connect.{{ end }}
             first_step: >-
               Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
               CA first.
@@ -1476,11 +1758,11 @@ spec:
           annotations:
             summary: Clients reject a TLS certificate.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }}
+              {{ $labels.system }} {{ $labels.target }}: clients that verify the certificate of {{ $labels.member }} cannot connect, because it
               {{ if eq $labels.reason "wrong_name" }}is for another name{{ else if eq $labels.reason "untrusted" }}has no valid chain to a trusted
-              CA{{ else }}is not valid yet{{ end }}.
+              CA{{ else }}is not valid yet{{ end }}
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='certificate_invalid',member=%q}"
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} Details: {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}: {{ . | first | label "reason" }}{{ end }}.
             first_step: >-
               {{ if eq $labels.reason "wrong_name" }}Compare the names in the certificate of {{ $labels.member }} with the name that clients use.
               {{- else if eq $labels.reason "untrusted" }}Check that {{ $labels.member }} sends its full certificate chain, and that clients trust the CA.
@@ -1499,8 +1781,13 @@ spec:
           annotations:
             summary: TLS certificate renewal is overdue.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the certificate of {{ $labels.member }} ({{ $labels.part }}) should have been renewed
-              by now and expires in {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.part "authority" }}a CA{{ else }}the{{ end }} certificate
+              {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} expires in
+              {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }},
+              and should have been renewed by now.
+            first_step: >-
+              Find out why the renewal has not happened. Renew the certificate, and reload the server.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateOverdue
 
@@ -1518,8 +1805,9 @@ spec:
           annotations:
             summary: Clock skew makes a member reject a valid TLS certificate.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: a certificate that is valid by the quorumwatch host's clock is {{ $labels.reason }}
-              by the clock of {{ $labels.member }}. The member's next TLS handshake will fail.
+              {{ $labels.system }} {{ $labels.target }}: the next TLS handshake of {{ $labels.member }} will fail. By its clock, a certificate is
+              {{ $labels.reason | reReplaceAll "_" " " }}, although it is valid by the clock of
+              {{ or $labels.daemon $externalLabels.daemon "the quorumwatch host" }}.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -1537,10 +1825,12 @@ spec:
           annotations:
             summary: Renewed TLS certificate has not been loaded.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} serves an older certificate than the one in its certificate
-              file. Reload or restart the member.
+              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} still serves an old certificate, although its certificate file has been
+              renewed. Connections will fail when the old one expires.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='certificate_file_newer',member=%q}"
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }} The file is {{ . | first | label "reason" }}.{{ end }}
+            first_step: >-
+              Reload the server. If that needs a restart, restart one member at a time, and move the leadership away first.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCertificateNotLoaded
 
@@ -1556,10 +1846,11 @@ spec:
           annotations:
             summary: Multipath device has no active path.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has no active path, so its I/O hangs or fails.
+              {{ $labels.system }} {{ $labels.target }}: the device
+              "{{ $labels.map }}"{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has no active
+              path, so its I/O hangs or fails.
             first_step: >-
-              Run `multipath -ll` on the host, and restore one path of {{ $labels.map }}. Do not disable queueing, because that fails all
-              queued I/O.
+              Run `multipath -ll` on the host, and restore one path of "{{ $labels.map }}". Do not disable queueing, because that fails all queued I/O.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsLost
 
         # A controller restart takes less than 5 minutes.
@@ -1570,7 +1861,11 @@ spec:
           annotations:
             summary: Multipath device has lost paths.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.map }} has only {{ $value }} usable path(s).
+              {{ $labels.system }} {{ $labels.target }}: the device
+              "{{ $labels.map }}"{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has lost
+              redundancy, and has only {{ $value }} usable path{{ if ne $value 1.0 }}s{{ end }} left.
+            first_step: >-
+              Run `multipath -ll` on the host to find the failed paths. Repair their link, or log in to their portal again.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsDegraded
 
         # Requires 3 separate failures. Three paths of one portal that fail together do not count.
@@ -1582,7 +1877,12 @@ spec:
           annotations:
             summary: Multipath device had flapping paths in the last 10 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: paths of {{ $labels.map }} have failed {{ $value }} times in the last 10 minutes.
+              {{ $labels.system }} {{ $labels.target }}: paths of the device
+              "{{ $labels.map }}"{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} have failed
+              {{ $value }} times in the last 10 minutes. I/O can pause at each failure.
+            first_step: >-
+              Run `multipath -ll` on the host, and check the error counters and the MTU of the failing link. Disable that link only if the other paths
+              are healthy.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPathsFlap
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -1594,8 +1894,9 @@ metadata:
 spec:
   # Leadership. Every rule uses proven facts (quorumwatch_split_brain, counted epochs). None uses sum(is_leader) > 1, which fired in 50 to 64%
   # of clean failovers when measured with a 5 s poll interval.
-  # "As seen from HOST" names the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
-  # Descriptions name a member's host only if it differs from the member's address. The time of an event allows for a scrape interval of 30 s.
+  # Descriptions name the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
+  # The time of an event allows for a scrape interval of 30 s.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-leadership
       rules:
@@ -1619,12 +1920,18 @@ spec:
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            sides: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.sides }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_damage >-
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrain
 
         # This alert needs several daemons: their series in Prometheus, or the observations that they share. Each of the leaders must be hidden
@@ -1661,15 +1968,16 @@ spec:
           annotations:
             summary: Daemons on different sides of a partition see different leaders (split brain).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ $value }} members are leaders at the same time, and none is fenced.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} members are leaders at the same time, and
+              none is fenced.
               {{- $site := printf "scope=%q" $labels.scope }}
               {{- range $name, $is := $labels }}{{ if ne $name "__name__" }}{{ $site = printf "%s,%s=%q" $site $name $is }}{{ end }}{{ end }}
               {{- range printf `(count by (member, peer) (quorumwatch_rival_leader{%[1]s}) or on () quorumwatch_leader_unfenced{%[1]s})
               or ceil((time() + 30 - max by (member) (max_over_time(timestamp(quorumwatch_leader_claim{%[1]s} == 0)[15m:5s]))) / 60)
               and on (member) quorumwatch_leader_claim{%[1]s} == 1` $site | query | sortByLabel "member" }}
-              {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from {{ . }}
-              {{- else }}was promoted within the last {{ .Value }}m{{ end }}.{{ end }}
+              {{ .Labels.member }} {{ with or .Labels.peer (or .Labels.node .Labels.instance | reReplaceAll ":[0-9]+$" "") }}is the leader as seen from
+              {{ . }}
+              {{- else }}was promoted within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}{{ end }}.{{ end }}
               If both sides take writes, their data will differ, and the writes of one side will be lost.
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
@@ -1690,13 +1998,17 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
-              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} This was observed from {{ . }}.{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
         - alert: QuorumwatchClusterIdentitySplit
@@ -1711,6 +2023,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
         # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
@@ -1722,11 +2037,13 @@ spec:
           annotations:
             summary: A standby belongs to a different cluster than its leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} member(s) belong to a different
-              cluster, possibly the one from before an upgrade, and receive none of the leader's writes.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ if eq $value 1.0 }}1 member
+              belongs{{ else }}{{ $value }} members belong{{ end }} to a different cluster, possibly the one from before an upgrade
               {{- with printf "count by (member) (quorumwatch_member_of_another_cluster{system=%q,target=%q,scope=%q} == 1)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} Affected members:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }}:
+              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+              others{{ end }}{{ end }}{{ end }}.
+              Such a member receives none of the leader's writes.
             first_step: >-
               Check that the primary has your data before you rebuild the standby, which may have the only copy.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster
@@ -1742,12 +2059,11 @@ spec:
           annotations:
             summary: A former leader still claims leadership (stale leader).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has claimed leadership alongside
-              the new leader for more than 30 seconds.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a former leader has kept claiming leadership for more
+              than 30 seconds. It cannot commit, but its clients get stale responses or none.
               {{- range printf "sort(quorumwatch_split_brain_leader_order{system=%q,target=%q,scope=%q,instance=%q} > 0)"
               $labels.system $labels.target $labels.scope $labels.instance | query }}
               The {{ if eq .Value 1.0 }}former{{ else }}new{{ end }} leader is {{ .Labels.member }}.{{ end }}
-              The stale leader cannot commit, but its clients get stale responses or none.
             first_step: >-
               Check that the new leader accepts writes, and move the clients there. Then check the disk and the network of the former leader.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader
@@ -1760,16 +2076,19 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
-              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} This was observed from {{ . }}.{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
         # In Prometheus, the description also says whether another daemon of the site sees a leader. That daemon's scrape must be at least
@@ -1790,16 +2109,19 @@ spec:
               or -topk(1, quorumwatch:scraped:recent_claims{%[1]s,instance!=%[2]q} == 1
               and ignoring (daemon, instance, node, pod, member, code, exported_code, worsened) quorumwatch_problem{%[1]s,instance=%[2]q}))`
               (printf "system=%q,target=%q,scope=%q" $labels.system $labels.target $labels.scope) $labels.instance $labels.worsened | query }}
-              {{- if .Labels.text }}{{ .Labels.text }} The problem began {{ .Value | humanizeDuration }} ago.
-              {{- else }} Another daemon reports that {{ .Labels.member }} is the leader, so do not promote another member.{{ end }}{{ end }}
+              {{- or .Labels.text (printf " Another daemon reports that %s is the leader, so do not promote another member." .Labels.member) }}{{ end }}
               {{- with or $labels.node $labels.instance $externalURL | reReplaceAll "^https?://|:[0-9]+(/.*)?$" ""
-              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} Seen from {{ . }}.{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              | reReplaceAll `^(127[.0-9]+|localhost|\[::1\])$` "" }} This was observed from {{ . }}.{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
         # Above 10 per minute, leadership changes faster than clients can follow.
@@ -1813,24 +2135,28 @@ spec:
           annotations:
             summary: Cluster has more than 10 leader elections per minute.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $value }} leader elections in the last
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: there were {{ $value }} leader elections in the last
               minute. {{ if $labels.scope }}The leader's work stops{{ else }}Writes can fail or wait{{ end }} during each election.
               {{- with printf "count by (member) (max_over_time(quorumwatch_leader_claim{system=%q,target=%q,scope=%q}[2m]) == 1)"
-              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }}
-              Recent leaders: {{ range $i, $one := . }}{{ if $i }}, {{ end }}{{ $one.Labels.member }}{{ end }}.{{ end }}
-              Check the members' network and disk latency first.
-              {{- if $labels.scope }} If this is a lock that workers take in turn, remove it from the target.{{ end }}
-            cause: >-
+              $labels.system $labels.target $labels.scope | query | sortByLabel "member" }} The recent {{ if eq (len .) 1 }}leader was{{ else }}leaders
+              were{{ end }}
+              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+              others{{ end }}{{ end }}.{{ end }}
+            cause: &cause_of_elections >-
               {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
-              or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|heartbeat|route_ping|mesh"} < 1)
+              or topk(1, quorumwatch:member_rtt:risen{%[1]s,source!="coordinates"}) or topk(1, max by (member) (
+              quantile_over_time(0.75, quorumwatch_rtt_seconds{%[1]s}[2m]) > 2 * min_over_time(quorumwatch_rtt_seconds{%[1]s}[15m]) + 0.1))`
               (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
-              {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
-              {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
-              {{- end }} {{ end }}
+              {{- $time := .Value | printf "%.2g" | humanizeDuration }}
+              {{- if .Labels.reason }}{{ .Labels.reason }}
+              {{- else if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ $time }}.
+              {{- else if .Labels.method }}The round-trip time between {{ .Labels.member }} and the other members is too long for the election timeout.
+              {{- else }}The response time of {{ .Labels.member }} has risen to {{ $time }}.{{ end }} {{ end }}
             first_step: >-
-              Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and
-              a majority remains without it.
+              Find the member with a slow disk or network, or that keeps restarting. Stop it only if it is not the leader and a majority remains without
+              it.
+              {{- if $labels.scope }} If this is a lock that workers take in turn, remove it from the target instead.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionStorm
 
         # The count at an election that followed the previous one within a minute. Such a series is over after 100 s of calm.
@@ -1872,25 +2198,22 @@ spec:
           annotations:
             summary: Cluster had repeated leader elections, or a lock keeps expiring.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ if gt $value 2.5 }}about {{ $value | printf "%.0f" }} leader elections in the last 15 minutes were unplanned or of unknown cause.
-              {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the
-              holder keeps pausing or restarting.{{ end }}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ if gt $value 2.5 }}about
+              {{ $value | printf "%.0f" }} leader elections in the last 15 minutes were unplanned or of unknown cause.
+              {{- else }}the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the holder
+              keeps pausing or restarting.{{ end }}
               {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
               {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
-              or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})`
+              or count by (member) (quorumwatch_leader_claim{%[2]s,scope=%[3]q} == 1) or topk(1,
+              quorumwatch_problem_info{code="missing_members",%[2]s})`
               (printf "quorumwatch_leader_elections_total{%s,scope=%q,cause!='planned'}" $target $labels.scope) $target $labels.scope | query }}
-              {{ with .Labels.member }}Current leader: {{ . }}.{{ else }}{{ or .Labels.text (printf "The latest was within the last %.0fm." .Value) }}{{ end }}{{ end }}
-            cause: >-
-              {{ range printf `count by (reason) (quorumwatch_cause_of_damage_info{%s} or quorumwatch_leader_election_info{%[1]s,scope=%q})
-              or bottomk(1, quorumwatch_election_timeout_margin_ratio{%[1]s,method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1)
-              or topk(1, quorumwatch:member_rtt:risen{%[1]s})`
-              (printf "system=%q,target=%q" $labels.system $labels.target) $labels.scope | query | sortByLabel "reason" }}
-              {{- if .Labels.peer }}The round-trip time from {{ .Labels.member }} to {{ .Labels.peer }} has risen to {{ .Value | humanizeDuration }}.
-              {{- else }}{{ or .Labels.reason (printf "The round-trip time between %s and the other members is too long for the election timeout." .Labels.member) }}
-              {{- end }} {{ end }}
+              {{ if .Labels.member }}The current leader is {{ .Labels.member }}.{{ else if .Labels.text }}{{ .Labels.text }}
+              {{- else }}The latest was within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}{{ end }}
+            cause: *cause_of_elections
             first_step: >-
-              Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders.
+              {{ if gt $value 2.5 }}Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former
+              leaders.
+              {{- else }}Read the holder's log for pauses and restarts, and compare the lock's TTL with its renewal interval.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections
 
         # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
@@ -1900,14 +2223,15 @@ spec:
           annotations:
             summary: A member's leader epoch (term) went backwards.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: an epoch decreased in the last 30 minutes.
-              The cause is a restored backup, a wiped disk or a different cluster.
-              {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a leader epoch (term) has gone backwards, so committed
+              writes may be missing. The cause is a restored backup, a wiped disk or a different cluster.
+              {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}{{ $members := "" }}
               {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[30m:15s]))) / 60)
               or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`
               (print "quorumwatch_leader_epoch_regressions_total" $cluster) $cluster | query | sortByLabel "member" }}
-              {{ with .Labels.member }}The epoch of {{ . }} has decreased since the daemon started.
-              {{- else }}The latest decrease was within the last {{ .Value }}m.{{ end }}{{ end }}
+              {{- with .Labels.member }}{{ $members = print $members (and $members ", ") . }}
+              {{- else }} The latest decrease was within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}{{ end }}
+              {{- with $members }} Since the daemon started, the epoch has decreased on {{ . }}.{{ end }}
             first_step: >-
               Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of
               the data that later writes are missing.
@@ -1915,7 +2239,8 @@ spec:
 
         - alert: QuorumwatchQuorumAtRisk
           expr: >-
-            max without (code) (quorumwatch_problem{code="quorum_at_risk"} unless on (instance, system, target, scope) quorumwatch:folded:warning:link
+            max without (code) (quorumwatch_problem{code="quorum_at_risk"}
+            unless on (instance, system, target, scope) quorumwatch:folded:warning:link
             unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
           for: 30s
           labels: {severity: warning}
@@ -1926,7 +2251,14 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until it is back.
+              {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -1939,8 +2271,8 @@ spec:
           annotations:
             summary: Members disagree about which member is the leader.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different
-              leaders for the latest epoch.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different leaders, so
+              clients may reach the wrong one.
               {{- range printf "quorumwatch_leader_dissent_info{%s} or topk(5, quorumwatch_leader_claim{%[1]s} == 1)"
               (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance)
               | query | sortByLabel "member" }} {{ or .Labels.reason (print .Labels.member " claims leadership.") }}{{ end }}
@@ -1960,6 +2292,12 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
         - alert: QuorumwatchAlarmActive
@@ -1974,6 +2312,12 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
         - alert: QuorumwatchSlotsUnserved
@@ -1984,11 +2328,16 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}
-              This affects {{ .Value }} of 16384 slots.{{ end }}
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
         # 10 minutes leave time to restart a node, or to add the replica of a new shard.
@@ -2020,11 +2369,12 @@ spec:
           annotations:
             summary: Consul servers disagree about which nodes are alive.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value }} node(s) are alive according to one server but not another. Their
-              services may not be discoverable, and their locks are lost.
-              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on () quorumwatch_gossip_disputed_members{%[1]s} > 0)"
+              {{ $labels.system }} {{ $labels.target }}: the servers disagree about whether {{ if eq $value 1.0 }}1 node is{{ else }}{{ $value }} nodes
+              are{{ end }} alive. The services of such a node may not be discoverable, and its locks are lost.
+              {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on ()
+              quorumwatch_gossip_disputed_members{%[1]s} > 0)"
               (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
-              {{ .Labels.member }} {{ with .Labels.reason }}has lost {{ . }}{{ else }}reports this{{ end }}.{{ end }}{{ end }}
+              {{ .Labels.member }} has lost {{ or .Labels.reason "a node" }}.{{ end }}{{ end }}
             first_step: >-
               Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
@@ -2045,10 +2395,10 @@ spec:
             summary: An instance is acting as leader without holding its lock.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} reports that it is the leader
-              {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but its
-              lock {{ $labels.scope }} keeps expiring between renewals. Another instance can acquire the lock in each gap. Check that the TTL is
-              longer than the renewal interval.
-              {{- else }} but does not hold the lock {{ $labels.scope }}. Its work may be done twice.{{ end }}
+              {{- if printf "quorumwatch:scraped:lock_lapses{system=%q,target=%q,reason='lapses'} == 1" $labels.system $labels.target | query }}, but
+              its
+              lock "{{ $labels.scope }}" keeps expiring between renewals. Another instance can acquire the lock in each gap, and do the same work.
+              {{- else }} but does not hold the lock "{{ $labels.scope }}". Its work may be done twice.{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -2070,14 +2420,17 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
         # Only a warning, because a wrong name looks the same as an application that is down.
@@ -2088,8 +2441,8 @@ spec:
           annotations:
             summary: A configured lock has never been seen held.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock {{ $labels.scope }}. Either its
-              application is down or the name is wrong.
+              {{ $labels.system }} {{ $labels.target }}: no live holder has ever been seen for the lock "{{ $labels.scope }}". Either its application is
+              down or the name is wrong.
             first_step: >-
               Check that the application is running, and that it uses the lock name in the quorumwatch configuration.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse
@@ -2106,8 +2459,11 @@ spec:
           annotations:
             summary: Leader is not making progress.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: {{ $labels.member }} reports that it is the
-              leader, but its progress value has not changed for {{ $value | humanizeDuration }}.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the leader {{ $labels.member }} has made no progress
+              for
+              {{ $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
+              | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" }}.
+              It still reports that it is the leader, which can keep another instance from taking over.
             first_step: >-
               Check whether {{ $labels.member }} is only idle. If it is stuck, save a thread dump and restart it.
             host: *host
@@ -2122,12 +2478,13 @@ spec:
           annotations:
             summary: Lock canary failed to acquire locks in the last 15 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $value | humanizePercentage }} of the attempts to acquire and release a lock
-              failed in the last 15 minutes.
+              {{ $labels.system }} {{ $labels.target }}: {{ $value | printf "%.2g" | humanizePercentage }} of quorumwatch's attempts to acquire and
+              release a test lock (the canary) failed in the last 15 minutes. Applications may be unable to acquire their locks too.
               {{- $target := printf "system=%q,target=%q" $labels.system $labels.target }}
               {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[15m:15s]))) / 60)
               or topk(1, quorumwatch_problem_info{code="missing_members",%[2]s})` (printf "quorumwatch_lock_canary_failures_total{%s}" $target) $target
-              | query }} {{ or .Labels.text (printf "The latest failure was within the last %.0fm." .Value) }}{{ end }}
+              | query }} {{ with .Labels.text }}{{ . }}{{ else }}The latest failure was within the last {{ if gt .Value 1.0 }}{{ .Value }}
+              minutes{{ else }}minute{{ end }}.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -2143,6 +2500,7 @@ metadata:
   labels: {app.kubernetes.io/name: quorumwatch}
 spec:
   # Alerts specific to queues and to event ordering. The alerts in consumers.rules.yml also apply to queues.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-queues
       rules:
@@ -2165,8 +2523,8 @@ spec:
           annotations:
             summary: A message is being redelivered repeatedly (poison message).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: a message in {{ $labels.topic }} keeps being
-              redelivered{{ with $labels.consumer_group }} to {{ . }}{{ end }} and is never acknowledged.
+              {{ $labels.system }} {{ $labels.target }}: a message in "{{ $labels.topic }}" keeps being redelivered{{ with $labels.consumer_group }} to
+              the group "{{ . }}"{{ end }}, and is never acknowledged. The consumer probably fails on it each time.
             first_step: >-
               Find the error in the consumer's log, and fix or roll back the consumer. Do not discard the message without its owner's consent.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned
@@ -2178,8 +2536,8 @@ spec:
           annotations:
             summary: Consumers reject messages or move them to an error queue.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: consumers of {{ $labels.topic }} reject messages, which are then dropped, or move
-              most of them to an error, dead-letter or retry queue.
+              {{ $labels.system }} {{ $labels.target }}: the consumers of "{{ $labels.topic }}" fail to process messages. They reject messages, which
+              are then dropped, or move most of them to an error, dead-letter or retry queue.
             first_step: >-
               Find the error in the consumers' logs, and check their latest deployment and their dependencies.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing
@@ -2191,8 +2549,8 @@ spec:
           annotations:
             summary: An old message was delivered and never acknowledged.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ or $labels.consumer_group "the consumer" }} is making progress on
-              {{ $labels.topic }}, but a message that was delivered long ago is still unacknowledged.
+              {{ $labels.system }} {{ $labels.target }}: a message of "{{ $labels.topic }}" was delivered long ago, and is still unacknowledged.
+              {{ with $labels.consumer_group }}The group "{{ . }}"{{ else }}The consumer{{ end }} is making progress on the other messages.
             first_step: >-
               Check whether the consumer that received the message is still working on it. If it is not, let another consumer claim the message.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned
@@ -2205,10 +2563,11 @@ spec:
           annotations:
             summary: Queue of uncertain purpose has a backlog and no consumer.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} has a backlog and no consumer. Start its consumer, or set the
-              queue's purpose under `consumers`.
+              {{ $labels.system }} {{ $labels.target }}: the queue "{{ $labels.topic }}" has a backlog and no consumer. quorumwatch does not know
+              whether it should have one.
             first_step: >-
-              Find out from the queue's owner whether it should have a consumer.
+              Find out from the queue's owner whether it should have a consumer. If so, start the consumer. Otherwise set the queue's `purpose` under
+              `consumers`.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended
 
         - alert: QuorumwatchQueueUnavailable
@@ -2223,6 +2582,12 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
         # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
@@ -2233,8 +2598,9 @@ spec:
           annotations:
             summary: Dead-letter queue grew in the last 15 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.topic }} grew by about {{ $value | printf "%.0f" }} messages in the last 15 minutes,
-              and also in every 15-minute period of the 30 minutes before.
+              {{ $labels.system }} {{ $labels.target }}: the dead-letter queue "{{ $labels.topic }}" grew by {{ if lt $value 1.5 }}1
+              message{{ else }}about {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} messages{{ end }} in the last 15 minutes,
+              and has kept growing for over 30 minutes. These messages were not processed.
             first_step: >-
               Inspect a recent dead letter for its original queue and the reason, and read the log of that queue's consumer.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp
@@ -2247,9 +2613,10 @@ spec:
           annotations:
             summary: Dead-lettered messages cannot be delivered.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}workers of group {{ $labels.consumer_group }} have rejected
-              at least {{ $value }} message(s) of {{ $labels.topic }} with XNACK FATAL, and these are still pending.
-              {{- else }}{{ $value }} dead-lettered message(s) are stuck in {{ $labels.topic }} because no queue accepts them.{{ end }}
+              {{ $count := "1 message" }}{{ if gt $value 1.0 }}{{ $count = printf "%.0f messages" $value }}{{ end -}}
+              {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}the group "{{ $labels.consumer_group }}" has rejected at
+              least {{ $count }} of "{{ $labels.topic }}" with XNACK FATAL. Such messages stay pending.
+              {{- else }}"{{ $labels.topic }}" holds {{ $count }} that cannot be dead-lettered, because no queue accepts its dead letters.{{ end }}
             first_step: >-
               {{ if eq $labels.system "redis" }}List the rejected messages with XPENDING, and read the workers' logs for the reason.
               {{- else }}Check that the dead-letter exchange exists, and that a queue with free space is bound to it.{{ end }}
@@ -2262,8 +2629,8 @@ spec:
           annotations:
             summary: Events are missing from a stream (sequence gap).
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, expected events in {{ $labels.topic }} never arrived. The
-              target's status page shows the first affected offset.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, the sequence of events in "{{ $labels.topic }}" had a gap, so its
+              consumers may have missed events.
             first_step: >-
               Find the first affected offset on the status page, and check the producer's log for failed sends at that time.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing
@@ -2275,8 +2642,8 @@ spec:
           annotations:
             summary: Events in a stream are out of order.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} arrived after a later event of
-              the same stream. The target's status page shows the first affected offset.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in "{{ $labels.topic }}" arrived after a later event of the same
+              stream. Consumers may have applied them in the wrong order.
             first_step: >-
               Find the first affected offset on the status page, and check the producer's retries and partition key.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder
@@ -2288,8 +2655,8 @@ spec:
           annotations:
             summary: Different events have the same event ID.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in {{ $labels.topic }} reused the ID of a different
-              event. The target's status page shows the first affected offset.
+              {{ $labels.system }} {{ $labels.target }}: in the last 15 minutes, events in "{{ $labels.topic }}" reused the ID of a different event.
+              Consumers may have dropped them as duplicates.
             first_step: >-
               Find the first affected offset on the status page, and check how the producers generate event IDs.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions
@@ -2304,6 +2671,7 @@ spec:
   # Replication lag. Lag in seconds comes from the daemon's own history of the leader's positions. It therefore needs no remote clock, is 0
   # while nothing is written, and grows while a replica is disconnected. `instance`, `node` and `pod` are dropped so that the alert is the
   # same whichever daemon probes the target (placement: one_node).
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-replication
       rules:
@@ -2334,15 +2702,21 @@ spec:
             summary: Replication link from a replica to its leader is down.
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
-              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}{{ end }}
-            cause: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_member >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
               $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
-            first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q})"
-              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLinkDown
 
         # quorumwatch_replication_lag_seconds exceeds `replication_lag` (30 s). Most teams accept losing at most that much of their writes.
@@ -2352,17 +2726,19 @@ spec:
           annotations:
             summary: Replication lag exceeds the warning threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
-              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
-            cause: >-
-              {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
-              and on (system, target, host) quorumwatch_member_up{member=%q})`
-              $labels.system $labels.target $labels.member | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
+              {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q})"
-              $labels.system $labels.target $labels.scope $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_member
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
         - alert: QuorumwatchReplicationLagLong
@@ -2371,13 +2747,18 @@ spec:
           annotations:
             summary: Replication lag exceeds the critical threshold.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}:
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}
-              The lag is {{ .Labels.precision }} {{ .Value | humanizeDuration }}.{{ end }}
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
         # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
@@ -2389,14 +2770,16 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}
-              They amount to {{ .Value | humanize }}B.{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_damage >-
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDivergedWrites
 
         - alert: QuorumwatchCommitsHang
@@ -2407,14 +2790,17 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
         - alert: QuorumwatchSemiSyncFallback
@@ -2427,8 +2813,8 @@ spec:
           annotations:
             summary: MySQL semi-synchronous replication has fallen back to asynchronous.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If it
-              fails now, its latest commits may be lost.
+              {{ $labels.system }} {{ $labels.target }}: the primary {{ $labels.member }} no longer waits for a replica to acknowledge its commits. If
+              it fails now, its latest commits may be lost.
             first_step: >-
               Check why the semi-synchronous replicas do not acknowledge, and let them catch up before any failover.
             host: &host >-
@@ -2448,6 +2834,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
         # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
@@ -2459,29 +2848,35 @@ spec:
           annotations:
             summary: PostgreSQL monitoring role lacks permission to see replication status.
             description: >-
-              postgres {{ $labels.target }}: the monitoring role lacks pg_monitor, so broken replication links and blocked commits may go
-              undetected.
+              postgres {{ $labels.target }}: the monitoring role lacks pg_monitor
               {{- with printf "count by (member) (quorumwatch_postgres_hidden{system=%q,target=%q,part=~'receiver|senders'} == 1)"
-              $labels.system $labels.target | query | sortByLabel "member" }} Affected members:
-              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and others{{ end }}{{ end }}.{{ end }}
+              $labels.system $labels.target | query | sortByLabel "member" }} on
+              {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
+              others{{ end }}{{ end }}{{ end }},
+              so broken replication links and blocked commits may go undetected.
             first_step: >-
               On the primary, grant pg_monitor to the monitoring role.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
-        # quorumwatch_postgres_slot_retained_bytes of an inactive slot exceeds `slot_retained_bytes` (10 GiB). Unless that is set, a slot also
+        # quorumwatch_postgres_slot_retained_bytes exceeds `slot_retained_bytes`, or 10 GiB for an inactive slot. Unless that key is set, a slot also
         # warns if it stops advancing, and is inactive or retains 1 GiB. A failover slot that waits for a standby always warns.
         - alert: QuorumwatchSlotHoldsLog
           expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
           labels: {severity: warning}
           annotations:
-            summary: PostgreSQL replication slot is not advancing and retains WAL.
+            summary: PostgreSQL replication slot is not advancing, or retains too much WAL.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
-              $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.text }}
-              It retains {{ .Value | humanize }}B of WAL.{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q})"
-              $labels.system $labels.target $labels.member $labels.slot | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
@@ -2496,13 +2891,14 @@ spec:
           annotations:
             summary: Cluster would not survive the loss of one host.
             description: >-
-              {{ $labels.system }} {{ $labels.target }} would not survive the loss of
+              {{ $labels.system }} {{ $labels.target }}: the cluster would not survive the loss of
               {{- $hosts := printf "quorumwatch_single_point_of_failure{system=%q,target=%q,instance=%q}"
               $labels.system $labels.target $labels.instance | query | sortByLabel "host" }}
               {{- range $i, $host := $hosts }}{{ if $i }} or{{ end }} {{ $host.Labels.host }}{{ else }} one host{{ end }}.
-              {{- with $hosts }} Without {{ . | first | label "host" }}: {{ . | first | label "reason" }}.{{ end }}
+              {{- with $hosts }} Without {{ . | first | label "host" }}, {{ . | first | label "reason" }}.{{ end }}
             first_step: >-
-              Check that the Hosts page matches the real machines. Add a member and let it catch up before you remove another.
+              Check that quorumwatch's Hosts page matches the real machines. If it does, add a member on another host, and let it catch up before you
+              remove one.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
 
         # Kept for compatibility: no shipped rule reads these series.
@@ -2526,6 +2922,7 @@ metadata:
 spec:
   # Network latency and packet loss. Loss is reported only when a sequential test over counted packets confirms it. A slow round trip is
   # attributed to the network, the peer or the quorumwatch host.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-round-trip
       rules:
@@ -2550,14 +2947,18 @@ spec:
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
+            first_step: >-
+              {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
             effects: &effects >-
               {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
               and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
               $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
-              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path and had about {{ printf "%.0f" .Value }} elections in 15 minutes. {{ end }}
-            first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+              {{ .Labels.system }} {{ .Labels.target }} has a member behind this path, and had
+              {{ if lt .Value 1.5 }}an election{{ else }}about {{ printf "%.0f" .Value }} elections{{ end }} in the last 15 minutes. {{ end }}
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -2571,20 +2972,23 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}
-              The loss in the last minute was {{ .Value | humanizePercentage }}.{{ end }}
-            effects: *effects
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            effects: *effects
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-        # The methods in both margin rules are the times between members. Any other method is the daemon's own response time.
+        # The methods in both margin rules are the times between members. Any other method is Consul's estimate, or the
+        # daemon's own response time.
         # etcd recommends an election timeout of at least 10 round trips, which is a margin of 1. A higher threshold would warn
         # permanently about a cluster that follows this advice.
         - alert: QuorumwatchElectionMarginLow
           expr: >-
-            quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
+            quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
             unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
             or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
           for: 2m
@@ -2592,11 +2996,13 @@ spec:
           annotations:
             summary: The round-trip time between members is too long for the election timeout.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the election timeout is only {{ $value | printf "%.2f" }} times the recommended minimum of
-              10 round trips between {{ $labels.member }} and the other members. Elections can happen even when nothing has failed.
+              {{ $labels.system }} {{ $labels.target }}: elections can happen although nothing has failed, because the round-trip time between
+              {{ $labels.member }} and the other members is too long. The election timeout is only {{ $value | printf "%.2g" | humanizePercentage }} of
+              the recommended 10 round trips.
               {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
-              A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
+              (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query
+              }}
+              A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}
             first_step: >-
               Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all
               of them.
@@ -2604,7 +3010,7 @@ spec:
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow
         - alert: QuorumwatchHeartbeatMarginLow
           expr: >-
-            quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"} < 1
+            quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
             unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
             or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
           for: 2m
@@ -2612,31 +3018,36 @@ spec:
           annotations:
             summary: The round-trip time between members exceeds the heartbeat interval.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than
-              the heartbeat interval.
+              {{ $labels.system }} {{ $labels.target }}: the round-trip time between {{ $labels.member }} and the other members is longer than the
+              heartbeat interval, which makes needless elections more likely.
               {{- range printf "topk(1, quorumwatch_member_rtt_seconds{%s,member=%q} or quorumwatch_member_rtt_seconds{%[1]s,peer=%[2]q})"
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) $labels.member | query }}
-              A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | humanizeDuration }}.{{ end }}
+              (printf "system=%q,target=%q,instance=%q,source=%q" $labels.system $labels.target $labels.instance $labels.method) $labels.member | query
+              }}
+              A round trip from {{ .Labels.member }} to {{ .Labels.peer }} takes {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}
             first_step: >-
               Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on
               all of them.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow
-        # The pairs of members whose time has been far above its baseline for a minute. The factor allows for the error of an estimate.
+        # The pairs of members whose time has been far above its baseline for a minute. The mesh counts only if the servers do not
+        # measure the pair, because the cluster may use another network.
         - record: quorumwatch:member_rtt:risen
           expr: >-
             quorumwatch_member_rtt_seconds
             and min_over_time(quorumwatch_member_rtt_seconds[1m]) > 2 * quorumwatch_member_rtt_baseline_seconds + 0.01
+            unless (quorumwatch_member_rtt_seconds{source="mesh"} and ignoring (source) quorumwatch_member_rtt_seconds{source!~"mesh|coordinates"})
           labels: {part: members}
         # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
         # All pairs of a cluster share one alert, with part="members". A cause at either end folds a pair.
+        # Consul's coordinates raise no alert, because one slow server distorts the estimates between the healthy ones.
+        # A daemon's mesh may have only the opposite direction of a pair, so the first step looks for both.
         - alert: QuorumwatchRoundTripSlow
           expr: >-
             quorumwatch_rtt_slow{part!="self"} == 1
             unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
             unless on (instance, system, target, member) quorumwatch_member_up == 0
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
-            or max without (member, peer, source) (quorumwatch:member_rtt:risen
+            or max without (member, peer, source) (quorumwatch:member_rtt:risen{source!="coordinates"}
             unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
             unless on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)"))
           for: 5m
@@ -2647,16 +3058,25 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
               {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
               {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
-              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
-              {{ if .Labels.part }}It is now {{ .Value | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
-              {{- else }}The usual time of the slowest pair is {{ .Value | humanizeDuration }}.{{ end }}{{ end }}
+              (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
+              {{ if .Labels.part }}It is now {{ .Value | printf "%.2g" | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
+              {{- else }}The usual time of the slowest pair is {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}{{ end }}
               {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
-              best value of the last hour. The slow part is the {{ $labels.part }} ({{ $labels.method }}).
+              best value of the last hour. The delay is {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }},
+              as measured with {{ $labels.method }}.
               {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
               includes the network and the server's own work.{{ end }}
             first_step: >-
-              {{ if eq $labels.part "members" }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.
-              {{- else if eq $labels.system "nodes" "clocks" }}If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host.
+              {{ if eq $labels.part "members" }}{{ range printf `topk(1, max by (member, peer) (quorumwatch_member_rtt_seconds{%s,source="mesh"}
+              or label_join(label_join(label_join(quorumwatch_member_rtt_seconds{%[1]s,source="mesh"}, "from", "", "member"), "member", "", "peer"), "peer", "", "from"))
+              < on (member, peer) quorumwatch:member_rtt:risen{%[1]s,source!~"mesh|coordinates"} / 2) unless on ()
+              quorumwatch_member_rtt_seconds{%[1]s,source="mesh"} > 2 * quorumwatch_member_rtt_baseline_seconds{%[1]s} + 0.01`
+              (printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance) | query -}}
+              The network is fast: the mesh measures {{ .Value | printf "%.2g" | humanizeDuration }} between the hosts of {{ .Labels.member }} and {{ .Labels.peer }}.
+              Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too.
+              {{- else }}Check the path between these members for saturation or a changed route, and both hosts for CPU starvation.{{ end }}
+              {{- else if eq $labels.system "nodes" "clocks" }}Check the {{ if eq $labels.part "wire" }}path to {{ $labels.member }} for saturation
+              or a changed route{{ else }}CPU load of {{ $labels.member }}{{ end }}.
               {{- else }}Check the member's load, and the path from the daemon to the member.{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow
@@ -2670,8 +3090,10 @@ spec:
           annotations:
             summary: Round-trip time is measured with a less accurate method than configured.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} is measured with {{ $labels.method }} because no better method
-              is available. The log shows which setting would enable a better one.
+              {{ $labels.system }} {{ $labels.target }}: the round-trip time to {{ $labels.member }} is measured with {{ $labels.method }}, which is
+              less precise than the configured method. Clients are not affected.
+            first_step: >-
+              Read the daemon's log, which shows the setting that would enable a better method.
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
         # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
@@ -2687,10 +3109,11 @@ spec:
           annotations:
             summary: The TCP retransmission rate to a peer was high in the last 5 minutes.
             description: >-
-              {{ $value | humanizePercentage }} of the TCP segments to {{ $labels.peer }} ({{ $labels.port_class }}) were retransmitted
-              in the last 5 minutes.
+              The host{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} {{ . }}{{ else }} of quorumwatch{{ end }}
+              retransmitted {{ $value | printf "%.2g" | humanizePercentage }} of its TCP segments to {{ $labels.peer }} in the last 5 minutes, so
+              {{ if eq $labels.port_class "other" "" }}these{{ else }}its {{ $labels.port_class }}{{ end }} connections are slow.
             first_step: >-
-              Check the path to the peer with `ping`, with both small and large packets.
+              Check the path to {{ $labels.peer }} with `ping`, with both small and large packets.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
 
         # Kept for compatibility: no shipped rule reads this series.
@@ -2775,6 +3198,7 @@ metadata:
 spec:
   # Whether the cluster does its clients' work, and keeps its data.
   # QuorumwatchWritesFailing and QuorumwatchReadsFailing have two rules each: a page for the target, and a warning for a spare member.
+  # Rules that start with `max without (code` are generated from verdict.toml (README.md).
   groups:
     - name: quorumwatch-service
       rules:
@@ -2797,14 +3221,19 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: &cause_of_damage >-
+              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
+              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchWritesFailing
@@ -2817,11 +3246,14 @@ spec:
             summary: A member cannot write, but other members serve the clients.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchReadsFailing
@@ -2832,14 +3264,17 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}
-              {{- if ge .Value 1.0 }} The problem began {{ .Value | humanizeDuration }} ago.{{ end }}{{ end }}
-            cause: >-
-              {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
-              $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
+            members: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         - alert: QuorumwatchReadsFailing
@@ -2852,11 +3287,14 @@ spec:
             summary: A member cannot serve reads, but other members can.
             description: >-
               {{ $labels.system }} {{ $labels.target }}:
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.text }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
-              {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q})"
-              $labels.system $labels.target $labels.member | query }}{{ .Labels.first_step }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -2872,10 +3310,11 @@ spec:
           annotations:
             summary: The cluster serves reads or writes slowly.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: for 4 minutes, at least a third of the checks have taken longer than 400 ms.
+              {{ $labels.system }} {{ $labels.target }}: the cluster is slow. For 4 minutes, at least a third of quorumwatch's test requests
+              have taken longer than 400ms.
               {{- range printf `topk(3, max by (member, operation) (quantile_over_time(0.67, quorumwatch_service_duration_seconds{%s}[2m])) > 0.4)
               or count by (member) (quorumwatch_leader_claim{%[1]s,scope=""} == 1)` (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}
-              {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | humanizeDuration }}.
+              {{ if .Labels.operation }}A {{ .Labels.operation }}{{ with .Labels.member }} through {{ . }}{{ end }} takes {{ .Value | printf "%.2g" | humanizeDuration }}.
               {{- else }}The leader is {{ .Labels.member }}.{{ end }}{{ end }}
             cause: >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
@@ -2911,9 +3350,9 @@ spec:
             summary: A member restarted repeatedly.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} restarted {{ $value }} times within 20 minutes.
-              {{- with printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
+              {{- range printf "quorumwatch_member_restarts_total{system=%q,target=%q,member=%q}" $labels.system $labels.target $labels.member
               | printf "ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[20m:15s]))) / 60)" | query }}
-              The latest restart was within the last {{ . | first | value }}m.{{ end }}
+              The latest restart was within the last {{ if gt .Value 1.0 }}{{ .Value }} minutes{{ else }}minute{{ end }}.{{ end }}
             first_step: >-
               Read the member's log before its latest start, and check the kernel log for out-of-memory kills.
             host: &host >-
@@ -2929,11 +3368,13 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}
-              This was detected {{ .Value | humanizeDuration }} ago.{{ end }}
+              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
         - alert: QuorumwatchMemberDiverged
@@ -2948,6 +3389,9 @@ spec:
             first_step: >-
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
+            resolution: >-
+              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
         # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
@@ -2962,10 +3406,21 @@ spec:
           annotations:
             summary: A member is close to a hard limit.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: {{ $labels.member }} has {{ $value | humanizePercentage }} of its
-              {{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ with $labels.name }}{{ if eq $labels.resource "connections" }} to{{ end }} {{ . }}{{ end }} left. Requests fail when the limit is reached.
+              {{ $labels.system }} {{ $labels.target }}:
+              {{ if eq $labels.member "localhost" }}{{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}{{ else }}{{
+              $labels.member }}{{ end }}
+              has only {{ $value | printf "%.2g" | humanizePercentage }} of its
+              {{ if eq $labels.resource "disk" }}disk space{{ else if eq $labels.resource "quota" }}storage
+              quota{{ else }}{{ $labels.resource | reReplaceAll "_ids" " IDs" }}{{ end }}
+              {{- with $labels.name }} {{ if eq $labels.resource "connections" }}to{{ else }}in{{ end }} "{{ . }}"{{ end }} left. Requests fail when the
+              limit is reached.
             first_step: >-
-              Find out what uses the resource and how fast that grows. Reduce the use, or raise the limit.
+              {{ if eq $labels.resource "disk" }}Find out what fills the disk, and extend the file system. Never delete a server's data or log files
+              manually.
+              {{- else if eq $labels.resource "connections" }}Find the client that holds the most connections, and reduce its pool.
+              {{- else if match "_ids$" $labels.resource }}Find the old transaction or replication slot that holds back VACUUM, and then vacuum the
+              oldest tables.
+              {{- else }}Find out what uses the {{ $labels.resource }} and how fast that grows. Reduce the use, or raise the limit.{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
 
