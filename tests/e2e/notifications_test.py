@@ -76,9 +76,10 @@ def alert(name, annotations=None, **labels):
     else:
         own |= dict(zip(("host", "peer"), about.split("/"), strict=False))
     own |= {"instance": instance} | labels
+    details = dict.fromkeys(("members", "sides", "resolution"), "")
     return {
         "labels": {key: value for key, value in own.items() if value},
-        "annotations": example["annotations"] | (annotations or {}),
+        "annotations": example["annotations"] | details | (annotations or {}),
     }
 
 
@@ -203,6 +204,7 @@ GROUPS = {
 }
 
 CAUSE = "Host node-1 is running, but is cut off from its peers."
+MEMBERS = "1 of 2 members respond. 10.0.0.1:5432 is unreachable."
 INCIDENT = "https://watch.example/incident/7"
 MARKUP = "<!channel> <https://other.example|click> <b>x</b> *y* &amp; {{ .Status }} é"
 # Cases for the PagerDuty, Slack and email receivers.
@@ -233,7 +235,8 @@ TEXTS = {
         alert(
             "NoLeader orders",
             {
-                "description": "no known leader. Reason: x. Members: 1 of 2 respond; no reply: 10.0.0.1:5432. Seen from a.",
+                "description": "no known leader. Members: this is only prose.",
+                "members": MEMBERS,
                 "first_step": "Check 10.0.0.1.",
                 "cause": "",
             },
@@ -241,7 +244,8 @@ TEXTS = {
         alert(
             "QuorumLost orders",
             {
-                "description": "no quorum. Members: 1 of 2 respond; no reply: 10.0.0.1:5432.",
+                "description": "no quorum.",
+                "members": MEMBERS,
                 "first_step": "",
                 "cause": "",
             },
@@ -251,7 +255,8 @@ TEXTS = {
         alert(
             "SplitBrain sessions",
             {
-                "description": "split brain. Sides: 10.0.0.1:1 | b; promoted: no | yes; writes: 1.5 kB | none. Writes will be lost.",
+                "description": "split brain. Writes will be lost.",
+                "sides": "a is the old leader.\nb is the new leader.",
                 "first_step": "Hold the writes.",
                 "cause": "",
             },
@@ -286,10 +291,12 @@ TEXTS = {
     "link": [alert("LinkFault node-1/node-2")],
     "foreign": [{"labels": {"alertname": "BackupMissing", "severity": "page"}, "annotations": {}}],
     "resolved": alerts("NoLeader orders@node-1", "NoLeader orders@node-2"),
+    "given up": alerts("NoLeader orders", "QuorumLost orders"),
 }
 REAL_FAULTS = {
     f"{name}, {layout}": getattr(fault, layout) for name, fault in FAULTS.items() for layout in ("single", "every_node")
 }
+ENDED = ("Resolved: ", "No recovery seen: ")
 Message = collections.namedtuple("Message", "title text raw")
 
 
@@ -338,7 +345,7 @@ def configuration(folder, receivers):
         {"matchers": ['case="later"'], "receiver": "pager", **quick},
         *(
             {"matchers": [matcher], "receiver": name, "continue": name != "email", **timing}
-            for matcher, timing in (('case="resolved"', quick), ('render="all"', {}))
+            for matcher, timing in (('case=~"resolved|given up"', quick), ('render="all"', {}))
             for name in FORMATS
         ),
         {"matchers": ['render="slack"'], "receiver": "slack"},
@@ -440,7 +447,7 @@ class Notifications(unittest.TestCase):
 
         def found():
             messages = (read(message) for message in self.receivers.messages(receiver) if case_of(message) == case)
-            return next((message for message in messages if message.title.startswith("Resolved") == resolved), None)
+            return next((message for message in messages if message.title.startswith(ENDED) == resolved), None)
 
         return self.wait(found, lambda: f"no {receiver} message for {case}")
 
@@ -535,16 +542,17 @@ class Notifications(unittest.TestCase):
         title, text, event = self.message("split brain")
         self.assertEqual(title, "redis sessions: " + summary("SplitBrain"))
         self.assertEqual(
-            [line for line in text.splitlines() if not line.startswith("Silence: ")],
+            text.splitlines()[:-1],
             [
-                "Problem: as seen from node-2, two leaders accept writes.",
+                "Problem: redis sessions: as seen from node-2, two leaders accept writes.",
                 "First step: Stop writes to 10.0.1.1.",
                 f"Cause: {CAUSE}",
-                "Problem: 774B were written only to 10.0.1.1. Host: db-1.",
+                "Problem: redis sessions: 774B were written only to 10.0.1.1. The host is db-1.",
                 "Reported by: node-1, node-2",
-                INCIDENT,
+                f"Incident: {INCIDENT}",
             ],
         )
+        self.assertTrue(text.splitlines()[-1].startswith("Silence: "), text)
         self.assertEqual(
             (event["routing_key"], event["payload"]["severity"], event["client_url"]), ("secret", "critical", INCIDENT)
         )
@@ -553,19 +561,15 @@ class Notifications(unittest.TestCase):
     def test_every_shipped_alert_has_a_short_title_its_whole_description_and_its_link(self):
         for name, (example, *_) in EXAMPLES.items():
             with self.subTest(name):
-                labels, annotations = example["labels"], example["annotations"]
+                annotations = example["annotations"]
                 title, text, _ = self.received("slack", name)
                 self.assertLessEqual(len(title), 120)
                 self.assertTrue(title.endswith(": " + summary(name)), title)
                 # Slack collapses a message after 700 characters.
                 self.assertIn(" ".join(annotations.get("first_step", "").split()), html.unescape(text)[:700])
-                description = annotations["description"].removeprefix(
-                    f"{labels.get('system')} {labels.get('target')}: "
-                )
-                self.assertTrue(text.startswith("Problem: "), text)
-                for sentence in re.split(r"\. |; ", " ".join(description.split())):
-                    self.assertIn(sentence.removesuffix("."), html.unescape(text))
-                self.assertEqual(text.splitlines()[-1], annotations.get("incident_url") or annotations["runbook_url"])
+                description = " ".join(annotations["description"].split())
+                self.assertTrue(html.unescape(text).startswith(f"Problem: {description}"), text)
+                self.assertEqual(text.splitlines()[-2], f"Details: {annotations['runbook_url']}")
 
     def test_the_members_have_one_line_after_the_harm_and_the_first_step(self):
         self.assertEqual(
@@ -573,29 +577,28 @@ class Notifications(unittest.TestCase):
             [
                 "Problem: no quorum.",
                 "First step: Check 10.0.0.1.",
-                "Members: 1 of 2 respond; no reply: 10.0.0.1:5432",
-                "Problem: no known leader. Reason: x. Seen from a.",
+                f"Members: {MEMBERS}",
+                "Problem: no known leader. Members: this is only prose.",
                 "Reported by: a",
             ],
         )
 
-    def test_the_sides_of_a_split_brain_are_compared_line_by_line(self):
+    def test_the_sides_of_a_split_brain_have_one_line_each(self):
         self.assertEqual(
             self.message("sides").text.splitlines()[:-2],
             [
-                "Problem: split brain.",
+                "Problem: split brain. Writes will be lost.",
                 "First step: Hold the writes.",
-                "Sides: 10.0.0.1:1 | b",
-                "- promoted: no | yes",
-                "- writes: 1.5 kB | none",
-                "Details: Writes will be lost.",
+                "Sides:",
+                "- a is the old leader.",
+                "- b is the new leader.",
             ],
         )
 
     def test_titles(self):
         for case, title in (
             ("long name", "customer-ses…on-eu-west-1b: " + summary("SplitBrainAcrossDaemons")),
-            ("long summary", "postgres orders:" + " replication" * 8 + "…"),
+            ("long summary", ("postgres orders:" + " replication" * 9)[:119] + "…"),
             ("site", "east postgres orders: " + summary("NoLeader")),
             ("link", "node-1 and node-2: " + summary("LinkFault")),
             ("many warnings", "Warning: postgres orders: " + summary("MemberUnanswered")),
@@ -641,7 +644,7 @@ class Notifications(unittest.TestCase):
     def test_text_from_servers_stays_text(self):
         self.assertEqual(
             self.message("markup").text.splitlines()[:-2],
-            [f"Problem: {MARKUP} .", f"First step: {MARKUP}", f"Cause: {MARKUP}", "Details: First step: none"],
+            [f"Problem: {MARKUP} . First step: none", f"First step: {MARKUP}", f"Cause: {MARKUP}"],
         )
         slack, mail = self.received("slack", "markup"), self.received("email", "markup")
         self.assertNotRegex(slack.title + slack.text, "[<>]")
@@ -673,6 +676,20 @@ class Notifications(unittest.TestCase):
         self.assertEqual(
             last.text.splitlines()[:-1], ["No longer firing: " + EXAMPLES["NoLeader"][0]["annotations"]["summary"]]
         )
+
+    def test_a_page_that_ends_without_evidence_does_not_read_as_resolved(self):
+        for receiver in FORMATS:
+            self.received(receiver, "given up")
+        ended = [
+            alert("NoLeader orders", {"resolution": "no recovery seen", "description": "No primary responds."}),
+            alert("QuorumLost orders"),
+        ]
+        self.post("given up", ended, {"render": "all"}, endsAt=datetime.now(UTC).isoformat())
+        title, text, event = self.message("given up", resolved=True)
+        self.assertEqual(title, "No recovery seen: postgres orders: " + summary("NoLeader"))
+        self.assertIn("No recovery seen: No primary responds.", text.splitlines())
+        self.assertIn(f"No longer firing: {summary('QuorumLost')}.", text.splitlines())
+        self.assertEqual(event["event_action"], "resolve")
 
 
 if __name__ == "__main__":
