@@ -21,7 +21,9 @@ double to_two_digits(double value) {
   return std::round(value / second_digit_of(value)) * second_digit_of(value);
 }
 
-std::string with_separators(double value) {
+}  // namespace
+
+std::string exact(double value) {
   if (!std::isfinite(value)) return "an unknown number of";
   if (std::abs(value) < 1000) return fmt::format("{:g}", value);
   auto digits = fmt::format("{:.0f}", std::abs(value));
@@ -29,14 +31,12 @@ std::string with_separators(double value) {
   return value < 0 ? "-" + digits : digits;
 }
 
-}  // namespace
-
 std::string number(double value) {
-  return with_separators(to_two_digits(value));
+  return exact(to_two_digits(value));
 }
 
 std::string count(double value, std::string_view singular, std::string_view plural) {
-  const auto digits = with_separators(value);
+  const auto digits = exact(value);
   if (digits == "1") return fmt::format("1 {}", singular);
   return plural.empty() ? fmt::format("{} {}s", digits, singular) : fmt::format("{} {}", digits, plural);
 }

@@ -9,6 +9,8 @@ namespace qw::words {
 
 /// "0.35", "12", "680" or "6,000".
 std::string number(double value);
+/// "5,461", for a count that must not be rounded.
+std::string exact(double value);
 /// "1 partition" or "5,461 slots", without rounding. The default plural appends an "s".
 std::string count(double value, std::string_view singular, std::string_view plural = {});
 /// "37 messages" or "over 6,000 messages". It rounds down.
