@@ -28,6 +28,7 @@
 #include "daemon/app/workers.hpp"
 #include "daemon/core/async/spare_memory.hpp"
 #include "daemon/core/base/log.hpp"
+#include "daemon/core/base/node_name.hpp"
 #include "daemon/core/base/version.hpp"
 #include "daemon/history/chronicle.hpp"
 #include "daemon/history/recording/files.hpp"
@@ -296,6 +297,7 @@ bool App::Impl::start() {
     log::error("cannot start", {{"reason", configured.error().message()}});
     return false;
   }
+  rules.verdict().policy().machine = machine_name();
   rules.verdict().policy().is_dropped = [this](const Labels& labels) { return notifier.is_dropped(labels); };
   rules.verdict().policy().is_relieved = [this](const TargetId& target) {
     return targets.placing().is_relieved(target);

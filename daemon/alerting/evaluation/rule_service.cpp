@@ -70,6 +70,7 @@ void RuleService::configure(const config::Config& config, const std::vector<Targ
   own_url_ = url;
   // With scrape labels, the alerts must equal those of Prometheus, and those labels name the daemon.
   own_host_ = config.rules.scrape_labels.empty() ? node_name() : "";
+  settings.machine = config.rules.scrape_labels.empty() ? machine_name() : "";
   disabled_.clear();
   for (const auto& [name, change] : config.rules.overrides) {
     if (!change.enabled) disabled_.push_back(name);

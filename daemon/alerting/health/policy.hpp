@@ -25,6 +25,7 @@ struct Policy {
   std::map<std::string, Alert, std::less<>> plain_alerts;
   bool explain = false;           ///< `causes.explain`
   bool keep_without_data = true;  ///< `rules.no_data`
+  std::string machine;            ///< the name of the daemon's machine, for texts; empty in a replay
   /// Whether `alerting.relabel` drops an alert with these labels. May be null.
   std::function<bool(const Labels&)> is_dropped;
   /// Whether another daemon reaches a `one_node` target that this daemon does not. May be null.

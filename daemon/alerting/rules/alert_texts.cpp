@@ -6,10 +6,20 @@
 #include <bit>
 #include <map>
 
+#include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/promql/parser.hpp"
+#include "daemon/core/model/system_profile.hpp"
 
 namespace qw::rules {
 namespace {
+
+/// With the same file on every machine, nothing else shows which of them an alert is about.
+bool lacks_own_machine(std::string_view alert, const Labels& labels, const Labels& annotations) {
+  if (!health::is_built_in(alert) || !annotations.get("host").empty()) return false;
+  const auto host = labels.get("host");
+  if (!host.empty() && host != "localhost") return false;
+  return labels.get("system") == kHostSystem || (labels.get("target").empty() && labels.get("cause").empty());
+}
 
 /// The period of the rotation grows with the number of alerts, up to the default interval of resending.
 constexpr Millis kRotationPerAlert = 50, kLongestRotation = 60'000;
@@ -206,6 +216,9 @@ void AlertTexts::accept_batch() {
   for (auto& [annotations, failures] : batch_) {
     auto& candidate = candidates_[due_[done_++].candidate];
     candidate.annotations = std::move(annotations);
+    if (const auto& machine = group_->settings().machine;
+        !machine.empty() && lacks_own_machine(rule_->name, candidate.source, candidate.annotations))
+      candidate.annotations.set("host", machine);
     candidate.incomplete = candidate.incomplete || failures > 0;
     failures_ += failures;
   }

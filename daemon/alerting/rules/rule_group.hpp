@@ -19,6 +19,8 @@ struct GroupSettings {
   std::shared_ptr<const Labels> external_labels;
   std::shared_ptr<const Labels> scrape_labels;  ///< that each series has beside its own; null: none
   std::string external_url;
+  std::string
+      machine;  ///< the `host` annotation of built-in alerts about the daemon's own machine; may be empty
   bool keep_without_data = true;  ///< no data is not resolved
   bool explain = false;           ///< `causes.explain`
 };

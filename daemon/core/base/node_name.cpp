@@ -1,6 +1,9 @@
 #include "daemon/core/base/node_name.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 
 #include "daemon/core/base/ascii.hpp"
@@ -25,6 +28,14 @@ const std::string& node_name() {
     return std::string();
   }();
   return kName;
+}
+
+std::string machine_name() {
+  if (!node_name().empty()) return node_name();
+  std::array<char, 256> buffer{};
+  if (gethostname(buffer.data(), buffer.size() - 1) != 0) return "";
+  const std::string_view name = buffer.data();
+  return is_node_name(name) && name != "localhost" ? std::string(name) : "";
 }
 
 }  // namespace qw

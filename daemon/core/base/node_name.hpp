@@ -11,4 +11,7 @@ bool is_node_name(std::string_view text);
 /// it. Empty if the variable is not set or is invalid.
 const std::string& node_name();
 
+/// For texts: node_name(), or else the host name. Empty if neither is a useful name.
+std::string machine_name();
+
 }  // namespace qw
