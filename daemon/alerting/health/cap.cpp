@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/alerting/health/episode.hpp"
+#include "daemon/core/base/words.hpp"
 
 namespace qw::health {
 namespace {
@@ -52,7 +53,9 @@ void cap_problems(Problems& found, const Episodes& known, const Policy& policy) 
   for (auto& problem : found) {
     if (const auto dropped = std::exchange(quotas[quota_key(problem)].dropped, 0); dropped > 0)
       problem.text +=
-          fmt::format(" Further problems of this kind that have no alert of their own: {}.", dropped);
+          fmt::format(" {} no separate alert.",
+                      words::count(static_cast<double>(dropped), "further problem of this kind has",
+                                   "further problems of this kind have"));
   }
 }
 

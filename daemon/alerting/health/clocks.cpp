@@ -4,9 +4,11 @@
 #include <cmath>
 
 #include "daemon/alerting/causes/symptoms.hpp"
+#include "daemon/alerting/health/clock_groups.hpp"
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/clock_agreement.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -73,7 +75,7 @@ class ClockSurvey {
       // The page says more.
       if (std::max(distance(clock), apart) > profile_->paging()) continue;
       if (distance(clock) > profile_->warning) {
-        add_outlier(clock, "the clock of the quorumwatch host", clock.offset());
+        add_outlier(clock, "the clock of " + survey_->own_host(), clock.offset());
       } else if (&clock == &*furthest && apart > profile_->warning) {
         add_outlier(clock, "the clock of another member", std::copysign(seconds(apart), clock.offset()));
       }
@@ -81,22 +83,34 @@ class ClockSurvey {
   }
 
   std::string describe_paging() const {
-    return fmt::format("by more than {}. At this offset, {}.", spoken_duration(seconds(profile_->paging())),
-                       profile_->harm_of_page());
+    return fmt::format(" At this offset, {}.", profile_->harm_of_page());
   }
 
-  std::string describe_warning() const {
-    const auto harm = profile_->critical
-                          ? fmt::format("Beyond {}", spoken_duration(seconds(profile_->paging())))
-                          : "At this offset";
-    return fmt::format("by more than {}. {}, {}.", spoken_duration(seconds(profile_->warning)), harm,
-                       profile_->harm);
+  std::string describe_warning(double distance) const {
+    const bool is_below_page = profile_->critical && std::abs(distance) <= seconds(profile_->paging());
+    return fmt::format(
+        " {}, {}.",
+        is_below_page ? "Beyond " + words::duration(seconds(profile_->paging())) : "At this offset",
+        profile_->harm);
+  }
+
+  static std::string figure_of(double distance) { return "about " + words::duration(distance); }
+
+  ClockGroups find_groups() const {
+    std::vector<HostClock> hosts;
+    hosts.reserve(clocks_.size());
+    for (const auto& clock : clocks_)
+      hosts.push_back({.member = clock.member(), .offset = clock.offset(), .bound = clock.bound});
+    return {*survey_, hosts, seconds(profile_->warning)};
   }
 
   static std::string_view direction(double offset) { return offset < 0 ? "behind" : "ahead of"; }
 
   Problem& add(ProblemCode code, const Sample* sample, std::string text, double offset) {
-    auto& problem = survey_->add(code, sample, std::move(text), {"source", "bound"});
+    if (!groups_) groups_ = find_groups();
+    auto& problem = survey_->add(code, sample, std::move(text) + groups_->text(), {"source", "bound"});
+    problem.first_step = groups_->first_step();
+    problem.figures = {words::duration(offset)};
     problem.value = problem.entry.size = std::abs(offset);
     problem.precision = "about";
     problem.symptom = name(causes::Symptom::clock);
@@ -105,24 +119,21 @@ class ClockSurvey {
     return problem;
   }
 
-  Problem& add_of_member(ProblemCode code, const MeasuredClock& clock, std::string_view rest) {
-    auto& problem =
-        add(code, clock.sample, fmt::format("the clock of {} {}", survey_->with_host(clock.member()), rest),
-            clock.offset());
+  Problem& add_of_member(ProblemCode code, const MeasuredClock& clock, std::string_view reference,
+                         double distance, std::string_view harm) {
+    auto& problem = add(code, clock.sample,
+                        fmt::format("the clock of {} is {} {} {}.{}", survey_->with_host(clock.member()),
+                                    figure_of(distance), direction(distance), reference, harm),
+                        distance);
     problem.entry.statement = fmt::format("{} by {} ± {}", clock.offset() < 0 ? "behind" : "ahead",
                                           spoken_duration(clock.offset()), spoken_duration(clock.bound));
     problem.entry.evidence.emplace_back(metric::kClockBoundSeconds, journal::print_number(clock.bound));
-    problem.first_step = fmt::format(
-        "Check the time service on the host of {} and on the quorumwatch host, for example with `chronyc "
-        "tracking`. Do not step the clock under a running database.",
-        clock.member());
     return problem;
   }
 
   void add_skewed(const MeasuredClock& clock) {
-    auto& entry = add_of_member(ProblemCode::member_clock_skewed, clock,
-                                fmt::format("is {} that of the quorumwatch host {}",
-                                            direction(clock.offset()), describe_paging()))
+    auto& entry = add_of_member(ProblemCode::member_clock_skewed, clock, "that of " + survey_->own_host(),
+                                clock.offset(), describe_paging())
                       .entry;
     entry.statement += ", which exceeds the threshold of " + spoken_duration(seconds(profile_->paging()));
     entry.evidence.emplace_back(metric::kClockLimitSeconds,
@@ -131,9 +142,7 @@ class ClockSurvey {
 
   void add_outlier(const MeasuredClock& clock, std::string_view reference, double distance) {
     auto& problem =
-        add_of_member(ProblemCode::clock_outlier, clock,
-                      fmt::format("is {} {} {}", direction(distance), reference, describe_warning()));
-    problem.value = problem.entry.size = std::abs(distance);
+        add_of_member(ProblemCode::clock_outlier, clock, reference, distance, describe_warning(distance));
     problem.entry.statement = fmt::format("clock differs from {}", reference);
   }
 
@@ -146,35 +155,26 @@ class ClockSurvey {
   void add_apart(double distance) {
     const auto [behind, ahead] = std::ranges::minmax(clocks_, {}, &MeasuredClock::offset);
     for (const auto* sample : survey_->select(metric::kClockSkewSeconds, "bound", "lower")) {
-      auto& problem =
-          add(ProblemCode::clocks_apart, sample,
-              fmt::format("the clock of {} is ahead of that of {} {}", survey_->with_host(ahead.member()),
-                          survey_->with_host(behind.member()), describe_paging()),
-              distance);
+      auto& problem = add(ProblemCode::clocks_apart, sample,
+                          fmt::format("the clock of {} is at least {} ahead of that of {}.{}",
+                                      survey_->with_host(ahead.member()), words::duration(distance),
+                                      survey_->with_host(behind.member()), describe_paging()),
+                          distance);
       problem.precision = "at least";
       problem.witnesses = {std::string(ahead.member()), std::string(behind.member())};
       problem.entry.statement =
           fmt::format("the clocks of two members are at least {} apart", spoken_duration(distance));
-      problem.first_step =
-          "Compare the time sources of the members, for example with `chronyc sources`. Do not step the "
-          "clock "
-          "under a running database.";
     }
   }
 
   void add_own_outlier() {
     const double offset = -median_offset();
     for (const auto* sample : survey_->select(metric::kClockSkewSeconds, "bound", "lower")) {
-      auto& problem = add(
-          ProblemCode::own_clock_outlier, sample,
-          fmt::format("the clock of the quorumwatch host is {} the clocks of most members by more than {}.",
-                      direction(offset), spoken_duration(seconds(profile_->warning))),
-          offset);
+      auto& problem = add(ProblemCode::own_clock_outlier, sample,
+                          fmt::format("the clock of {} is {} {} the clocks of most members.",
+                                      survey_->own_host(), figure_of(offset), direction(offset)),
+                          offset);
       problem.entry.statement = "the quorumwatch host's clock disagrees with the members' clocks";
-      problem.first_step =
-          "Check the time service on the quorumwatch host, for example with `chronyc tracking`. Do not "
-          "change "
-          "the clocks of the members.";
     }
   }
 
@@ -182,6 +182,7 @@ class ClockSurvey {
   const ClockProfile* profile_;
   std::vector<MeasuredClock> clocks_;
   std::vector<ClockInterval> intervals_;
+  std::optional<ClockGroups> groups_;
 };
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "daemon/alerting/health/finders.hpp"
-#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -85,7 +85,7 @@ void add_consumer_page(Survey& survey, ProblemCode code, const Sample* status,
   page.text = fmt::format(
       " {} for more than {}.",
       overdue->is_deserted ? "The backlog has been without a consumer" : "No progress has been seen",
-      spoken_duration(overdue->limit));
+      words::duration(overdue->limit));
 }
 
 void judge_consumer(Survey& survey, const Sample* sample, const std::optional<Overdue>& overdue,

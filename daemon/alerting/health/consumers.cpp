@@ -6,10 +6,12 @@
 #include <cmath>
 
 #include "daemon/alerting/health/consumer_pages.hpp"
+#include "daemon/alerting/health/consumer_words.hpp"
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -92,14 +94,6 @@ void find_retention(Survey& survey) {
   }
 }
 
-std::string name_subject(const ConsumerRow& row) {
-  return row.group.empty() ? row.topic : fmt::format("group {} on {}", row.group, row.topic);
-}
-
-std::string name_consumers(const ConsumerRow& row) {
-  return row.group.empty() ? row.topic : "group " + row.group;
-}
-
 void set_lag(Problem& problem, const ConsumerRow& row) {
   // Without a lag, the value is the problem's age, for which the messages have waited too.
   const bool is_exact = row.seconds && !std::isinf(row.error_seconds.value_or(0));
@@ -120,34 +114,18 @@ std::string step_for_status(const Problem& problem, const ConsumerRow& row) {
     return "Find the producer that has the open transaction, and read its log.";
   if (problem.code->id == ProblemCode::consumer_slow)
     return "Check whether the producers have become faster or the consumers slower.";
-  return "Read the log of the consumer that is not advancing. Do not skip messages or purge the backlog.";
-}
-
-/// Rounded down to one digit, because each new text is a new series.
-std::string describe_backlog_size(const ConsumerRow& row) {
-  if (row.messages.value_or(0) < 1) return "";
-  const double unit = std::pow(10, std::floor(std::log10(row.messages.value_or(1))));
-  return fmt::format(" Backlog: {}{:.0f} message(s).", unit > 1 ? "at least " : "",
-                     std::floor(row.messages.value_or(0) / unit) * unit);
-}
-
-/// A page does not depend on the status, which may be too hopeful to describe it.
-std::string describe_waiting_backlog(const Problem& problem, const ConsumerRow& row,
-                                     const StalledOwners& owners) {
-  using enum ConsumerStatus;
-  if (problem.code->severity != Severity::critical || row.status <= blocked)
-    return describe_backlog(row, owners);
-  if (row.status == slow && !row.seconds)
-    return "the backlog grows and never falls. Only its size is known, so the consumers have either stopped "
-           "or are slower than the producers.";
-  return row.status == rebalancing ? "messages are pending, and the group keeps rebalancing."
-                                   : "messages are pending.";
+  return "Read the log of the consumer that is not advancing. It may be stuck, or keep failing on one "
+         "message. "
+         "Do not skip messages or purge the backlog.";
 }
 
 void describe_status(Problem& problem, const ConsumerRow& row, const StalledOwners& stalled) {
-  problem.text.insert(
-      0, fmt::format("{}: {}{}", name_subject(row), describe_waiting_backlog(problem, row, stalled),
-                     describe_backlog_size(row)));
+  const ConsumerWords wording(row, problem.figures);
+  // A page does not depend on the status, which may be too hopeful to describe it.
+  const bool has_own_words =
+      problem.code->severity != Severity::critical || row.status <= ConsumerStatus::blocked;
+  problem.text.insert(0,
+                      (has_own_words ? wording.status(stalled) : wording.waiting_backlog()) + wording.lag());
   problem.first_step = step_for_status(problem, row);
   set_lag(problem, row);
   if (problem.precision == "about") problem.built_up_in = row.seconds;
@@ -158,9 +136,7 @@ void describe_lag(Problem& problem, const ConsumerRow& row, const Thresholds& se
   const bool pages = problem.code->id == ProblemCode::consumer_lag_long;
   const auto threshold =
       spoken_duration(set.effective(pages ? Threshold::consumer_lag_critical : Threshold::consumer_lag));
-  problem.text.insert(
-      0, fmt::format("{} is more than {} behind on {}.{}", row.group.empty() ? "the consumer" : row.group,
-                     threshold, row.topic, describe_backlog_size(row)));
+  problem.text.insert(0, ConsumerWords(row, problem.figures).lagging());
   problem.first_step =
       pages ? fmt::format(
                   "Check whether the consumers of {} are running and making progress. If they are "
@@ -180,12 +156,11 @@ void describe_lag(Problem& problem, const ConsumerRow& row, const Thresholds& se
 
 void describe_retention(Problem& problem, const ConsumerRow& row) {
   const double left = std::max(0.0, row.retention_seconds.value_or(0));
-  problem.text.insert(0, fmt::format("retention may soon delete messages of {} that {} has not consumed.",
-                                     row.topic, row.group.empty() ? "its consumer" : "group " + row.group));
+  problem.text.insert(0, ConsumerWords(row, problem.figures).retention(left));
   problem.first_step = fmt::format(
       "If there is enough disk space, double the retention of {} to gain time. Then find out why its "
       "consumers are behind.",
-      row.topic);
+      words::quoted(row.topic));
   problem.value = left;
   problem.entry = {.kind = journal::Kind::consumer,
                    .statement = "retention may delete unconsumed messages in " + spoken_duration(left),

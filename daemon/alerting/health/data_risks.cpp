@@ -1,12 +1,14 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
-#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/split_advice.hpp"
 
@@ -59,20 +61,67 @@ std::string describe_order(const Survey& survey, Survey::Selection order) {
                      survey.with_host(label(order[1], "member")));
 }
 
-std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders) {
-  if (leaders.size() < 2 && !row.overlap_lower_seconds)
-    return "split brain: separate partitions are accepting writes";
-  return fmt::format("split brain: {} are leaders at the same time and accept writes",
-                     leaders.size() > 1 ? journal::join_names(leaders) : "two members");
+/// `former` has both sides of the overlap, of which fewer than two may be among the current `leaders`.
+std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders,
+                           const std::vector<std::string>& former) {
+  if (leaders.size() > 1)
+    return fmt::format("split brain: {} are leaders at the same time and accept writes",
+                       words::list(leaders, 4));
+  if (!row.overlap_lower_seconds) return "split brain: separate partitions are accepting writes";
+  return fmt::format("split brain: {} were leaders at the same time, and the end of that is not confirmed",
+                     former.size() > 1 ? words::list(former) : "two members");
 }
 
-/// One sentence, whose rows deploy/quorumwatch.tmpl puts on separate lines.
+/// An equal state decides nothing, except that it may show whether data is at stake.
+bool helps_to_choose(const SideComparison::Row& row) {
+  if (row.states.front() != row.states.back()) return true;
+  return (row.aspect == "writes" || row.aspect == "unshared data") && row.states.front() != "unknown" &&
+         !row.states.front().starts_with("may ");
+}
+
+/// One line for each side. Empty if nothing distinguishes them.
 std::string describe_comparison(const Survey& survey, const SideComparison& sides) {
-  auto out = fmt::format(" Sides: {} | {}", survey.with_host(sides.members.front()),
-                         survey.with_host(sides.members.back()));
-  for (const auto& row : sides.rows)
-    out += fmt::format("; {}: {} | {}", row.aspect, row.states.front(), row.states.back());
-  return out + ".";
+  if (std::ranges::none_of(sides.rows, helps_to_choose)) return "";
+  std::string out;
+  for (std::size_t side = 0; side < sides.members.size(); ++side) {
+    std::string_view role;
+    std::vector<std::string> facts;
+    for (const auto& row : sides.rows | std::views::filter(helps_to_choose)) {
+      const auto state = row.states.at(side);
+      if (row.aspect == "promoted") {
+        role = side == 0 ? ", the old leader" : ", the new leader";
+      } else {
+        facts.push_back(row.aspect == "writes" ? std::string(state)
+                                               : fmt::format("{}: {}", row.aspect, state));
+      }
+    }
+    out += fmt::format("{}{}{}{}{}.", side == 0 ? "" : "\n", survey.with_host(sides.members.at(side)), role,
+                       facts.empty() ? "" : ": ", fmt::join(facts, "; "));
+  }
+  return out;
+}
+
+/// The warning that the comparison omits, because it applies to both sides.
+std::string_view describe_shared_risk(const SideComparison& sides) {
+  const auto manager = std::ranges::find(sides.rows, "failover manager", &SideComparison::Row::aspect);
+  return manager != sides.rows.end() && !helps_to_choose(*manager) &&
+                 manager->states.front().contains("demote")
+             ? " A failover manager may demote either side, which can discard its writes."
+             : "";
+}
+
+/// For sides that cannot be compared, because there are more than two or one is no longer a leader.
+std::string describe_each_side(Survey& survey, std::string_view scope) {
+  std::string out;
+  for (const auto* side : sides_in(survey, scope, {"undecided", "unreachable", "keep", "stop", "save"})) {
+    const auto member = survey.with_host(label(side, "member"));
+    const bool refuses =
+        label(side, "state") == "unreachable" && std::ranges::count(survey.down().refusing, member) > 0;
+    out +=
+        fmt::format(" {} {}.", member,
+                    refuses ? "now refuses connections, so it is probably stopped" : label(side, "reason"));
+  }
+  return out;
 }
 
 /// Thousands of scopes can be split, so this uses the survey's indexes.
@@ -98,31 +147,40 @@ void add_split_brain(Survey& survey, const Sample* sample) {
     }
   }
 
-  auto text = describe_split(row, leaders) + ".";
-  if (const auto sides = comparison_in(survey, scope)) {
-    text += describe_comparison(survey, *sides);
+  const auto former = survey.select(metric::kSplitBrainLeaderOrder, "scope", scope);
+  std::vector<std::string> named, former_addresses;
+  named.reserve(leaders.size());
+  former_addresses.reserve(former.size());
+  for (const auto& leader : leaders) named.push_back(survey.with_host(leader));
+  for (const auto* leader : former) former_addresses.emplace_back(label(leader, "member"));
+
+  auto text = describe_split(row, named, survey.names(former)) + ".";
+  const auto sides = comparison_in(survey, scope);
+  if (leaders.size() > 1 || !row.overlap_lower_seconds) {
+    text += " If both sides take writes, the writes of one side will be lost.";
   } else {
-    text += describe_order(survey, order);
-    for (const auto* side : sides_in(survey, scope, {"undecided", "unreachable", "keep", "stop", "save"}))
-      text += fmt::format(" {} {}.", label(side, "member"), label(side, "reason"));
+    text += " Each side may have writes that the other lacks.";
   }
+  text += describe_order(survey, order);
+  text += sides ? std::string(describe_shared_risk(*sides)) : describe_each_side(survey, scope);
   if (leaders.size() < 2) text += describe_partitions(survey);
-  text += " If both sides take writes, their data will differ, and the writes of one side will be lost.";
   // Without a known promotion, the leaders may never have belonged to one cluster.
   if (scope.empty() && leaders.size() > 1 && order.empty())
     text += " If the servers are independent on purpose, give each its own target.";
   auto& problem = survey.add(ProblemCode::split_brain, sample, std::move(text));
+  if (sides) problem.sides = describe_comparison(survey, *sides);
   problem.first_step = step_for_split(survey, scope);
   if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());
-  problem.entry = {.kind = journal::Kind::split_brain,
-                   .statement = describe_split(row, leaders) + journal::describe_overlap(row),
-                   .evidence = journal::evidence_of_split(row),
-                   .size = row.overlap_lower_seconds};
+  problem.entry = {
+      .kind = journal::Kind::split_brain,
+      .statement = describe_split(row, leaders, former_addresses) + journal::describe_overlap(row),
+      .evidence = journal::evidence_of_split(row),
+      .size = row.overlap_lower_seconds};
 }
 
-/// " Members by cluster: (a, c), (b)." Empty unless the members' own claims show the difference.
+/// " One cluster has a and c. Another has b." Empty unless the members' own claims show the difference.
 std::string describe_clusters(const Survey& survey, std::string_view scope) {
-  constexpr std::size_t kMaxNames = 3;
+  constexpr std::size_t kMaxClusters = 3;
   // Thousands of scopes can be split, so only the cluster itself searches the facts.
   if (!scope.empty()) return "";
   std::map<std::string_view, std::set<std::string>> members_by_lineage;
@@ -134,9 +192,12 @@ std::string describe_clusters(const Survey& survey, std::string_view scope) {
   std::vector<std::string> clusters;
   clusters.reserve(members_by_lineage.size());
   for (const auto& [lineage, members] : members_by_lineage)
-    clusters.push_back("(" + name_some(std::vector(members.begin(), members.end()), kMaxNames) + ")");
+    clusters.push_back(words::list(std::vector(members.begin(), members.end())));
   std::ranges::sort(clusters);
-  return fmt::format(" Members by cluster: {}.", name_some(clusters, kMaxNames));
+  std::string out;
+  for (const auto& cluster : clusters | std::views::take(kMaxClusters))
+    out += fmt::format(" {} has {}.", out.empty() ? "One cluster" : "Another", cluster);
+  return out;
 }
 
 void find_splits(Survey& survey) {
@@ -144,10 +205,11 @@ void find_splits(Survey& survey) {
     if (label(sample, "kind") == "unfenced") add_split_brain(survey, sample);
     if (label(sample, "kind") != "identity") continue;
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", label(sample, "scope"), is_positive);
-    auto& problem = survey.add(
-        ProblemCode::identity_split, sample,
-        "members belong to different clusters, each of which may elect its own leader." +
-            describe_clusters(survey, label(sample, "scope")) + survey.members("Current leaders:", leaders));
+    auto& problem =
+        survey.add(ProblemCode::identity_split, sample,
+                   "members belong to different clusters, each of which may elect its own leader." +
+                       describe_clusters(survey, label(sample, "scope")) +
+                       sentence("The current leader is", "The current leaders are", survey.names(leaders)));
     problem.entry.kind = journal::Kind::split_brain;
     problem.entry.evidence = journal::evidence_of_split(survey.leadership(label(sample, "scope")));
     problem.first_step =
@@ -175,11 +237,13 @@ void find_isolated_leaders(Survey& survey) {
     // A leader whose commits hang acknowledges no writes.
     if (!survey.select(survey.metric_of(ProblemCode::commits_hang), "member", member, is_positive).empty())
       continue;
-    const auto text = fmt::format(
-        "the leader accepts writes while cut off from the majority, so they may be lost. The leader is {}.",
-        survey.with_host(member));
+    const auto text =
+        fmt::format("the {} {} accepts writes while cut off from the majority, so they may be lost.",
+                    survey.profile().roles.leader, survey.with_host(member));
     auto& problem = survey.add(ProblemCode::isolated_leader, sample, text);
     problem.entry.kind = journal::Kind::split_brain;
+    problem.entry.statement =
+        "the leader accepts writes while cut off from the majority, so they may be lost";
     problem.entry.evidence = journal::evidence_of_leaders(survey.leadership(label(sample, "scope")));
     problem.first_step = fmt::format(
         "Check from another host whether the other members have a leader. If they do, choose the side to "
@@ -200,7 +264,8 @@ std::string describe_diverged_writes(Survey& survey, std::string_view scope) {
       describe_order(survey, survey.select(metric::kSplitBrainLeaderOrder, "scope", scope, is_positive));
   if (order.empty())
     return "some writes went only to one of two leaders, so clients of the other do not see them." +
-           survey.members("The leaders were", survey.select(metric::kSplitBrainLeaderOrder, "scope", scope));
+           sentence("One of them was", "The leaders were",
+                    survey.names(survey.select(metric::kSplitBrainLeaderOrder, "scope", scope)));
   return "some writes went only to the older of two leaders, so clients of the new leader do not see them." +
          order;
 }
@@ -208,9 +273,14 @@ std::string describe_diverged_writes(Survey& survey, std::string_view scope) {
 void find_lost_data(Survey& survey) {
   for (const auto* sample : survey.select(metric::kSplitBrainDivergedBytes, is_positive)) {
     const auto scope = label(sample, "scope");
-    auto& problem = survey.add(ProblemCode::diverged_writes, sample,
-                               describe_diverged_writes(survey, scope) +
-                                   " A member discards such writes when it becomes a replica.");
+    const auto size = words::bytes(sample->value);
+    auto& problem = survey.add(
+        ProblemCode::diverged_writes, sample,
+        fmt::format(
+            "{} The difference is {} of the replication stream, which may also contain internal traffic. A "
+            "member discards such writes when it becomes a replica.",
+            describe_diverged_writes(survey, scope), size));
+    problem.figures = {size};
     problem.value = sample->value;
     // The period begins when the split brain ends.
     if (!survey.select(metric::kSplitBrain, "scope", scope, is_positive).empty()) problem.lasted = 1;
@@ -241,7 +311,7 @@ void find_lost_data(Survey& survey) {
     survey.add(ProblemCode::member_diverged, sample, text).first_step = fmt::format(
         "Check that the other members agree with each other and form a quorum without {}. Save a snapshot "
         "from one of them before you remove any member.",
-        member);
+        survey.with_host(member));
   }
 }
 
@@ -254,15 +324,22 @@ std::string describe_partitions(Survey& survey) {
   for (const auto* view : views)
     text +=
         fmt::format(" {} cannot reach {}.", survey.with_host(label(view, "member")), label(view, "reason"));
-  std::vector<std::string> sizes;
+  std::map<double, Survey::Selection> by_size;
   for (const auto* size : survey.select(survey.profile().partition_size_metric))
-    sizes.push_back(fmt::format("{} ({})", label(size, "member"), size->value));
-  return sentence("Nodes in each member's partition:", std::move(sizes)) + text;
+    by_size[size->value].push_back(size);
+  std::string sizes;
+  for (const auto& [size, members] : by_size) {
+    const auto nodes = words::count(size, "node");
+    sizes += sentence(survey.names(members), "is in a partition of " + nodes,
+                      "are each in a partition of " + nodes);
+  }
+  return sizes + text;
 }
 
 void describe_ended_split(Problem& problem) {
   const std::vector<std::string> leaders(problem.witnesses.begin(), problem.witnesses.end());
-  problem.text = "the split is no longer observed." + sentence("The leaders were", leaders);
+  problem.text = "the split is no longer observed." + sentence("One leader was", "The leaders were", leaders);
+  problem.sides.clear();
   problem.first_step =
       "Check whether both sides accepted writes. If one side is stopped or unreachable, copy its data before "
       "it rejoins.";

@@ -36,9 +36,13 @@ const Problem* find_earlier(const Episode& episode, const Problem& problem) {
 }
 
 bool keeps_text(const Problem& earlier, const Problem& problem, WallTime now) {
+  constexpr double kShortest = 15, kLongest = 300;
+  const double before = earlier.held_value, size = problem.value.value_or(0);
+  const bool has_jumped = size > 2 * before || before > 2 * size;
   const double held = seconds(now - earlier.worded);
-  return earlier.stage == problem.stage && held >= 0 &&
-         held < std::clamp(seconds(now - problem.since) / 10, 15.0, 300.0) &&
+  return earlier.stage == problem.stage && earlier.notified.alerts == problem.notified.alerts && held >= 0 &&
+         held <
+             (has_jumped ? kShortest : std::clamp(seconds(now - problem.since) / 10, kShortest, kLongest)) &&
          (earlier.text == problem.text || without_figures(earlier) == without_figures(problem));
 }
 
@@ -73,11 +77,13 @@ void hold_figures(Episodes& episodes, const Episodes& earlier, WallTime now) {
       const auto* const held = before == earlier.end() ? nullptr : find_earlier(before->second, problem);
       if (held == nullptr || !keeps_text(*held, problem, now)) {
         problem.worded = now;
+        problem.held_value = problem.value.value_or(0);
         continue;
       }
       problem.text = held->text;
       problem.figures = held->figures;
       problem.worded = held->worded;
+      problem.held_value = held->held_value;
     }
   }
 }

@@ -11,7 +11,8 @@ inline constexpr std::size_t kMaxProblemText = 2000;
 std::string describe_problem(const Episode& episode, const Problem& problem);
 
 /// Each new text is a new series of quorumwatch_problem_info. If only the figures of a text have changed, the
-/// earlier text therefore stays for a tenth of the problem's age, between 15 seconds and 5 minutes.
+/// earlier text therefore stays for a tenth of the problem's age, between 15 seconds and 5 minutes. It stays
+/// for only 15 seconds if the problem's value has doubled or halved.
 void hold_figures(Episodes& episodes, const Episodes& earlier, WallTime now);
 
 }  // namespace qw::health

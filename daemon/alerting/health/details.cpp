@@ -35,7 +35,7 @@ void describe_backlogs(Survey& survey) {
 
 void describe_missing_members(Survey& survey) {
   if (survey.round().facts->unanswered.empty()) return;
-  const auto text = describe_members(survey);
+  const auto text = describe_members(survey).text;
   if (text.empty()) return;
   for (const auto* sample : survey.select(metric::kProbeSuccess))
     survey.add(ProblemCode::missing_members, sample, text);

@@ -304,6 +304,14 @@ void excuse_problems(Episodes& episodes, const Step& step, const Policy& policy)
   }
 }
 
+/// The first sentence. For a missing leader, the second one is needed too, because it names the last leader.
+std::string gist_of(const Problem& problem) {
+  auto end = problem.text.find(". ");
+  if (problem.code->id == ProblemCode::no_leader && end != std::string::npos)
+    end = problem.text.find(". ", end + 1);
+  return problem.text.substr(0, std::min(end, problem.text.size() - 1)) + ".";
+}
+
 /// A headline keeps its name, but describes the current symptoms and gives the most specific advice.
 void update_headline_text(Episode& episode) {
   for (auto& headline : episode.problems) {
@@ -315,12 +323,14 @@ void update_headline_text(Episode& episode) {
     if (!is_observed(headline) || !is_reported(*current)) headline.first_step = current->first_step;
     if (!is_observed(headline)) {
       headline.text = current->text;
+      headline.figures = current->figures;
+      headline.sides = current->sides;
       continue;
     }
     for (const auto& other : episode.problems) {
       if (!is_observed(other) || is_reported(other) || other.target.name.empty()) continue;
-      headline.text +=
-          " Also, " + other.text.substr(0, std::min(other.text.find(". "), other.text.size() - 1)) + ".";
+      headline.text += " Also, " + gist_of(other);
+      headline.figures.insert(headline.figures.end(), other.figures.begin(), other.figures.end());
     }
   }
 }

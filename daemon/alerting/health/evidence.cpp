@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "daemon/core/base/byte_size.hpp"
-#include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::journal {
@@ -59,16 +58,19 @@ Evidence evidence_of_split(const LeadershipRow& row) {
 std::string describe_overlap(const LeadershipRow& row) {
   if (!row.overlap_lower_seconds) return "";
   const double lower = *row.overlap_lower_seconds;
-  const auto upper = row.overlap_upper_seconds ? fmt::format("{}at most {}", lower > 0 ? " and " : " for ",
-                                                             spoken_duration(*row.overlap_upper_seconds))
-                                               : ", start not observed";
-  const auto lost =
-      row.diverged_bytes.value_or(0) > 0
-          ? fmt::format("; {} were written only to the old leader", print_bytes(*row.diverged_bytes))
-          : "";
+  const auto upper = row.overlap_upper_seconds;
+  std::string length;
   // An overlap that a single probe confirmed has no length yet.
-  if (lower <= 0) return (row.overlap_upper_seconds ? "," : "") + upper + lost;
-  return fmt::format(", for at least {}{}{}", spoken_duration(lower), upper, lost);
+  if (lower <= 0) {
+    length = upper ? ", for at most " + words::duration(*upper) : ", start not observed";
+  } else if (!upper) {
+    length = fmt::format(", for at least {}, start not observed", words::duration(lower));
+  } else {
+    length = fmt::format(", for {} {}", *upper < 1.2 * lower ? "about" : "at least", words::duration(lower));
+  }
+  if (row.diverged_bytes.value_or(0) <= 0) return length;
+  return fmt::format("{}; {} of the replication stream went to only one of them", length,
+                     words::bytes(row.diverged_bytes.value_or(0)));
 }
 
 std::string join_names(std::vector<std::string> names) {

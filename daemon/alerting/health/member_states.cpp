@@ -5,104 +5,109 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <optional>
 #include <set>
+#include <tuple>
 
-#include "daemon/core/base/name_some.hpp"
-#include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/probe_failure.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
 namespace {
 
-/// More members in the same state are counted.
-constexpr std::size_t kNamedMembers = 3;
+/// What is wrong with a member, as the predicate of a sentence.
+struct MemberFault {
+  std::string one;
+  std::string several;
+  bool responds = true;
 
-struct MemberLine {
-  bool responds = false;
-  std::string_view failure = {};
-  std::string_view role = {};
-  std::string_view fault = {};
+  /// Failed probes sort first.
+  bool operator<(const MemberFault& other) const {
+    return std::tie(responds, one) < std::tie(other.responds, other.one);
+  }
 };
-using MemberLines = std::map<std::string_view, MemberLine>;
+/// Healthy members have no fault.
+using MemberFaults = std::map<std::string_view, std::optional<MemberFault>>;
 
-/// A member of one shard has the role that it has there. The roles in many queues say nothing about a server.
-void read_member_roles(const Survey& survey, MemberLines& members) {
-  struct Roles {
-    const LeadershipClaim* whole = nullptr;
-    const LeadershipClaim* shard = nullptr;
-    bool has_several = false;
-  };
-  std::map<std::string_view, Roles> all;
-  for (const auto& claim : survey.round().facts->claims) {
-    auto& roles = all[claim.member];
-    if (claim.scope.empty()) {
-      roles.whole = &claim;
-    } else {
-      roles.has_several = roles.has_several || (roles.shard != nullptr && roles.shard->scope != claim.scope);
-      roles.shard = &claim;
-    }
-  }
-  for (const auto& [name, roles] : all) {
-    const auto member = members.find(name);
-    const auto* const claim = roles.whole != nullptr || roles.has_several ? roles.whole : roles.shard;
-    if (member == members.end() || claim == nullptr) continue;
-    member->second.role = role_of(*claim, survey.profile().roles);
-    if (claim->refuses_clients) member->second.fault = "not serving";
-  }
+MemberFault fault_of_probe(const Error& error) {
+  const auto [word, host_responded] = failure_of(error);
+  if (error.step() == ErrorStep::resolve)
+    return {.one = "has a name that does not resolve",
+            .several = "have names that do not resolve",
+            .responds = false};
+  if (is_lost(error)) return {.one = "is unreachable", .several = "are unreachable", .responds = false};
+  if (word == "connection closed")
+    return {.one = "closes connections", .several = "close connections", .responds = false};
+  if (error.kind() == ErrorKind::refused)
+    return {.one = "refuses connections", .several = "refuse connections", .responds = false};
+  if (!host_responded) return {.one = "cannot be probed", .several = "cannot be probed", .responds = false};
+  return {.one = fmt::format("responds, but cannot be probed ({})", word),
+          .several = fmt::format("respond, but cannot be probed ({})", word)};
 }
 
-MemberLines read_member_lines(const Survey& survey) {
-  MemberLines members;
+MemberFaults read_member_faults(const Survey& survey) {
+  MemberFaults members;
+  std::map<std::string_view, const Error*> errors;
+  for (const auto& failed : survey.round().facts->unanswered) errors[failed.member] = &failed.error;
   for (const auto* sample : survey.select(metric::kMemberUp)) {
-    const bool is_up = sample->value > 0;
-    members[label(sample, "member")] = {.responds = is_up, .failure = is_up ? "" : ProbeFailure().word};
+    const auto name = label(sample, "member");
+    auto& fault = members[name];
+    if (sample->value > 0) continue;
+    fault = errors.contains(name)
+                ? fault_of_probe(*errors[name])
+                : MemberFault{.one = "does not respond", .several = "do not respond", .responds = false};
   }
-  for (const auto& failed : survey.round().facts->unanswered) {
-    const auto member = members.find(failed.member);
-    if (member == members.end() || member->second.failure.empty()) continue;
-    const auto failure = failure_of(failed.error);
-    member->second = {.responds = failure.host_responded && failed.error.kind() != ErrorKind::refused,
-                      .failure = failure.word};
-  }
-  read_member_roles(survey, members);
 
-  const auto mark = [&members](const Sample* sample, std::string_view fault) {
-    const auto member = members.find(label(sample, "member"));
-    if (member != members.end() && member->second.fault.empty()) member->second.fault = fault;
+  const auto mark = [&members](std::string_view name, const MemberFault& fault) {
+    const auto member = members.find(name);
+    if (member != members.end() && !member->second) member->second = fault;
   };
-  for (const auto* sample : survey.select(metric::kMemberServing, is_zero)) mark(sample, "not serving");
-  for (const auto* sample : survey.select(metric::kReplicationLinkUp, is_zero)) mark(sample, "link down");
-  for (const auto* sample : survey.select(metric::kServiceUp, is_zero))
-    mark(sample, label(sample, "operation") == "read" ? "reads fail" : "writes fail");
+  const MemberFault not_serving{.one = "is not serving clients", .several = "are not serving clients"};
+  for (const auto& claim : survey.round().facts->claims) {
+    if (claim.refuses_clients) mark(claim.member, not_serving);
+  }
+  for (const auto* sample : survey.select(metric::kMemberServing, is_zero))
+    mark(label(sample, "member"), not_serving);
+  for (const auto* sample : survey.select(metric::kReplicationLinkUp, is_zero))
+    mark(label(sample, "member"), {.one = "is not replicating", .several = "are not replicating"});
+  for (const auto* sample : survey.select(metric::kServiceUp, is_zero)) {
+    const auto operation = label(sample, "operation");
+    mark(label(sample, "member"),
+         {.one = fmt::format("fails {}s", operation), .several = fmt::format("fail {}s", operation)});
+  }
   members.erase("");
   return members;
 }
 
-/// Failed probes sort first, and healthy members last.
-std::pair<int, std::string> state_of(const MemberLine& member) {
-  if (!member.failure.empty()) return {0, std::string(member.failure)};
-  if (member.fault.empty()) return {2, std::string(member.role.empty() ? "up" : member.role)};
-  return {1, fmt::format("{}{}{}", member.role, member.role.empty() ? "" : ", ", member.fault)};
-}
-
-std::string count_responding(const MemberLines& members) {
-  const auto count =
-      std::ranges::count_if(members, [](const auto& member) { return member.second.responds; });
-  if (count < std::ssize(members)) return fmt::format("{} of {} respond", count, members.size());
-  return count == 1 ? "the only member responds" : fmt::format("all {} respond", count);
+std::string count_responding(const MemberFaults& members) {
+  const auto count = std::ranges::count_if(
+      members, [](const auto& member) { return !member.second || member.second->responds; });
+  if (members.size() == 1) return count == 1 ? "The only member responds." : "No member responds.";
+  if (count == 0) return fmt::format("None of the {} members responds.", members.size());
+  if (count < std::ssize(members))
+    return fmt::format("{} of {} members {}.", count, members.size(), count == 1 ? "responds" : "respond");
+  return count == 2 ? "Both members respond." : fmt::format("All {} members respond.", count);
 }
 
 constexpr std::string_view kCheckRunningMembers =
-    "The probed members respond, so check whether the cluster lacks another node. Then read the members' "
-    "logs, and check their disks and the network between them.";
+    "The probed members respond, so read their logs, and check their disks and the network between them.";
+constexpr std::string_view kCheckUnlistedNodes = " Also check any node that the target does not list.";
+
+/// The missing voters may be on a node that the target does not list.
+std::string step_for_running_members(Survey& survey, std::string_view scope) {
+  const auto voters = survey.leadership(scope).voters;
+  const bool lists_all = voters && *voters <= static_cast<double>(survey.select(metric::kMemberUp).size());
+  return fmt::format("{}{}", kCheckRunningMembers, lists_all ? "" : kCheckUnlistedNodes);
+}
 
 /// Neither a refused connection nor a timeout proves that the server has stopped.
 std::string step_for(const Survey::Down& down) {
   return fmt::format("{} of {}. If a server has stopped there, start it with its existing data.",
-                     down.all_refuse ? "the log" : "the host, the network and the log",
-                     name_some(down.names, kNamedMembers));
+                     down.unreachable.empty() ? "the log" : "the host, the network and the log",
+                     words::list(down.names));
 }
 
 bool enough_voters_respond(Survey& survey, std::string_view scope) {
@@ -121,44 +126,72 @@ bool enough_voters_respond(Survey& survey, std::string_view scope) {
 
 }  // namespace
 
-bool shows_members(const Code& code) {
+bool shows_members(const Code& code, bool are_all_healthy) {
   using enum ProblemCode;
   if (code.alert.empty()) return false;
-  if (code.impact == Impact::outage || code.group == Group::failover) return true;
   if (code.is_measured())
-    return !code.metric.starts_with(metric::kClockPrefix) && !code.metric.starts_with(metric::kRttPrefix);
+    return !are_all_healthy && !code.metric.starts_with(metric::kClockPrefix) &&
+           !code.metric.starts_with(metric::kRttPrefix);
+  if (code.impact == Impact::outage || code.group == Group::failover) return true;
   return code.id == target_unobserved || code.id == isolated_leader || code.id == quorum_at_risk ||
          code.id == link_down || code.id == member_unanswered;
 }
 
-std::string describe_members(const Survey& survey) {
-  const auto members = read_member_lines(survey);
-  if (members.empty()) return "";
-  std::map<std::pair<int, std::string>, std::vector<std::string_view>> by_state;
-  for (const auto& [name, member] : members) by_state[state_of(member)].push_back(name);
-
-  auto out = "Members: " + count_responding(members);
-  for (auto& [state, names] : by_state) {
-    const bool is_healthy = state.first == 2;
-    if (state.second == "up" && by_state.size() == 1) break;
-    if (is_healthy && names.size() > kNamedMembers) {
-      out += fmt::format("; {}: {} members", state.second, names.size());
-      continue;
-    }
-    std::vector<std::string> shown;
-    shown.reserve(names.size());
-    for (const auto name : names) shown.push_back(survey.with_host(name));
-    std::ranges::sort(shown, NumericLess());
-    out += fmt::format("; {}: {}", state.second, name_some(shown, kNamedMembers));
+MemberStates describe_members(const Survey& survey) {
+  const auto members = read_member_faults(survey);
+  if (members.empty()) return {};
+  std::map<MemberFault, std::vector<std::string>> by_fault;
+  for (const auto& [name, fault] : members) {
+    if (fault) by_fault[*fault].push_back(survey.with_host(name));
   }
+
+  MemberStates out{.text = count_responding(members), .are_all_healthy = by_fault.empty()};
+  for (auto& [fault, names] : by_fault) out.text += sentence(std::move(names), fault.one, fault.several);
   if (const auto unlisted = describe_unlisted_voters(survey.round().facts->warnings); !unlisted.empty())
-    out += fmt::format("; {}", unlisted);
-  return out + ".";
+    out.text += fmt::format(" Note: {}.", unlisted);
+  return out;
+}
+
+std::string describe_down_members(Survey& survey) {
+  const auto& down = survey.down();
+  return sentence(down.refusing, "refuses connections", "refuse connections") +
+         sentence(down.unreachable, "is unreachable", "are unreachable");
+}
+
+std::string describe_fenced_brokers(Survey& survey) {
+  auto brokers = survey.names(survey.select(survey.profile().broker_up_metric, is_zero));
+  std::erase_if(brokers, [&survey](const std::string& broker) {
+    return std::ranges::count(survey.down().names, broker) > 0;
+  });
+  return sentence(std::move(brokers), "is not available as a broker", "are not available as brokers");
+}
+
+std::string describe_missing_copy(Survey& survey) {
+  if (survey.profile().roles.leader != "primary") return "";
+  const auto leaders = survey.select(metric::kLeaderClaim, "scope", "", is_positive);
+  if (leaders.size() != 1 || !survey.select(metric::kReplicationLinkUp, is_positive).empty()) return "";
+  const auto primary = label(leaders.front(), "member");
+  const auto& facts = *survey.round().facts;
+  // The primary also reports the replicas that the daemon does not reach or probe.
+  if (std::ranges::count(facts.positions, Link::up, &ReplicaPosition::link) > 0) return "";
+  bool is_certain = false;
+  for (const auto& claim : facts.claims) {
+    if (claim.member == primary) {
+      is_certain = is_certain || claim.lists_replicas;
+    } else if (claim.may_lead && claim.claim == Claim::not_leader &&
+               survey.select(metric::kReplicationLinkUp, "member", claim.member).empty() &&
+               survey.select(metric::kMemberUp, "member", claim.member, is_zero).empty()) {
+      return "";
+    }
+  }
+  return fmt::format(" The primary {} has no working replica left{}, so its newest data {} only one copy.",
+                     survey.with_host(primary), is_certain ? "" : " in this target",
+                     is_certain ? "has" : "may have");
 }
 
 std::string step_to_restore_quorum(Survey& survey, std::string_view scope) {
   const auto& down = survey.down();
-  if (down.names.empty()) return std::string(kCheckRunningMembers);
+  if (down.names.empty()) return step_for_running_members(survey, scope);
   if (enough_voters_respond(survey, scope))
     return "Enough voters for a quorum respond, so read their logs, and check their disks and the network "
            "between them.";
@@ -167,7 +200,7 @@ std::string step_to_restore_quorum(Survey& survey, std::string_view scope) {
 
 std::string step_to_restore_data(Survey& survey) {
   const auto& down = survey.down();
-  if (down.names.empty()) return std::string(kCheckRunningMembers);
+  if (down.names.empty()) return fmt::format("{}{}", kCheckRunningMembers, kCheckUnlistedNodes);
   return "If the affected data is on a member that does not respond, check " + step_for(down);
 }
 

@@ -7,12 +7,22 @@
 /// The state of a target's members in a notification, and the first step that follows from it.
 namespace qw::health {
 
-/// Whether the alerts of this code include describe_members().
-bool shows_members(const Code& code);
+/// Whether the alerts of this code include describe_members(). Most do so only if a member has a problem.
+bool shows_members(const Code& code, bool are_all_healthy);
 
-/// "Members: 2 of 3 respond; connection refused: a; standby, link down: b, c." It is one sentence, because
-/// deploy/quorumwatch.tmpl puts it on a line of its own. Empty if the target has no members.
-std::string describe_members(const Survey& survey);
+struct MemberStates {
+  /// "2 of 3 members respond. a refuses connections." It names only the members that have a problem. Empty
+  /// if the target has no members.
+  std::string text;
+  bool are_all_healthy = true;
+};
+MemberStates describe_members(const Survey& survey);
+/// " a refuses connections. b and c are unreachable." May be empty.
+std::string describe_down_members(Survey& survey);
+/// The brokers that the cluster reports as unavailable, although they respond. May be empty.
+std::string describe_fenced_brokers(Survey& survey);
+/// A sentence if the cluster has one primary, and none of its replicas works.
+std::string describe_missing_copy(Survey& survey);
 
 /// For a scope that has lost its leader or its quorum. It advises to start a server only if the servers that
 /// are down explain the loss.

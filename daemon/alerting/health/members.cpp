@@ -4,7 +4,9 @@
 
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
 
@@ -20,14 +22,14 @@ bool is_zero_for(Survey& survey, std::string_view name, const Sample* sample) {
   return !survey.select(name, "member", label(sample, "member"), is_zero).empty();
 }
 
-std::string_view step_for_failed_probe(const Error* error) {
+std::string step_for_failed_probe(const Survey& survey, const Error* error) {
   if (error != nullptr && error->step() == ErrorStep::resolve)
-    return "Check that the member's name resolves on the quorumwatch host.";
+    return fmt::format("Check that the member's name resolves on {}.", survey.own_host());
   if (error != nullptr && error->kind() != ErrorKind::refused && !is_lost(*error))
     return "Connect to the member with its own client, using the credentials and TLS settings of "
            "quorumwatch, and read its log.";
-  return "Check whether the member is running and reachable from another host, and read its log. Consult the "
-         "runbook before you start it.";
+  return "Check whether the member is running and reachable from another host, and read its log. If it was "
+         "replaced as the leader or has lost its data, read the runbook before you start it.";
 }
 
 void find_unanswered_members(Survey& survey, Memory& memory) {
@@ -39,19 +41,20 @@ void find_unanswered_members(Survey& survey, Memory& memory) {
   std::map<std::string_view, const Error*> latest;
   for (const auto& failure : survey.round().facts->unanswered)
     latest.try_emplace(failure.member, &failure.error);
+  std::optional<std::string> missing_copy;
   for (const auto* sample : survey.select(metric::kMemberUp, is_zero)) {
     const auto member = label(sample, "member");
-    auto error = survey.reason("Error:", metric::kMemberUp, member);
+    auto error = survey.reason("The error is:", metric::kMemberUp, member);
     for (const auto* failures : survey.select(metric::kMemberProbeFailuresTotal, "member", member)) {
       if (error.empty() && label(failures, "reason") == "terminating")
         error = " Its Pod is still terminating.";
     }
     if (error.empty()) error = " The target's status page shows the error.";
-    const std::string clause = "probe failed";
-    auto& problem = survey.add(
-        ProblemCode::member_unanswered, sample,
-        fmt::format("{}: {} repeatedly.{}{}", survey.with_host(member), clause, error, survey.hints(member)));
-    problem.first_step = step_for_failed_probe(latest[member]);
+    if (!missing_copy) missing_copy = describe_missing_copy(survey);
+    auto& problem = survey.add(ProblemCode::member_unanswered, sample,
+                               fmt::format("the probes of {} keep failing.{}{}{}", survey.with_host(member),
+                                           error, *missing_copy, survey.hints(member)));
+    problem.first_step = step_for_failed_probe(survey, latest[member]);
     if (!survey.select(metric::kLeaderLockHolder, "holder", member).empty()) {
       problem.text +=
           " The member still holds the leader lock. A proxy that checks this address may stop sending "
@@ -61,7 +64,7 @@ void find_unanswered_members(Survey& survey, Memory& memory) {
           "the leader's work.";
     }
     auto& entry = problem.entry;
-    entry.statement = clause;
+    entry.statement = "probe failed";
     if (const auto* failure = latest[member]) {
       entry.statement += ": " + shorten(failure->message(), journal::kMaxText);
       entry.evidence = {{"reason", std::string(name(failure->kind()))}};
@@ -69,20 +72,33 @@ void find_unanswered_members(Survey& survey, Memory& memory) {
   }
 }
 
-std::string_view advice_for_gap(std::string_view reason) {
+struct GapWords {
+  std::string_view reason;
+  std::string_view first_step;
+};
+
+GapWords describe_gap(std::string_view part, std::string_view reason) {
   if (reason == "permission")
-    return "The server denies access. Check the credentials and permissions of the monitoring account.";
+    return {.reason = " The server denies access.",
+            .first_step = "Check the credentials and permissions of the monitoring account."};
   if (reason == "timeout")
-    return "The server does not reply in time. Raise the target's timeout or reduce the server's load.";
+    return {.reason = " The server does not reply in time.",
+            .first_step = "Raise the target's timeout, or reduce the server's load."};
   if (reason == "limit")
-    return "A size limit was reached. Raise it, exclude what you do not need, or split the target.";
+    return {.reason = " A size limit was reached.",
+            .first_step = "Raise the limit, exclude what you do not need, or split the target."};
+  if (reason == "missing" && part == "membership")
+    return {.reason = "", .first_step = "Compare the target's members with those of the cluster."};
   if (reason == "missing")
-    return "Something named in the configuration does not exist. Correct the name or remove it.";
+    return {.reason = " Something named in the configuration does not exist.",
+            .first_step = "Correct the name in the target's configuration, or remove it."};
   if (reason == "unreadable")
-    return "The data cannot be read or parsed. Check the server's state, the data's format and the target's "
-           "configuration.";
-  if (reason == "unsupported") return "The server's settings hide the data. Change the setting.";
-  return "Requests for it fail. Check the server's health and logs.";
+    return {.reason = " The data cannot be read or parsed.",
+            .first_step = "Check the server's state, the data's format and the target's configuration."};
+  if (reason == "unsupported")
+    return {.reason = " The server's settings hide the data.",
+            .first_step = "Change the server's setting, or exclude this part from the target."};
+  return {.reason = " Requests for it fail.", .first_step = "Check the server's health, and read its log."};
 }
 
 void find_monitoring_gaps(Survey& survey) {
@@ -90,13 +106,13 @@ void find_monitoring_gaps(Survey& survey) {
     std::string part(label(sample, "part"));
     const auto details = survey.select(metric::kFaultInfo, "part", part);
     std::ranges::replace(part, '_', ' ');
+    const auto gap = describe_gap(part, label(sample, "reason"));
     const auto text =
-        fmt::format("monitoring of {} is incomplete, so related alerts may not fire. {} Details: {}.", part,
-                    part == "membership" && label(sample, "reason") == "missing"
-                        ? "Compare the target's members with those of the cluster."
-                        : advice_for_gap(label(sample, "reason")),
-                    details.empty() ? "see the target's status page" : label(details.front(), "reason"));
+        fmt::format("monitoring of {} is incomplete, so related alerts may not fire.{} {}.", part, gap.reason,
+                    details.empty() ? "The target's status page has the details"
+                                    : fmt::format("Details: {}", label(details.front(), "reason")));
     auto& problem = survey.add(ProblemCode::monitoring_incomplete, sample, text);
+    problem.first_step = gap.first_step;
     problem.subject = label(sample, "part");
     problem.entry.delay = kLastingGap;
     if (!details.empty()) problem.entry.statement += fmt::format(": {}", label(details.front(), "reason"));
@@ -139,12 +155,13 @@ void find_broken_links(Survey& survey) {
   for (const auto& row : replicas_of(survey.round().samples))
     rows[name_in_scope(row.member, row.scope)] = row;
   const auto sources = replication_sources(*survey.round().facts);
-  ReplicaRow without_lag;
-  without_lag.link_up = 0;
+  const auto missing_copy = describe_missing_copy(survey);
+  const auto leader = survey.profile().roles.leader;
   for (const auto* sample : links) {
     const auto member = label(sample, "member");
     const auto scope = label(sample, "scope");
-    auto text = fmt::format("{}: {}.", survey.with_host(member), describe(without_lag));
+    auto text = fmt::format("the replication link of {} is down, so it receives no new data.",
+                            survey.with_host(member));
     const bool is_detached = scope.empty() && has_no_source(*survey.round().facts, member);
     if (is_detached)
       text +=
@@ -162,11 +179,18 @@ void find_broken_links(Survey& survey) {
     if (source != sources.end() &&
         (leaders.size() != 1 || label(leaders.front(), "member") != source->second))
       text += fmt::format(" Its source is {}.", survey.with_host(source->second));
-    if (leaders.size() == 1 && label(leaders.front(), "member") != member)
-      text += survey.members("The current leader is", leaders);
-    if (survey.select(metric::kReplicationFurthestAhead, "scope", scope).size() > 1)
-      text += survey.members("No leader is reachable. No replica has applied more than",
-                             survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive));
+    if (scope.empty() && !missing_copy.empty()) {
+      text += missing_copy;
+    } else if (leaders.size() == 1 && label(leaders.front(), "member") != member) {
+      text +=
+          fmt::format(" The current {} is {}.", leader, survey.with_host(label(leaders.front(), "member")));
+    }
+    if (survey.select(metric::kReplicationFurthestAhead, "scope", scope).size() > 1) {
+      const auto ahead = survey.select(metric::kReplicationFurthestAhead, "scope", scope, is_positive);
+      text += fmt::format(" No {} is reachable.", leader) + sentence("No replica has applied more than",
+                                                                     "No replica has applied more than",
+                                                                     survey.names(ahead));
+    }
     const auto& row = rows[name_in_scope(member, scope)];
     auto& problem = survey.add(ProblemCode::link_down, sample, std::move(text));
     problem.first_step = is_detached
@@ -200,17 +224,25 @@ void find_quorums_at_risk(Survey& survey) {
     if (survey.select(metric::kQuorumMembers, "scope", scope, is_redundant).empty() &&
         survey.select(metric::kQuorumExpectedMembers, "scope", scope, is_redundant).empty())
       continue;
-    // The line about the members names those that fail, but not in which of several scopes.
     const auto unlinked = survey.select(metric::kReplicationLinkUp, "scope", scope, is_zero);
-    auto missing = scope.empty() ? "" : survey.members("Not replicating:", unlinked);
+    // A member that is down may not belong to this scope.
+    auto missing = scope.empty() ? describe_down_members(survey) : "";
+    if (missing.empty() && scope.empty())
+      missing = sentence(survey.names(survey.select(metric::kMemberServing, is_zero)),
+                         "is not serving clients", "are not serving clients");
+    if (missing.empty())
+      missing = sentence(survey.names(unlinked), "is not replicating", "are not replicating");
     if (unlinked.empty() && survey.round().facts->unanswered.empty() &&
         survey.select(metric::kMemberServing, is_zero).empty()) {
       if (!leaderless) leaderless = find_leaderless_voters(survey);
-      missing = sentence("Not following a leader:", (*leaderless)[scope]);
+      missing = sentence((*leaderless)[scope], "follows no leader", "follow no leader");
       if (missing.empty()) missing = describe_partitions(survey);
     }
     add_quorum_problem(survey, ProblemCode::quorum_at_risk, sample,
-                       "; one more failure loses quorum." + missing);
+                       ", so one more failure would lose the quorum." + missing)
+        .first_step =
+        "Check why the missing voter is down or disconnected. Do not restart or upgrade another voter until "
+        "it is back.";
   }
 }
 
@@ -219,14 +251,24 @@ void find_members_out_of_service(Survey& survey) {
     if (!survey.profile().serves_without_leader && is_zero_for(survey, metric::kReplicationLinkUp, sample))
       continue;
     const auto member = label(sample, "member");
-    survey.add(ProblemCode::member_not_serving, sample,
-               fmt::format("{}: {}.{}", survey.with_host(member), sample->series->family->fault.text,
-                           survey.reason("Reason:", metric::kMemberServing, member)));
+    auto& problem =
+        survey.add(ProblemCode::member_not_serving, sample,
+                   fmt::format("{} responds but is not serving clients.{}", survey.with_host(member),
+                               survey.reason("Reason:", metric::kMemberServing, member)));
+    problem.entry.statement = std::string(sample->series->family->fault.text) + survey.detail(*sample);
+    problem.first_step =
+        "Read the member's log, and check its connections to the other members. Do not restart a member that "
+        "is loading or synchronizing its data.";
   }
   for (const auto* sample : survey.select(survey.metric_of(ProblemCode::member_without_quorum), is_zero)) {
-    survey.add(ProblemCode::member_without_quorum, sample,
-               fmt::format("{}: {} and will not start resources.", survey.with_host(label(sample, "member")),
-                           sample->series->family->fault.text));
+    auto& problem =
+        survey.add(ProblemCode::member_without_quorum, sample,
+                   fmt::format("{} is in a partition without quorum and will not start resources.",
+                               survey.with_host(label(sample, "member"))));
+    problem.entry.statement = std::string(sample->series->family->fault.text) + survey.detail(*sample);
+    problem.first_step =
+        "Run `corosync-quorumtool` on the node, and check its network links to the other nodes. Do not force "
+        "a quorum while the other nodes may be running.";
   }
 }
 

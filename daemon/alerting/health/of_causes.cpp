@@ -1,8 +1,8 @@
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/words.hpp"
 
 namespace qw::health {
 namespace {
@@ -34,8 +34,8 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical, const ClockPr
     case monitor_isolated:
       return {ProblemCode::monitor_isolated, " Their state is unknown to this daemon.",
               fmt::format("Check from another host whether the clusters are up, then check the network of "
-                          "the quorumwatch host{}{}. Do not fail over because of this alert.",
-                          host.empty() ? "" : " ", host)};
+                          "{}. Do not fail over because of this alert.",
+                          name_own_host(host))};
     case login_rejected:
     case resolver_failing:
       return {
@@ -96,10 +96,10 @@ Labels labels_of_cause(const causes::Cause& cause) {
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, const ClockProfile& clock) {
   // If one target rejects the login, its own alerts state that.
   if (cause.kind == causes::Kind::login_rejected && cause.affected.size() < 2) return std::nullopt;
-  auto words = words_for(cause, is_critical, clock);
-  if (!words.code) return std::nullopt;
+  auto wording = words_for(cause, is_critical, clock);
+  if (!wording.code) return std::nullopt;
   Problem problem;
-  problem.code = &code_of(*words.code);
+  problem.code = &code_of(*wording.code);
   problem.labels = labels_of_cause(cause);
   problem.spans_gaps = cause.intermittent;
 
@@ -108,9 +108,11 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, 
     targets.push_back(causes::describe(affected.target));
     problem.witnesses.insert(affected.members.begin(), affected.members.end());
   }
-  problem.text =
-      fmt::format("{}{} Affected targets: {}.", cause.summary, words.effect, fmt::join(targets, ", "));
-  problem.first_step = std::move(words.first_step);
+  // Each team must find its own targets.
+  const auto count = targets.size();
+  problem.text = fmt::format("{}{} This affects {}.", cause.summary, wording.effect,
+                             words::list(std::move(targets), count));
+  problem.first_step = std::move(wording.first_step);
   problem.impact = problem.code->impact;
   return problem;
 }

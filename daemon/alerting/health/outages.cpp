@@ -9,9 +9,8 @@
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/duration.hpp"
-#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
@@ -20,10 +19,6 @@ namespace qw::health {
 namespace {
 
 constexpr std::size_t kMaxLeadersKept = 1024;
-
-std::string fault_text(const Sample* sample) {
-  return std::string(sample->series->family->fault.text) + ".";
-}
 
 /// Clients get such an error too. The others concern the daemon's account, settings or host.
 bool is_connection_failure(const Unanswered& failure) {
@@ -56,13 +51,25 @@ std::string quote_errors(Survey& survey) {
     return std::pair(!responding.contains(member), member);
   });
 
-  std::string out;
-  std::set<std::string_view> errors;
+  std::vector<std::string> errors;
   for (const auto* info : infos) {
-    if (errors.size() < kMaxErrors && errors.insert(label(info, "reason")).second)
-      out += fmt::format(" Error: {}.", label(info, "reason"));
+    auto error = words::quoted(label(info, "reason"));
+    if (errors.size() < kMaxErrors && std::ranges::count(errors, error) == 0)
+      errors.push_back(std::move(error));
   }
-  return out;
+  if (errors.empty()) return "";
+  return errors.size() == 1 ? fmt::format(" The error is {}.", errors.front())
+                            : fmt::format(" The errors are {} and {}.", errors.front(), errors.back());
+}
+
+/// The main clause, which names the members.
+std::string describe_failed_probes(const Survey& survey) {
+  const auto members = survey.names(survey.select(metric::kMemberUp, is_zero));
+  if (members.empty()) return "all probes fail.";
+  if (members.size() == 1) return fmt::format("all probes of the only member, {}, fail.", members.front());
+  return fmt::format("all probes of {} members fail ({}).",
+                     members.size() == 2 ? "both" : fmt::format("the {}", members.size()),
+                     words::list(members));
 }
 
 /// A daemon that has just started cannot tell a wrong address from an outage that began earlier.
@@ -85,7 +92,7 @@ void find_target_down(Survey& survey, const Memory& memory) {
     const bool is_not_ready = std::ranges::any_of(failures, rejects_all);
     const bool may_be_wrong_address = is_unreachable && !is_not_ready && has_never_succeeded(survey, memory);
 
-    auto text = "all probes failed." + quote_errors(survey);
+    auto text = describe_failed_probes(survey) + quote_errors(survey);
     if (!failures.empty() && !is_not_ready && !is_unreachable)
       text += explain_failure(failures.front().error.kind());
     if (may_be_wrong_address) {
@@ -99,11 +106,12 @@ void find_target_down(Survey& survey, const Memory& memory) {
 
     auto& problem = survey.add(is_down ? ProblemCode::target_down : ProblemCode::target_unobserved, sample,
                                std::move(text));
-    problem.entry.statement += ": " + shorten(survey.round().reason, journal::kMaxText);
+    problem.entry.statement = "all probes failed: " + shorten(survey.round().reason, journal::kMaxText);
     if (!is_unreachable) {
-      problem.first_step =
-          "Connect with the system's own client from the quorumwatch host. If that works, compare its "
-          "address, credentials and TLS settings with those of quorumwatch.";
+      problem.first_step = fmt::format(
+          "Connect with the system's own client from {}. If that works, compare its address, credentials and "
+          "TLS settings with those of quorumwatch.",
+          survey.own_host());
     } else if (is_not_ready) {
       problem.first_step =
           "Read the server's log for the progress of its start, recovery or shutdown. Do not restart a "
@@ -114,9 +122,10 @@ void find_target_down(Survey& survey, const Memory& memory) {
           "existing data. Do not start a {} that was replaced or has lost its data.",
           survey.profile().roles.leader == "primary" ? "primary" : "server");
     } else {
-      problem.first_step =
-          "Connect with the system's own client from another host. If that works, check the network of the "
-          "quorumwatch host, and otherwise the servers and their hosts.";
+      problem.first_step = fmt::format(
+          "Connect with the system's own client from another host. If that works, check the network of {}. "
+          "Otherwise, check the servers and their hosts.",
+          survey.own_host());
     }
     if (may_be_wrong_address)
       advise_first(problem,
@@ -129,11 +138,11 @@ void find_lost_quorum(Survey& survey) {
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
     const bool still_serves = survey.profile().serves_without_quorum;
     const auto* const work = survey.profile().has_clients ? "commit writes" : "start resources";
-    const auto text = fmt::format(". {} cluster cannot {}.",
-                                  survey.round().facts->unanswered.empty()
-                                      ? "The"
-                                      : "Unless the others are running and have a majority, the",
-                                  still_serves ? "fail over" : work);
+    const auto harm = fmt::format("the cluster cannot {}", still_serves ? "fail over" : work);
+    const auto text = survey.round().facts->unanswered.empty()
+                          ? fmt::format(", so {}.", harm)
+                          : fmt::format(". Unless the others are running and have a majority, {}.{}", harm,
+                                        describe_down_members(survey));
     const auto step = step_to_restore_quorum(survey, label(sample, "scope"));
     auto& problem = add_quorum_problem(
         survey, still_serves ? ProblemCode::failover_quorum_lost : ProblemCode::quorum_lost, sample, text);
@@ -143,7 +152,8 @@ void find_lost_quorum(Survey& survey) {
   for (const auto* sample : survey.select(survey.metric_of(ProblemCode::no_majority), is_zero)) {
     advise_first(
         survey.add(ProblemCode::no_majority, sample,
-                   "no reachable node is in a partition with a majority, so writes to these nodes fail."),
+                   "no reachable node is in a partition with a majority, so writes to these nodes fail." +
+                       describe_down_members(survey)),
         step_to_restore_quorum(survey, ""));
   }
 }
@@ -152,12 +162,12 @@ std::string step_without_leader(Survey& survey, std::string_view scope) {
   // The candidates for a lock, or for a proxy's backend, are not members of the target.
   if (!scope.empty() && !survey.leadership(scope).voters)
     return fmt::format("Check whether the processes that can lead {} are running, and read their logs.",
-                       scope);
+                       words::quoted(scope));
   return step_to_restore_quorum(survey, scope);
 }
 
 struct FormerLeader {
-  std::string state;       ///< continues its name; empty if unknown
+  std::string state;       ///< a predicate; empty if unknown
   std::string first_step;  ///< empty if the general step fits
 };
 
@@ -167,17 +177,17 @@ FormerLeader describe_former_leader(Survey& survey, const std::string& member, c
   const auto own = std::ranges::find(row.claims, member, &LeadershipRow::Claim::member);
   if (own == row.claims.end()) {
     if (!survey.select(metric::kLeaderLockHolder, "holder", member).empty())
-      return {.state = ", which is still the holder of the leader lock",
+      return {.state = "is still the holder of the leader lock",
               .first_step =
                   fmt::format("Check whether {} is still doing the leader's work before you restart it.",
                               survey.with_host(member))};
-    return {.state = responds ? ", which responds but reports no role" : "", .first_step = {}};
+    return {.state = responds ? "responds but reports no role" : "", .first_step = {}};
   }
   // A proxy or a peer also reports the role of a server that is down.
   if (own->leads || !responds) return {};
 
   const auto& roles = survey.profile().roles;
-  FormerLeader out{.state = fmt::format(", which is running but no longer acts as the {}", roles.leader),
+  FormerLeader out{.state = fmt::format("is running but no longer acts as the {}", roles.leader),
                    .first_step = {}};
   // Thousands of scopes can lack a leader, so only the cluster itself searches the facts.
   if (!row.scope.empty()) return out;
@@ -187,9 +197,8 @@ FormerLeader describe_former_leader(Survey& survey, const std::string& member, c
   if (claim == claims.end() || claim->votes) return out;
 
   if (const auto& source = claim->follows) {
-    out.state =
-        fmt::format(", which is running and is now a {} of {}{}", roles.follower, survey.with_host(*source),
-                    survey.is_member(*source) ? "" : " (not a member of this target)");
+    out.state = fmt::format("is running and is now a {} of {}{}", roles.follower, survey.with_host(*source),
+                            survey.is_member(*source) ? "" : " (not a member of this target)");
   }
   out.first_step = fmt::format(
       "Read the log of {} to find out who or what changed its role. Before you restore that role, make sure "
@@ -208,8 +217,28 @@ std::string describe_candidates(const Survey& survey) {
   }
   std::string out;
   for (const auto& [text, members] : members_by_hint | std::views::take(kMaxHints))
-    out += fmt::format(" Note on {}: {}.", name_some(members), text);
+    out += fmt::format(" Note on {}: {}.", words::list(members), text);
   return out;
+}
+
+/// How the probe of a member has failed, as a predicate. Empty if it has not.
+std::string_view describe_silence(const Survey& survey, std::string_view member) {
+  const auto& failures = survey.round().facts->unanswered;
+  const auto failure = std::ranges::find(failures, member, &Unanswered::member);
+  if (failure == failures.end()) return "";
+  if (failure->error.kind() == ErrorKind::refused) return "refuses connections";
+  return is_lost(failure->error) ? "is unreachable, but may still be running" : "cannot be probed";
+}
+
+std::string describe_absence(Survey& survey, const LeadershipRow& row, std::string_view duration) {
+  if (row.held) return fmt::format("the lock has had no live holder for {}.", duration);
+  const auto leader = survey.profile().roles.leader;
+  const bool stops_writes = row.scope.empty() && survey.profile().has_clients &&
+                            (leader == "primary" || row.voters) && !survey.has_completed("write");
+  const auto* const harm = stops_writes ? ", so writes probably fail" : "";
+  return survey.round().facts->unanswered.empty()
+             ? fmt::format("there has been no {} for {}{}.", leader, duration, harm)
+             : fmt::format("no {} has responded for {}{}.", leader, duration, harm);
 }
 
 void find_missing_leaders(Survey& survey, Memory& memory) {
@@ -220,25 +249,36 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
   for (const auto* sample : survey.select(metric::kLeaderAbsentSeconds, is_positive)) {
     const auto scope = label(sample, "scope");
     const auto& row = survey.leadership(scope);
-    const auto last = memory.last_leaders.find(scope);
-    std::string context, reason;
+    const auto duration = words::duration(sample->value < 1 ? sample->value : std::floor(sample->value));
+    auto text = describe_absence(survey, row, duration);
+    auto statement = "no known leader" + (sample->value < 1 ? "" : " for " + spoken_duration(sample->value));
     FormerLeader former;
-    if (last != memory.last_leaders.end()) {
+    if (const auto last = memory.last_leaders.find(scope); last != memory.last_leaders.end()) {
       former = describe_former_leader(survey, last->second, row);
-      context = "; last leader: " + survey.with_host(last->second) + former.state;
-      reason = survey.reason("The last leader is not serving:", metric::kMemberServing, last->second);
+      const auto member = survey.with_host(last->second);
+      const auto state =
+          former.state.empty() ? describe_silence(survey, last->second) : std::string_view(former.state);
+      text += state.empty() ? fmt::format(" The last one was {}.", member)
+                            : fmt::format(" The last one, {}, {}.", member, state);
+      text += survey.reason("It is not serving clients:", metric::kMemberServing, last->second);
+      statement +=
+          fmt::format("; last leader: {}{}{}", member, former.state.empty() ? "" : ", which ", former.state);
+    } else if (scope.empty()) {
+      text += describe_down_members(survey);
     }
-    if (!row.unchecked.empty() && row.leaders != 0.0)
-      context += "; a member that does not respond may still be the leader";
-    if (scope.empty()) reason += describe_candidates(survey);
+    if (!row.unchecked.empty() && row.leaders != 0.0) {
+      text +=
+          fmt::format(" A member that does not respond may still be the {}.", survey.profile().roles.leader);
+      statement += "; a member that does not respond may still be the leader";
+    }
+    if (scope.empty()) text += describe_candidates(survey);
     if (row.held == 0.0)
-      reason += " If the lock is free on purpose, as between the runs of a job, remove it from the target.";
-    const std::string clause = "no known leader";
-    auto& problem = survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample,
-                               fmt::format("{}{}.{}", clause, context, reason));
-    const auto duration = sample->value < 1 ? "" : " for " + spoken_duration(sample->value);
+      text += " If the lock is free on purpose, as between the runs of a job, remove it from the target.";
+    auto& problem =
+        survey.add(row.held ? ProblemCode::lock_not_held : ProblemCode::no_leader, sample, std::move(text));
+    problem.figures = {duration};
     problem.entry = {.kind = journal::Kind::election,
-                     .statement = fmt::format("{}{}{}", clause, duration, context),
+                     .statement = std::move(statement),
                      .evidence = journal::evidence_of_leaders(row),
                      .size = sample->value,
                      .may_be_routine = true};
@@ -256,8 +296,9 @@ void find_hanging_commits(Survey& survey) {
       const auto unlinked =
           survey.select(metric::kReplicationLinkUp, "scope", label(sample, "scope"), is_zero);
       const auto text =
-          fmt::format("on {}, {}{}{}", survey.with_host(member), fault_text(sample),
-                      survey.reason("Reason:", name, member), survey.members("Not replicating:", unlinked));
+          fmt::format("on {}, {}.{}{}", survey.with_host(member), sample->series->family->fault.text,
+                      survey.reason("Reason:", name, member),
+                      sentence(survey.names(unlinked), "is not replicating", "are not replicating"));
       advise(survey.add(ProblemCode::commits_hang, sample, text),
              unlinked.empty() && survey.down().names.empty()
                  ? "Check the disks of the primary and the other members, and whether a backup locks them."
@@ -277,14 +318,40 @@ AlarmProfile describe_alarm(const SystemProfile& profile, std::string_view alarm
 void find_alarms(Survey& survey) {
   for (const auto* sample : survey.select(metric::kAlarmActive, is_positive)) {
     const auto alarm = label(sample, "alarm");
-    const auto where = survey.members("on", survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
-    const auto words = describe_alarm(survey.profile(), alarm);
-    const auto text =
-        fmt::format("the {} alarm is active{} {}", alarm, where.empty() ? "." : where, words.effect);
+    const auto members = survey.names(survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
+    const auto known = describe_alarm(survey.profile(), alarm);
+    const auto text = fmt::format("the {} alarm is active{}{}. {}", alarm, members.empty() ? "" : " on ",
+                                  words::list(members), known.effect);
     survey
-        .add(words.is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample, text,
+        .add(known.is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample, text,
              {"member"})
-        .first_step = words.first_step;
+        .first_step = known.first_step;
+  }
+}
+
+/// The main clause. `number` is `count` in digits.
+std::string describe_lost_shards(ProblemCode code, double count, std::string_view number) {
+  const auto form = [count](std::string_view one, std::string_view several) {
+    return words::agree(count, one, several);
+  };
+  switch (code) {
+    case ProblemCode::slots_unserved:
+      return fmt::format("{} of the 16,384 hash slots {} unavailable because no live master serves {}.",
+                         number, form("is", "are"), form("it", "them"));
+    case ProblemCode::partitions_leaderless:
+      return fmt::format(
+          "{} {} no live leader.", number,
+          form("partition is offline because it has", "partitions are offline because they have"));
+    case ProblemCode::under_min_isr:
+      return fmt::format("{} {} acks=all writes because the ISR is below min.insync.replicas.", number,
+                         form("partition rejects", "partitions reject"));
+    case ProblemCode::ranges_unavailable:
+      return fmt::format(
+          "at least {} {} no quorum or no leaseholder.", number,
+          form("range is unavailable because it has", "ranges are unavailable because they have"));
+    default:
+      return fmt::format("{} {} no active primary.", number,
+                         form("shard is offline because it has", "shards are offline because they have"));
   }
 }
 
@@ -294,19 +361,25 @@ void find_unavailable_shards(Survey& survey) {
     if (code_of(shards.code).group != Group::shards) continue;
     const auto samples = survey.select(shards.metric, is_positive);
     if (samples.empty()) continue;
-    const auto brokers =
-        survey.members("Unavailable brokers:", survey.select(survey.profile().broker_up_metric, is_zero));
     std::vector<std::string> scopes;
     for (const auto* absent : survey.select(metric::kLeaderAbsentSeconds, is_positive)) {
       const auto scope = label(absent, "scope");
-      if (!scope.empty() && !survey.leadership(scope).held) scopes.emplace_back(scope);
+      if (!scope.empty() && !survey.leadership(scope).held) scopes.push_back(words::quoted(scope));
     }
-    auto text = fault_text(samples.front()) + sentence("Without a leader:", std::move(scopes)) +
-                survey.members("Reported by", samples) + survey.reason("Affected:", shards.metric) + brokers;
+    const double count = std::ranges::max(samples, {}, &Sample::value)->value;
+    const auto number = words::exact(count);
+    auto text = describe_lost_shards(shards.code, count, number) +
+                sentence("There is no leader for", "There is no leader for", std::move(scopes)) +
+                sentence(survey.names(samples), "reports this", "report this") +
+                survey.reason("This affects", shards.metric) + describe_down_members(survey) +
+                describe_fenced_brokers(survey);
     if (shards.code == ProblemCode::partitions_leaderless || shards.code == ProblemCode::shards_leaderless)
       text += " A planned restart also causes this if the data has only one copy.";
     auto& problem = survey.add(shards.code, samples.front(), text, {"member"});
-    problem.value = std::ranges::max(samples, {}, &Sample::value)->value;
+    problem.value = count;
+    problem.figures = {number};
+    problem.entry.statement =
+        std::string(samples.front()->series->family->fault.text) + survey.detail(*samples.front());
     advise_first(problem, step_to_restore_data(survey));
   }
 }
@@ -321,20 +394,31 @@ bool only_parts_refuse_reads(const Facts& facts) {
   return any;
 }
 
+/// One sentence for each different error.
+std::string quote_request_errors(Survey& survey, std::string_view operation) {
+  constexpr std::size_t kMaxErrors = 3;
+  std::map<std::string_view, Survey::Selection> by_error;
+  for (const auto* failure : survey.select(metric::kServiceFailureInfo, "operation", operation))
+    by_error[label(failure, "reason")].push_back(failure);
+  std::string out;
+  for (const auto& [error, failures] : by_error | std::views::take(kMaxErrors)) {
+    const auto members = words::list(survey.names(failures));
+    out += fmt::format(" The error{}{} is: {}.", members.empty() ? "" : " on ", members, error);
+  }
+  return out;
+}
+
 void find_failing_requests(Survey& survey, std::string_view operation) {
   const bool is_write = operation == "write";
   for (const auto* sample : survey.select(metric::kServiceOutageSeconds, "operation", operation)) {
-    auto text = fmt::format("{}s fail.", operation);
-    auto failures = survey.select(metric::kServiceFailureInfo, "operation", operation);
-    if (failures.size() > 3) failures.resize(3);
-    for (const auto* failure : failures) {
-      const auto member = label(failure, "member");
-      text += fmt::format(" {}: {}.", member.empty() ? "Error" : survey.with_host(member),
-                          label(failure, "reason"));
-    }
+    const auto duration = words::duration(std::max(1.0, std::floor(sample->value)));
+    auto text = fmt::format("{}s have been failing for {}.{}", operation, duration,
+                            quote_request_errors(survey, operation));
     auto& problem = survey.add(is_write ? ProblemCode::writes_failing : ProblemCode::reads_failing, sample,
                                std::move(text));
     problem.first_step = step_for_failing_requests(survey, is_write ? Operation::write : Operation::read);
+    problem.figures = {duration};
+    problem.entry.statement = fmt::format("{}s fail{}", operation, survey.detail(*sample));
     problem.lasted = sample->value;
     problem.is_partial = !is_write && only_parts_refuse_reads(*survey.round().facts);
   }
@@ -360,11 +444,15 @@ void find_unavailable_locks(Survey& survey) {
 }
 
 /// Only if all failover managers have the problem.
-void find_idle_managers(Survey& survey, ProblemCode code, Survey::Test is_idle) {
+void find_idle_managers(Survey& survey, ProblemCode code, Survey::Test is_idle, std::string_view one,
+                        std::string_view several) {
   const auto shown = survey.profile().problem(code);
   const auto idle = survey.select(shown.metric, is_idle);
   if (idle.empty() || idle.size() < survey.select(shown.metric).size()) return;
-  survey.add(code, idle.front(), std::string(trim(survey.members(shown.text, idle))), {"member"});
+  survey.add(code, idle.front(),
+             fmt::format("no Sentinel would replace a failed primary.{}",
+                         sentence(survey.names(idle), one, several)),
+             {"member"});
 }
 
 }  // namespace
@@ -396,9 +484,10 @@ Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* samp
   const double spare = sample->value;
   const auto* const shortfall = row.needed ? ", fewer than the quorum" : ", fewer than a majority";
   const double available = row.needed.value_or(std::floor(voters / 2) + 1) + spare;
-  auto& problem = survey.add(code, sample,
-                             fmt::format("{:.0f} of {:.0f} voters are available{}{}", available, voters,
-                                         spare < 0 ? shortfall : "", rest));
+  const auto clause = fmt::format("{:.0f} of {:.0f} voters {} available{}", available, voters,
+                                  words::agree(available, "is", "are"), spare < 0 ? shortfall : "");
+  auto& problem = survey.add(code, sample, fmt::format("{}{}", clause, rest));
+  problem.entry.statement = spare < 0 ? clause : clause + "; one more failure loses quorum";
   problem.entry.kind = journal::Kind::quorum;
   problem.entry.size = -spare;
   journal::add_evidence(problem.entry.evidence, metric::kQuorumMembers, row.voters);
@@ -416,8 +505,10 @@ void find_outages(Survey& survey, Memory& memory) {
     for (const auto* operation : {"write", "read"}) find_failing_requests(survey, operation);
   }
   find_unavailable_locks(survey);
-  find_idle_managers(survey, ProblemCode::sentinels_unreachable, is_zero);
-  find_idle_managers(survey, ProblemCode::sentinels_in_tilt, is_positive);
+  find_idle_managers(survey, ProblemCode::sentinels_unreachable, is_zero, "cannot reach a quorum",
+                     "cannot reach a quorum");
+  find_idle_managers(survey, ProblemCode::sentinels_in_tilt, is_positive, "is in TILT mode",
+                     "are in TILT mode");
 }
 
 }  // namespace qw::health

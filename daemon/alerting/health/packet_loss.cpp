@@ -5,6 +5,7 @@
 #include "daemon/alerting/causes/symptoms.hpp"
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/packet_paths.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -14,6 +15,7 @@ namespace {
 
 /// Fewer packets cannot show a ratio.
 constexpr double kLeastPackets = 100;
+constexpr double kConfirmedLoss = 0.01;
 
 Labels path_of(const Sample* sample) {
   return {{"member", std::string(label(sample, "member"))}, {"method", std::string(label(sample, "method"))}};
@@ -72,15 +74,17 @@ void add_failing_flows(Survey& survey, const Sample* sample) {
                    .size = std::nullopt};
 }
 
-void add_loss(Survey& survey, ProblemCode code, const Sample* sample, std::string_view size,
-              std::string step) {
+void add_loss(Survey& survey, ProblemCode code, const Sample* sample, std::string step) {
   const auto direction = direction_of_loss(survey, sample);
   const double ratio = value_on_path(survey, metric::kRttLossRatio, sample);
   const double packets = value_on_path(survey, metric::kRttLossSamples, sample);
+  // The loss is confirmed over a longer time than the ratio covers.
+  const auto size = ratio < kConfirmedLoss ? "about 1% or more" : "about " + words::percent(ratio);
   auto& problem =
       survey.add(code, sample,
-                 fmt::format("{} of the packets {} are lost ({}).", size,
+                 fmt::format("{} of the packets {} are lost (measured with {}).", size,
                              describe_lossy_path(survey, direction, sample), label(sample, "method")));
+  problem.figures = {size};
   problem.value = ratio;
   problem.symptom = name(causes::Symptom::reachability);
   problem.first_step = std::move(step);
@@ -101,16 +105,15 @@ void find_packet_loss(Survey& survey) {
     if (value_on_path(survey, metric::kRttLossSamples, sample) < kLeastPackets ||
         has_single_echoes(survey, sample))
       continue;
-    add_loss(
-        survey, ProblemCode::heavy_packet_loss, sample, "more than 20%",
-        fmt::format("Check the network interfaces and links between the quorumwatch host and {} for errors "
-                    "and saturation. Do not fail over unless clients or other members are affected too.",
-                    label(sample, "member")));
+    add_loss(survey, ProblemCode::heavy_packet_loss, sample,
+             fmt::format("Check the network interfaces and links between {} and {} for errors "
+                         "and saturation. Do not fail over unless clients or other members are affected too.",
+                         survey.own_host(), survey.with_host(label(sample, "member"))));
   }
   for (const auto* sample : survey.select(metric::kRttLossConfirmed, is_positive)) {
     if (label(sample, "direction") != "any") continue;
     add_loss(
-        survey, ProblemCode::packet_loss, sample, "about 1% or more",
+        survey, ProblemCode::packet_loss, sample,
         "Check whether other paths to the member also lose packets. Then check the network interfaces at "
         "both ends for errors and drops.");
   }

@@ -162,6 +162,7 @@ struct Problem {
   /// Sentences about the members that are not healthy in the latest round, even if the problem is unknown.
   std::string members = {};
   WallTime worded = {};                   ///< when the figures of `text` were taken
+  double held_value = 0;                  ///< `value` at that time
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
   Severity severity = Severity::warning;  ///< after overrides
   WallTime since;

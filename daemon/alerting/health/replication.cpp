@@ -6,8 +6,8 @@
 #include "daemon/alerting/causes/symptoms.hpp"
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/alerting/health/finders.hpp"
-#include "daemon/core/base/byte_size.hpp"
-#include "daemon/core/base/duration.hpp"
+#include "daemon/alerting/health/member_states.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -58,27 +58,29 @@ LagPlace locate_lag(Survey& survey, const ReplicaRow& row, bool is_down) {
               "before you resume it."};
 }
 
-void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const ReplicaRow& row,
-             double threshold) {
+void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const ReplicaRow& row) {
   const bool is_down = !survey.select(metric::kMemberUp, "member", row.member, is_zero).empty();
   const bool is_paused =
       !survey.select(metric::kPostgresReplayPaused, "member", row.member, is_positive).empty();
   const auto place = locate_lag(survey, row, is_down);
-  auto& problem = survey.add(code, sample,
-                             fmt::format("{} is {}more than {} behind its leader{}.{}",
-                                         name_in_scope(survey.with_host(row.member), row.scope),
-                                         is_down ? "unreachable, and is " : "", spoken_duration(threshold),
-                                         is_paused ? ", and its WAL replay is paused" : "", place.sentence));
+  const std::string precision = row.lower_bound == 1.0 ? "at least" : "about";
+  const auto lag = fmt::format("{} {}", precision, words::duration(sample->value));
+  auto& problem =
+      survey.add(code, sample,
+                 fmt::format("{} is {}{} behind its {}{}.{}", survey.with_host(row.member),
+                             is_down ? "unreachable, and is " : "", lag, survey.profile().roles.leader,
+                             is_paused ? ", and its WAL replay is paused" : "", place.sentence));
+  problem.figures = {lag};
   problem.value = sample->value;
-  problem.precision = row.lower_bound == 1.0 ? "at least" : "about";
+  problem.precision = precision;
   problem.symptom = name(causes::Symptom::redundancy);
   problem.entry = {.kind = journal::Kind::replication,
                    .statement = describe(row),
                    .evidence = journal::evidence_of_replica(row),
                    .size = sample->value};
-  advise(problem,
-         fmt::format("{} Make sure that the leader keeps the log that it needs, and do not fail over to it.",
-                     place.first_step));
+  advise(problem, fmt::format("{} Make sure that the {} keeps the log that the replica needs, and do not "
+                              "fail over to the replica.",
+                              place.first_step, survey.profile().roles.leader));
 }
 
 void find_lagging_replicas(Survey& survey) {
@@ -93,18 +95,21 @@ void find_lagging_replicas(Survey& survey) {
         rows[name_in_scope(row.member, row.scope)] = row;
     }
     const auto& row = rows[name_in_scope(label(sample, "member"), label(sample, "scope"))];
-    if (sample->value > critical) add_lag(survey, ProblemCode::replication_lag_long, sample, row, critical);
-    if (sample->value > warning) add_lag(survey, ProblemCode::replication_lag, sample, row, warning);
+    if (sample->value > critical) add_lag(survey, ProblemCode::replication_lag_long, sample, row);
+    if (sample->value > warning) add_lag(survey, ProblemCode::replication_lag, sample, row);
   }
 }
 
 void find_under_replicated_partitions(Survey& survey) {
   for (const auto* sample : survey.select(metric::kKafkaPartitionsUnderReplicated, is_positive)) {
     const auto down = survey.select(metric::kKafkaBrokerUp, is_zero);
+    const auto count = words::count(sample->value, "partition is", "partitions are");
     auto& problem = survey.add(ProblemCode::under_replicated, sample,
-                               "partitions are under-replicated." +
-                                   survey.reason("Affected:", metric::kKafkaPartitionsUnderReplicated) +
-                                   survey.members("Unavailable brokers:", down));
+                               count + " under-replicated." +
+                                   survey.reason("This affects", metric::kKafkaPartitionsUnderReplicated) +
+                                   describe_down_members(survey) + describe_fenced_brokers(survey));
+    problem.figures = {count};
+    problem.entry.statement = "partitions are under-replicated" + survey.detail(*sample);
     problem.value = sample->value;
     problem.symptom = name(causes::Symptom::redundancy);
     // The brokers of a rolling restart must not add up.
@@ -117,7 +122,8 @@ void find_under_replicated_partitions(Survey& survey) {
 }
 
 std::string name_slot(const Survey& survey, const Sample* sample) {
-  return fmt::format("slot {} on {}", label(sample, "slot"), survey.with_host(label(sample, "member")));
+  return fmt::format("the replication slot {} on {}", words::quoted(label(sample, "slot")),
+                     survey.with_host(label(sample, "member")));
 }
 
 /// Like Survey::detail(), which cannot distinguish the slots of a metric that declares no fault.
@@ -140,10 +146,24 @@ void find_lost_slots(Survey& survey) {
                     name_slot(survey, sample), survey.detail(*sample)));
     problem.entry.statement = sample->series->family->fault.text;
     problem.first_step = fmt::format(
-        "Find the standby or subscriber that uses slot {}. A standby can continue with a new slot if the "
+        "Find the standby or subscriber that uses the slot {}. A standby can continue with a new slot if the "
         "server or an archive still has the WAL that it needs. Any other consumer must be rebuilt.",
-        label(sample, "slot"));
+        words::quoted(label(sample, "slot")));
   }
+}
+
+std::string_view step_for_slot(bool is_active, bool waits_for_standby) {
+  if (waits_for_standby)
+    return "Start or repair the standby that the slot waits for. If that standby is gone for good, remove "
+           "its "
+           "slot from synchronized_standby_slots on the primary. Do not drop the waiting slot.";
+  if (is_active)
+    return "Check the server's free disk space, and read the log of the slot's consumer. A consumer whose "
+           "slot "
+           "is dropped must be rebuilt.";
+  return "Check the server's free disk space. If the slot's consumer is still needed, start or repair it. If "
+         "it "
+         "is gone for good, drop the slot. A consumer whose slot is dropped must be rebuilt.";
 }
 
 void find_slots_holding_log(Survey& survey, Memory& memory) {
@@ -171,24 +191,20 @@ void find_slots_holding_log(Survey& survey, Memory& memory) {
         (sample->value >= kRetainedWhileActive || memory.inactive_slots.contains(journal_subject(slot)));
     if (!is_large && !is_stalled && withheld.empty()) continue;
 
-    const std::string_view state = active->value == 0 || stands_still
-                                       ? "is not advancing"
-                                       : "is in use, but exceeds slot_retained_bytes";
+    std::string_view state = stands_still ? "is not advancing" : "is in use, but exceeds slot_retained_bytes";
+    if (active->value == 0) state = "is inactive";
+    const auto retained = words::bytes(sample->value);
     auto& problem = survey.add(ProblemCode::slot_holds_log, sample,
-                               fmt::format("{} {}{}.", name_slot(survey, sample), state, withheld));
+                               fmt::format("{} {}{}. It retains {} of WAL, which can fill the disk.",
+                                           name_slot(survey, sample), state, withheld, retained));
+    problem.figures = {retained};
     problem.value = problem.entry.size = sample->value;
     problem.entry.kind = journal::Kind::replication;
-    problem.entry.statement = fmt::format("the slot {}, and retains {}", state, print_bytes(sample->value));
+    problem.entry.statement = fmt::format("the slot {}, and retains {}", state, retained);
     // A slot retains WAL until the disk is full, so no cause excuses its size. The alert about a lost standby
     // does not imply that logical replication has stopped.
     if (!is_large && withheld.empty()) problem.symptom = name(causes::Symptom::redundancy);
-    problem.first_step = !withheld.empty()
-                             ? "Start or repair the standby that the slot waits for. If that standby is gone "
-                               "for good, remove its slot from "
-                               "synchronized_standby_slots on the primary. Do not drop the waiting slot."
-                             : "Check the server's free disk space, and start or repair the slot's consumer. "
-                               "A consumer whose slot "
-                               "is dropped must be rebuilt.";
+    problem.first_step = step_for_slot(active->value > 0, !withheld.empty());
   }
 }
 

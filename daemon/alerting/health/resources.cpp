@@ -2,6 +2,7 @@
 
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/member_states.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -16,9 +17,10 @@ void find_unavailable_queues(Survey& survey) {
     const auto topic = label(sample, "topic");
     const auto group = label(sample, "consumer_group");
     if (!survey.select(metric::kLeaderAbsentSeconds, "scope", topic, is_positive).empty()) continue;
-    const auto text = fmt::format(
-        "{} cannot deliver messages{}{}, because a queue process, server or link is down.{}", topic,
-        group.empty() ? "" : " to ", group, survey.reason("Nodes that are down:", metric::kMembersDown));
+    const auto text =
+        fmt::format("{} cannot deliver messages{}, because a queue process, server or link is down.{}",
+                    words::quoted(topic), group.empty() ? "" : " to " + words::quoted(group),
+                    survey.reason("The cluster reports these nodes as down:", metric::kMembersDown));
     auto& problem = survey.add(ProblemCode::queue_unavailable, sample, text);
     problem.subject = name_consumer(group, topic);
     problem.entry.kind = journal::Kind::consumer;
@@ -31,7 +33,8 @@ void find_unavailable_queues(Survey& survey) {
 Problem& add_backend_down(Survey& survey, const Sample* sample, std::string_view symptom) {
   const auto member = label(sample, "member");
   const auto backend = label(sample, "backend");
-  auto text = fmt::format("backend {} on {} {}.", backend, member, symptom);
+  auto text =
+      fmt::format("the backend {} on {} {}.", words::quoted(backend), survey.with_host(member), symptom);
   auto statement = fmt::format("backend {}", symptom);
   for (const auto* info : survey.select(metric::kFaultInfo, "backend", backend)) {
     if (label(info, "member") != member) continue;
@@ -56,7 +59,7 @@ void find_backends_down(Survey& survey) {
       if (label(expected, "member") == label(sample, "member") && label(expected, "expect") != "one_up")
         add_backend_down(survey, sample, "has no usable server").text +=
             " If the backend is stopped on purpose, as after a blue-green switch, disable its servers in the "
-            "proxy or set 'expect: ignore' for it.";
+            "proxy or set `expect: ignore` for it.";
     }
   }
   for (const auto* sample : survey.select(metric::kBackendAllRequestsFailing, is_positive))
@@ -68,14 +71,15 @@ void find_stopped_clones(Survey& survey) {
   for (const auto* sample : survey.select(instances, is_zero)) {
     const auto scope = label(sample, "scope");
     if (!survey.select(instances, "scope", scope, is_positive).empty()) continue;
-    const auto text = fmt::format("the cloned resource {} is enabled but has no working instance.", scope);
+    const auto text =
+        fmt::format("the cloned resource {} is enabled but has no working instance.", words::quoted(scope));
     survey.add(ProblemCode::clone_stopped, sample, text, {"member"});
   }
 }
 
 void find_missing_names(Survey& survey) {
   for (const auto* sample : survey.select(metric::kDnsNameMissing, is_positive)) {
-    auto text = fmt::format("no resolver returns an address for {}.", label(sample, "name"));
+    auto text = fmt::format("no resolver returns an address for {}.", words::quoted(label(sample, "name")));
     for (const auto* info : survey.select(metric::kFaultInfo, "name", label(sample, "name"))) {
       if (label(info, "what") == "dns_name_missing")
         text += fmt::format(" Details: {}.", label(info, "reason"));
@@ -83,8 +87,7 @@ void find_missing_names(Survey& survey) {
     survey.add(ProblemCode::name_missing, sample, std::move(text)).first_step =
         !survey.down().names.empty()
             ? "Check the DNS servers that do not respond. Then query the authoritative servers for the name."
-            : "Query the authoritative servers for the name. If they have no record, create it, and "
-              "otherwise "
+            : "Query the authoritative servers for the name. If they have no record, create it. Otherwise, "
               "check the resolvers.";
   }
 }

@@ -1,18 +1,25 @@
 #include "daemon/alerting/health/survey.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "daemon/alerting/health/evidence.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/replicas.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/visibility.hpp"
 
 namespace qw::health {
+namespace {
+
+bool are_same(const std::vector<std::string>& names) {
+  return std::ranges::count(names, names.front()) == std::ssize(names);
+}
+
+}  // namespace
 
 std::string journal_subject(const Sample& sample, std::string_view member) {
   const auto& fault = sample.series->family->fault;
@@ -105,15 +112,20 @@ bool Survey::is_refused() const {
 
 std::string Survey::with_host(std::string_view member) const {
   const auto host = machine_of(round_->tuning.get(), member);
-  return host == machine_of(nullptr, member) ? std::string(member) : fmt::format("{} on {}", member, host);
+  return words::member(member, host == machine_of(nullptr, member) ? std::string_view() : host);
 }
 
-std::string Survey::members(std::string_view intro, const Selection& samples) const {
-  std::vector<std::string> names;
+std::vector<std::string> Survey::names(const Selection& samples) const {
+  std::vector<std::string> out;
   for (const auto* sample : samples) {
-    if (!label(sample, "member").empty()) names.push_back(with_host(label(sample, "member")));
+    if (!label(sample, "member").empty()) out.push_back(with_host(label(sample, "member")));
   }
-  return sentence(intro, std::move(names));
+  return out;
+}
+
+std::string Survey::own_host() const {
+  const auto& listed = round_->facts->traits.own_host;
+  return name_own_host(listed.empty() ? machine_ : machine_of(round_->tuning.get(), listed));
 }
 
 std::string Survey::hints(std::string_view member) {
@@ -129,7 +141,10 @@ std::string Survey::hints(std::string_view member) {
     }
   }
   const auto found = hints_->find(member);
-  return found == hints_->end() ? "" : fmt::format(" Note: {}.", fmt::join(found->second, "; "));
+  if (found == hints_->end()) return "";
+  std::string out;
+  for (const auto text : found->second) out += fmt::format(" Note: {}.", text);
+  return out;
 }
 
 bool Survey::is_member(std::string_view address) {
@@ -138,17 +153,17 @@ bool Survey::is_member(std::string_view address) {
 
 const Survey::Down& Survey::down() {
   if (down_) return *down_;
-  auto& down = down_.emplace(Down{.names = {}, .all_refuse = true});
+  auto& down = down_.emplace(Down());
   for (const auto& failure : round_->facts->unanswered) {
     const bool refuses = failure.error.kind() == ErrorKind::refused;
     if (!refuses && !is_lost(failure.error)) continue;
     down.names.push_back(with_host(failure.member));
-    down.all_refuse = down.all_refuse && refuses;
+    (refuses ? down.refusing : down.unreachable).push_back(down.names.back());
   }
   for (const auto* broker : select(profile_->broker_up_metric, is_zero)) {
     if (is_member(label(broker, "member"))) continue;
     down.names.push_back(with_host(label(broker, "member")));
-    down.all_refuse = false;
+    down.unreachable.push_back(down.names.back());
   }
   std::ranges::sort(down.names, NumericLess());
   down.names.erase(std::ranges::unique(down.names).begin(), down.names.end());
@@ -205,14 +220,20 @@ Problem& Survey::add(ProblemCode code, const Sample* sample, std::string text,
   return problem;
 }
 
-std::string sentence(std::string_view intro, std::vector<std::string> names) {
-  constexpr std::size_t kMaxNames = 5;
+std::string sentence(std::vector<std::string> names, std::string_view one, std::string_view several) {
   if (names.empty()) return "";
-  std::ranges::sort(names, NumericLess());
-  names.erase(std::ranges::unique(names).begin(), names.end());
-  const auto shown = std::span(names).first(std::min(names.size(), kMaxNames));
-  return fmt::format(" {} {}{}.", intro, fmt::join(shown, ", "),
-                     names.size() > kMaxNames ? " and others" : "");
+  const auto predicate = are_same(names) ? one : several;
+  return fmt::format(" {} {}.", words::list(std::move(names)), predicate);
+}
+
+std::string sentence(std::string_view one, std::string_view several, std::vector<std::string> names) {
+  if (names.empty()) return "";
+  const auto intro = are_same(names) ? one : several;
+  return fmt::format(" {} {}.", intro, words::list(std::move(names)));
+}
+
+std::string name_own_host(std::string_view name) {
+  return name.empty() ? "the quorumwatch host" : fmt::format("the quorumwatch host {}", name);
 }
 
 void advise(Problem& problem, std::string first_step) {

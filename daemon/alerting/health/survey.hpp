@@ -36,7 +36,9 @@ class Survey {
   using Selection = std::vector<const Sample*>;
   using Test = bool (*)(double);
 
-  explicit Survey(const Round& round) : round_(&round), profile_(&system_profile(round.target.system)) {}
+  /// `machine` is the name of the daemon's machine, if it is known. It must outlive the survey.
+  explicit Survey(const Round& round, std::string_view machine = {})
+      : round_(&round), profile_(&system_profile(round.target.system)), machine_(machine) {}
 
   const Round& round() const { return *round_; }
   const SystemProfile& profile() const { return *profile_; }
@@ -57,18 +59,21 @@ class Survey {
   /// Whether every failed probe was refused.
   bool is_refused() const;
 
-  /// "10.0.0.1:5432 on db-1", or only the member if its host has no other name.
+  /// "db-1 (10.0.0.1:5432)", or only the member if its host has no other name.
   std::string with_host(std::string_view member) const;
-  /// " INTRO a on db-1, b." for the members of the samples, as sentence() shortens them.
-  std::string members(std::string_view intro, const Selection& samples) const;
-  /// " Note: TEXT." for the member's first hints, which give a reason and its remedy. May be empty.
+  /// The members of the samples, as with_host() prints them.
+  std::vector<std::string> names(const Selection& samples) const;
+  /// "the quorumwatch host db-1", with the name if it is known.
+  std::string own_host() const;
+  /// " Note: TEXT." for each of the member's first hints, which give a reason and its remedy. May be empty.
   std::string hints(std::string_view member);
   /// Whether the target probes this address.
   bool is_member(std::string_view address);
   /// The members and brokers that refuse connections or do not respond.
   struct Down {
     std::vector<std::string> names;  ///< as with_host() prints them, in order
-    bool all_refuse = true;
+    std::vector<std::string> refusing;
+    std::vector<std::string> unreachable;
   };
   const Down& down();
   /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
@@ -87,6 +92,7 @@ class Survey {
  private:
   const Round* round_;
   const SystemProfile* profile_;
+  std::string_view machine_;
   Problems found_;
   std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
   std::optional<std::vector<LeadershipRow>> rows_;
@@ -97,8 +103,12 @@ class Survey {
   std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;
 };
 
-/// " INTRO a, b, c, d, e and others." Empty without names.
-std::string sentence(std::string_view intro, std::vector<std::string> names);
+/// " a ONE." or " a and b SEVERAL." Empty without names.
+std::string sentence(std::vector<std::string> names, std::string_view one, std::string_view several);
+/// " ONE a." or " SEVERAL a and b." Empty without names.
+std::string sentence(std::string_view one, std::string_view several, std::vector<std::string> names);
+/// "the quorumwatch host db-1". `name` may be empty.
+std::string name_own_host(std::string_view name);
 /// Sets the general first step, unless the system has its own.
 void advise(Problem& problem, std::string first_step);
 

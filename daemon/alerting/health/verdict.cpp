@@ -52,12 +52,12 @@ void follow_listing(Subject& target, const Round& round, double elapsed) {
 }
 
 void add_members(Episodes& episodes, const Survey& survey) {
-  std::optional<std::string> members;
+  std::optional<MemberStates> members;
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
-      if (!shows_members(*problem.code)) continue;
+      if (!shows_members(*problem.code, /*are_all_healthy=*/false)) continue;
       if (!members) members = describe_members(survey);
-      problem.members = *members;
+      problem.members = shows_members(*problem.code, members->are_all_healthy) ? members->text : "";
     }
   }
 }
@@ -215,7 +215,7 @@ bool Verdict::on_round(const Round& round) {
   step.elapsed = advance_time(target, round.finished);
   follow_listing(target, round, step.elapsed);
 
-  Survey survey(round);
+  Survey survey(round, self.policy.machine);
   // The other daemon judges the cluster, and this one only warns that it cannot reach the members.
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;

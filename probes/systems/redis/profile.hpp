@@ -14,7 +14,7 @@ inline constexpr ProblemProfile kProblems[] = {
                    "restarted without its data, save the replica's data before it reconnects."},
     {.code = ProblemCode::no_leader,
      .first_step =
-         "Check whether the last leader is running, and read its log. Before you promote a replica, make "
+         "Check whether the last primary is running, and read its log. Before you promote a replica, make "
          "sure that the old primary is down. Do not start a primary that has replicas and no persistence."},
     {.code = ProblemCode::slots_unserved,
      .metric = metric::kSlotsUnserved,
@@ -23,12 +23,10 @@ inline constexpr ProblemProfile kProblems[] = {
      .first_step = "Do not promote a replica while its primary is running."},
     {.code = ProblemCode::sentinels_unreachable,
      .metric = metric::kSentinelQuorumReachable,
-     .text = "no Sentinel would replace a failed primary. Sentinels that cannot reach a quorum:",
      .first_step = "Run `SENTINEL CKQUORUM` on each Sentinel. Check that the Sentinels are running and can "
                    "reach each other."},
     {.code = ProblemCode::sentinels_in_tilt,
      .metric = metric::kSentinelTilt,
-     .text = "no Sentinel would replace a failed primary. In TILT mode:",
      .first_step = "Check the Sentinels' hosts for clock steps, pauses and CPU starvation. TILT mode ends 30 "
                    "seconds after the last one."}};
 

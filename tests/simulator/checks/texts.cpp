@@ -44,14 +44,11 @@ std::string_view find_text_fault(const Run& run, const Notice& notice) {
       return "blames a host for a fault between sites";
   }
   if (!has_lost_link && !has_bad_path &&
-      mentions({"not exchanging data", "cut off", "The network", "link is down"}))
+      mentions({"not exchanging data", "cut off", "The network", "the replication link"}))
     return "blames a working link";
   if (notice.alert() == "NoLeader" && follows({demotion}) && !mentions({kUnknownServer}))
     return "omits what the last leader is now";
-  // The description of a gap has the advice.
-  if (cluster_of(notice) && notice.alert() != "MonitoringIncomplete" &&
-      notice.annotations.get("first_step").empty())
-    return "has no first step";
+  if (cluster_of(notice) && notice.annotations.get("first_step").empty()) return "has no first step";
   return {};
 }
 

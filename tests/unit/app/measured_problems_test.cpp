@@ -53,6 +53,7 @@ class Installation {
 
   Tuning tuning;
   std::function<void(Samples&)> measure;
+  std::string unreachable_member;
 
   /// Returns the names of the firing alerts, without their prefix.
   std::multiset<std::string> run(Nanoseconds length) {
@@ -64,6 +65,10 @@ class Installation {
       round->at = WallTime(now_.time_since_epoch());
       round->success = true;
       round->tuning = std::make_shared<const Tuning>(tuning);
+      if (!unreachable_member.empty()) {
+        round->facts->unanswered.push_back(
+            {.member = unreachable_member, .asked = {}, .error = Error(ErrorKind::timeout, "timed out")});
+      }
       measure(samples_);
       round->samples = samples_.take();
       round->layout = samples_.layout();
@@ -78,6 +83,13 @@ class Installation {
     auto out = player_.engine().alerts(now_.time_since_epoch() / 1ms, {});
     std::erase_if(out, [](const AlertPtr& alert) { return alert->ends_at.has_value(); });
     return out;
+  }
+  /// Of the firing or ended alert with this name.
+  std::string annotation(std::string_view alert, std::string_view name) const {
+    for (const auto& sent : player_.engine().alerts(now_.time_since_epoch() / 1ms, {})) {
+      if (sent->labels.get("alertname").ends_with(alert)) return std::string(sent->annotations.get(name));
+    }
+    return "no such alert";
   }
   static TargetId id() { return {.system = "postgres", .name = "orders"}; }
   const replay::RulePlayer& player() const { return player_; }
@@ -143,7 +155,33 @@ TEST(MeasuredProblems, AnAlertHasTheLabelsOfItsMeasurementAndItsValueInTheText) 
                                    {"severity", "warning"},
                                    {"system", "postgres"},
                                    {"target", "orders"}}));
-  EXPECT_THAT(alert->annotations.get("description"), HasSubstr("The lag is about 1m 40s."));
+  EXPECT_THAT(alert->annotations.get("description"), HasSubstr("100 seconds"));
+}
+
+/// A replica's lag pages, and then the replica is unreachable for this long.
+void lose_lagging_replica(Installation& site, Nanoseconds length) {
+  site.measure = [](Samples& out) { out.add(kReplicaLag, 700, {{"member", "a"}}); };
+  ASSERT_THAT(site.run(2min), testing::Contains("ReplicationLagLong"));
+  site.measure = [](Samples&) {};
+  site.unreachable_member = "a";
+  ASSERT_THAT(site.run(length), testing::Contains("ReplicationLagLong"));
+}
+
+TEST(MeasuredProblems, APageThatEndsWithoutEvidenceSaysThatNoRecoveryWasSeen) {
+  Installation site;
+  lose_lagging_replica(site, 12min);
+  EXPECT_EQ(site.annotation("ReplicationLagLong", "resolution"), "");
+  EXPECT_THAT(site.run(4min), testing::Not(testing::Contains("ReplicationLagLong")));
+  EXPECT_EQ(site.annotation("ReplicationLagLong", "resolution"), "no recovery seen");
+}
+
+TEST(MeasuredProblems, ARecoveryAtTheLastMinuteIsNotAnEndWithoutEvidence) {
+  Installation site;
+  lose_lagging_replica(site, 14min);
+  site.unreachable_member.clear();
+  site.measure = [](Samples& out) { out.add(kReplicaLag, 0, {{"member", "a"}}); };
+  EXPECT_THAT(site.run(2min), IsEmpty());
+  EXPECT_EQ(site.annotation("ReplicationLagLong", "resolution"), "");
 }
 
 TEST(MeasuredProblems, EveryConsumerGroupPagesBeyondTheCap) {

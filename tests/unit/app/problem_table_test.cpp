@@ -182,7 +182,7 @@ void check_problems(const Row& check, int second, const health::Verdict& verdict
       for (const auto& problem : episode.problems) {
         if (problem.stage != health::Stage::reported) continue;
         if (!problem.code->alert.empty()) codes.emplace_back(problem.code->name);
-        texts += problem.text + " " + problem.first_step + " " + problem.members + "\n";
+        texts += problem.text + " " + problem.first_step + " " + problem.members + " " + problem.sides + "\n";
       }
     }
   }
@@ -191,7 +191,6 @@ void check_problems(const Row& check, int second, const health::Verdict& verdict
   std::ranges::sort(expected);
   SCOPED_TRACE(check.place + " at " + std::to_string(second) + " s");
   EXPECT_EQ(codes, expected);
-  std::ranges::replace(texts, '|', '/');
   for (const auto& part : std::span(check.cells).subspan(2)) EXPECT_THAT(texts, testing::HasSubstr(part));
 }
 

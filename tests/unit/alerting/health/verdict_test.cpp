@@ -40,12 +40,23 @@ TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {
     return text;
   };
   cluster.run(15, kAllDown);
-  EXPECT_THAT(exported_text(), testing::HasSubstr("probably fail too. Members:"));
+  EXPECT_THAT(exported_text(), testing::Not(testing::HasSubstr("repeatedly")));
   for (int failure = 0; failure < 3; ++failure) {
     cluster.run(10);
     cluster.run(15, kAllDown);
   }
-  EXPECT_THAT(exported_text(), testing::HasSubstr("This is a repeated failure. Members:"));
+  EXPECT_THAT(exported_text(), testing::HasSubstr("repeatedly"));
+}
+
+TEST(Verdict, AGrowingDurationRenewsTheTextOnlyNowAndThen) {
+  JudgedCluster cluster;
+  std::set<std::string> texts;
+  for (int round = 0; round < 720; ++round) {
+    cluster.run(5, kLeaderDown);
+    for (const auto& problem : cluster.problems()) texts.insert(problem.text);
+  }
+  EXPECT_THAT(texts.size(), testing::AllOf(testing::Gt(10U), testing::Lt(50U)));
+  EXPECT_THAT(cluster.problems().front().text, testing::ContainsRegex("for (5[4-9] minutes|1 hour)"));
 }
 
 TEST(Verdict, WithoutExplainEachSpecificSymptomHasItsAlert) {
@@ -58,7 +69,7 @@ TEST(Verdict, TheHeadlineDescribesTheCurrentSymptom) {
   JudgedCluster cluster;
   cluster.run(30, kAllDown);
   EXPECT_EQ(cluster.run(30, kLeaderDown), Alerts{"TargetDown"});
-  EXPECT_THAT(cluster.verdict().problems().front().text, testing::StartsWith("no known leader"));
+  EXPECT_THAT(cluster.verdict().problems().front().text, testing::StartsWith("no primary"));
 }
 
 TEST(Verdict, ASplitBrainPagesBesideAnOutage) {
@@ -282,7 +293,7 @@ TEST(Verdict, ExplainsWhyAProblemWaitsOrIsHidden) {
   };
   EXPECT_EQ(explanation(), "");
   cluster.run(10, kMajorityDown);
-  EXPECT_THAT(explanation(), testing::AllOf(HasSubstr("last leader: 10.0.0.1:9093"), HasSubstr("waiting: "),
+  EXPECT_THAT(explanation(), testing::AllOf(HasSubstr("10.0.0.1:9093"), HasSubstr("waiting: "),
                                             HasSubstr("quorumwatch_leader_absent_seconds = ")));
   cluster.run(60, kMajorityDown);
   EXPECT_THAT(explanation(), HasSubstr("hidden: another alert"));
@@ -312,8 +323,7 @@ TEST(Verdict, ACrashRecoveryIsAnOutageAndNoLoginProblem) {
 TEST(Verdict, TheErrorOfTheLastRunningServerComesBeforeTimeouts) {
   JudgedCluster cluster;
   ASSERT_EQ(cluster.run(90, "power_loss of=0; crash part=1; wrong_password"), Alerts{"TargetDown"});
-  EXPECT_THAT(cluster.problems().front().text,
-              testing::HasSubstr("all probes failed. Error: wrong password."));
+  EXPECT_THAT(cluster.problems().front().text, testing::HasSubstr("wrong password"));
 }
 
 TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
