@@ -45,7 +45,16 @@ struct Affected {
   std::vector<std::string> delayed = {};
   /// The obstructed members that another daemon still probes successfully for the same target.
   std::vector<std::string> reached_by_peers = {};
+  /// The cause began after the split brain of the target, as when a side is stopped for the repair.
+  bool follows_split = false;
   bool operator==(const Affected&) const = default;
+};
+
+/// A round-trip time, and the words with which a summary states it.
+struct Delay {
+  double seconds = 0;
+  std::string text = {};
+  bool operator==(const Delay&) const = default;
 };
 
 struct Cause {
@@ -68,6 +77,7 @@ struct Cause {
   bool intermittent = false;  ///< the fault comes and goes, so the cause also lasts between its episodes
   /// Sorted: the hosts that became unreachable together. `host` is then empty.
   std::vector<std::string> hosts = {};
+  Delay delay = {};  ///< of a slow path
 
   /// Null if the cause does not affect the target.
   const Affected* find(const TargetId& target) const;

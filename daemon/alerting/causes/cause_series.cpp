@@ -168,10 +168,20 @@ void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const 
   if (cause.kind == Kind::bad_path) add(kInfoFamily, with_label(labels, "reason", cause.summary), input.now);
   add(kInfoFamily, with_label(of_alert, "reason", cause.summary), input.now);
 
-  if (affected.can_damage) {
-    damage_[{affected.target, labels}] = {
-        .summary = cause.summary, .until = input.now + kLinger, .last_found = input.now};
-  } else if (const auto known = damage_.find({affected.target, labels}); known != damage_.end()) {
+  const auto known = damage_.find({affected.target, labels});
+  // A later episode of the original cause is no new fault.
+  const bool follows_split =
+      affected.follows_split && (known == damage_.end() || known->second.follows_split);
+  const bool has_outage = target->second.lacks_members || target->second.lacks_leader ||
+                          std::ranges::all_of(target->second.members, [](const MemberState& member) {
+                            return member.failure.has_value();
+                          });
+  if (affected.can_damage && (!follows_split || has_outage)) {
+    damage_[{affected.target, labels}] = {.summary = cause.summary,
+                                          .until = input.now + kLinger,
+                                          .last_found = input.now,
+                                          .follows_split = follows_split};
+  } else if (known != damage_.end()) {
     known->second.last_found = input.now;
   }
 
@@ -189,10 +199,12 @@ void CauseSeries::add_ended_causes(const Input& input) {
     bool is_replaced = false;
     for (auto other = damage_.lower_bound({target->first, {}});
          !is_current(entry) && other != damage_.end() && other->first.first == target->first; ++other) {
-      if (is_current(*other) && other->first.second.get("host") == entry.first.second.get("host"))
+      if (is_current(*other) && !other->second.follows_split &&
+          other->first.second.get("host") == entry.first.second.get("host"))
         is_replaced = true;
     }
-    return is_replaced || (entry.second.until < input.now && !target->second.is_split);
+    return is_replaced ||
+           (entry.second.until < input.now && (!target->second.is_split || entry.second.follows_split));
   });
   for (const auto& entry : damage_) {
     const auto reason =

@@ -44,6 +44,7 @@ class CauseSeries {
     std::string summary;
     SteadyTime until;
     SteadyTime last_found;  ///< the cause may outlast the time in which it can do damage
+    bool follows_split = false;
   };
 
   Entry& add(const MetricFamily& family, Labels labels, SteadyTime until);

@@ -6,13 +6,14 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <map>
 #include <optional>
 #include <utility>
 
-#include "daemon/alerting/causes/wording.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/words.hpp"
 
 namespace qw::causes {
 namespace {
@@ -135,9 +136,11 @@ void name_merged_paths(Finding& merged, const Site& site) {
   std::vector<std::string> sentences;
   if (const auto lossy = paths_with(is_lossy_path, merged.failures); !lossy.empty())
     sentences.push_back(fmt::format("The network loses packets {}.", describe_places(lossy, site)));
-  if (const auto slow = paths_with(is_slow_path, merged.failures); !slow.empty())
-    sentences.push_back(fmt::format("The network is slow {}: {}.", describe_places(slow, site),
-                                    describe_delay(merged.failures)));
+  if (const auto slow = paths_with(is_slow_path, merged.failures); !slow.empty()) {
+    cause.delay = describe_delay(merged.failures);
+    sentences.push_back(
+        fmt::format("The network is slow {}: {}.", describe_places(slow, site), cause.delay.text));
+  }
   if (!large.empty())
     sentences.push_back(
         fmt::format("The network drops large packets (an MTU black hole) {}.", describe_places(large, site)));
@@ -227,7 +230,7 @@ bool is_paging_loss(const Observation& observation) {
          observation.detail != kSingleEchoes;
 }
 
-std::string describe_delay(std::span<const Observation* const> failures) {
+Delay describe_delay(std::span<const Observation* const> failures) {
   std::vector<double> current, usual;
   for (const auto* failure : failures) {
     if (failure->outcome != Outcome::slow) continue;
@@ -238,11 +241,23 @@ std::string describe_delay(std::span<const Observation* const> failures) {
     if (value > 0 && value < failure->value) usual.push_back(value);
   }
   const auto now = median_delay(std::move(current)), before = median_delay(std::move(usual));
-  if (!now) return "";
-  // One digit would make 100 ms of both 140 ms and 90 ms.
-  const int digits = before && *now < 2 * *before ? 2 : 1;
-  const auto text = "about " + rounded_duration(*now, digits);
-  return before ? text + ", usually " + rounded_duration(*before, digits) : text;
+  if (!now) return {};
+  const auto text = "about " + words::duration(*now);
+  return {.seconds = *now, .text = before ? text + ", usually " + words::duration(*before) : text};
+}
+
+void hold_delays(Causes& causes, const Causes& earlier) {
+  for (auto& cause : causes) {
+    if (cause.delay.text.empty()) continue;
+    const auto same = std::ranges::find_if(earlier, [&cause](const Cause& other) {
+      return other.kind == cause.kind && other.host == cause.host && other.peer == cause.peer &&
+             std::abs(other.delay.seconds - cause.delay.seconds) < other.delay.seconds / 4;
+    });
+    const auto at = cause.summary.find(cause.delay.text);
+    if (same == earlier.end() || at == std::string::npos) continue;
+    cause.summary.replace(at, cause.delay.text.size(), same->delay.text);
+    cause.delay = same->delay;
+  }
 }
 
 const Cause* find_merged_paths(const Causes& causes) {

@@ -12,6 +12,9 @@
 namespace qw::causes {
 namespace {
 
+/// A daemon that starts during a split brain sees the evidence of its cause up to a few rounds later.
+constexpr Nanoseconds kFoundWithSplit = std::chrono::seconds(15);
+
 /// Two offsets within this fraction of each other come from the same wrong clock.
 constexpr double kSameOffset = 0.25;
 /// A leader may be replaced this long before the evidence of its fault is complete.
@@ -63,6 +66,7 @@ class Reach {
     if (paths_.empty() && !blinds()) add_dependents(target, out);
     if (cause_->kind == Kind::monitor_isolated) add_dependents(target, out);
     out.can_damage = can_damage(target, out);
+    out.follows_split = target.is_split && since_ > target.split_since + kFoundWithSplit;
     return out;
   }
 

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/diagnose.hpp"
 #include "daemon/alerting/causes/effects.hpp"
 #include "daemon/alerting/causes/lost_groups.hpp"
@@ -221,6 +222,7 @@ void Search::run_on(const TargetStates& targets, const PeerObservations& peers) 
     settling_.withhold_unsettled(findings, now_);
   }
 
+  hold_delays(found, causes_);
   incidents_.update(found, targets, now_, wall_);
   sort_causes(found);
   changed_ = found != causes_;

@@ -190,8 +190,11 @@ Causes split_by_host(const Cause& cause, const std::function<const Tuning*(const
     const auto part_on = [&](std::string_view host) -> Affected& {
       auto& parts = by_host[std::string(host)];
       if (parts.empty() || parts.back().target != all.target)
-        parts.push_back(
-            {.target = all.target, .members = {}, .whole = all.whole, .can_damage = all.can_damage});
+        parts.push_back({.target = all.target,
+                         .members = {},
+                         .whole = all.whole,
+                         .can_damage = all.can_damage,
+                         .follows_split = all.follows_split});
       return parts.back();
     };
     for (const auto& member : all.members) part_on(machine_of(tuning, member)).members.push_back(member);

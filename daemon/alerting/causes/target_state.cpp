@@ -337,8 +337,10 @@ std::size_t count_fatal_losses(const Round& round) {
 }
 
 void read_damage(TargetState& target, const Round& round) {
+  if (!target.is_split) target.split_since = round.started;
   target.is_split = any_sample(round, metric::kSplitBrain, is_above_zero) ||
                     any_sample(round, metric::kSplitBrainDivergedBytes, is_above_zero);
+  target.lacks_leader = target.is_split && any_sample(round, metric::kLeaderAbsentSeconds, is_above_zero);
   target.lacks_members = false;
   target.fatal_losses = 0;
   if (std::ranges::none_of(target.members, &MemberState::has_problem)) return;

@@ -33,6 +33,8 @@ struct TargetState {
   std::size_t mesh_peers = 0;
   std::map<std::string, std::string> zones;  ///< of a mesh, by host
   bool is_split = false;                     ///< it has a split brain, or writes that one has left behind
+  SteadyTime split_since;                    ///< while `is_split`
+  bool lacks_leader = false;                 ///< likewise
   bool lacks_members = false;    ///< for a quorum or a commit; read only while a member has a problem
   std::size_t fatal_losses = 0;  ///< while it has no quorum: how many lost voters it takes to explain that
   std::map<std::pair<std::string, std::string>, Reign> reigns;  ///< by member and scope

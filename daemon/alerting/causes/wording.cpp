@@ -3,15 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
 #include <set>
 #include <tuple>
 #include <utility>
 
 #include "daemon/alerting/causes/degraded_paths.hpp"
-#include "daemon/core/base/duration.hpp"
-#include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/words.hpp"
 
 namespace qw::causes {
 namespace {
@@ -20,7 +18,11 @@ namespace {
 constexpr Nanoseconds kCutIsNoticed = std::chrono::seconds(90);
 
 std::string offset_in_words(double seconds) {
-  return "about " + rounded_duration(seconds, 2) + (seconds > 0 ? " ahead" : " behind");
+  return "about " + words::duration(seconds) + (seconds > 0 ? " ahead" : " behind");
+}
+
+std::string list_hosts(const std::set<std::string_view>& hosts) {
+  return words::list(std::vector<std::string>(hosts.begin(), hosts.end()));
 }
 
 bool is_by_daemon(const Observation& observation) {
@@ -144,7 +146,7 @@ class Wording {
                  .summary = fmt::format(
                      "quorumwatch{} cannot reach any other host: either its own network is down, or all "
                      "those hosts are ({}).",
-                     site_->own.empty() ? "" : " on " + site_->own, name_some(hosts, 3)),
+                     site_->own.empty() ? "" : " on " + site_->own, list_hosts(hosts)),
                  .critical = true};
   }
 
@@ -230,7 +232,7 @@ class Wording {
                  .host = reports ? report.observer : report.host,
                  .member = std::string(member),
                  .summary = peers.size() > 1 ? fmt::format("The {} member {} {} its peers on {}.",
-                                                           report.system, member, state, name_some(peers, 3))
+                                                           report.system, member, state, list_hosts(peers))
                                              : fmt::format("The {} member {} {} {}, although other traffic "
                                                            "passes between {} and {}.",
                                                            report.system, member, state,
@@ -307,8 +309,10 @@ class Wording {
             ? fmt::format("The network path between {} {}.", ends_of(*path), state)
             : fmt::format("The network link of {} {}.",
                           link->first.empty() ? "quorumwatch" : fmt::format("host {}", link->first), state);
-    if (any(Outcome::slow))
-      cause.summary += fmt::format(" The round-trip time is {}.", describe_delay(diagnosis_->failures));
+    if (any(Outcome::slow)) {
+      cause.delay = describe_delay(diagnosis_->failures);
+      cause.summary += fmt::format(" The round-trip time is {}.", cause.delay.text);
+    }
     cause.critical = any(is_paging_loss);
     return cause;
   }
@@ -391,12 +395,6 @@ class Wording {
 };
 
 }  // namespace
-
-std::string rounded_duration(double seconds, int digits) {
-  const double size = std::max(std::abs(seconds), 1e-6);
-  const double step = size >= 600 ? 60 : std::pow(10.0, std::floor(std::log10(size)) + 1 - digits);
-  return spoken_duration(std::round(size / step) * step);
-}
 
 std::optional<Cause> name_cause(const Diagnosis& diagnosis, const Site& site) {
   return Wording(diagnosis, site).cause();

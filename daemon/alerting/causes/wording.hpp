@@ -10,7 +10,4 @@ namespace qw::causes {
 /// common. Nothing if that would only repeat a symptom.
 std::optional<Cause> name_cause(const Diagnosis& diagnosis, const Site& site);
 
-/// Rounds to `digits` significant digits, so that measurement noise does not change a summary.
-std::string rounded_duration(double seconds, int digits);
-
 }  // namespace qw::causes

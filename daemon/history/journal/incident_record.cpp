@@ -66,6 +66,13 @@ bool IncidentRecord::exceeds_headline() const {
          (period.ended && (!ended || *ended - *period.ended > std::chrono::minutes(1)));
 }
 
+bool IncidentRecord::is_about_split() const {
+  const auto& event = headline_event();
+  const auto alertname = evidence_named(event, "alertname");
+  return event.kind == Kind::split_brain || health::topic_of_alert(alertname) == health::Topic::split_brain ||
+         alertname == health::code_of(ProblemCode::diverged_writes).alert;
+}
+
 std::vector<const AttachedCause*> IncidentRecord::headline_causes() const {
   const auto& period = headline_period;
   const auto& target = headline_event().target;
@@ -74,6 +81,9 @@ std::vector<const AttachedCause*> IncidentRecord::headline_causes() const {
     const auto end = attached.ended.value_or(WallTime::max());
     if (end < period.since - kSameFault ||
         attached.since - kSameFault > period.ended.value_or(WallTime::max()))
+      continue;
+    if (is_about_split() &&
+        std::min(attached.since, start_of(attached.diagnosis)) > period.since + kSameFault)
       continue;
     // Damage can outlast its cause. A warning that does so has another one.
     if (!period.ended && attached.ended && headline_event().severity != Severity::critical &&
@@ -96,6 +106,7 @@ std::string IncidentRecord::cause() const {
     out += (out.empty() ? "" : " ") + describe(attached->diagnosis, attached->ended.has_value());
   if (!out.empty()) return out;
   const auto& other = causes.front();
+  if (is_about_split() && other.since > headline_period.since) return "";
   return fmt::format("Not identified. {} in this incident: {}",
                      other.since < headline_period.since ? "Earlier" : "Later",
                      describe(other.diagnosis, other.ended.has_value()));

@@ -63,6 +63,8 @@ struct IncidentRecord {
   const Event& headline_event() const;
   /// Whether related problems began well before the headline's period, or outlasted it.
   bool exceeds_headline() const;
+  /// Whether the headline is a split brain or its lost writes. No later fault can be the cause of those.
+  bool is_about_split() const;
   /// The causes that were present together during the headline's period.
   std::vector<const AttachedCause*> headline_causes() const;
   /// The worst problem in full. These three texts are in the past tense once their subject has ended.

@@ -17,11 +17,12 @@ void write_incident(const journal::IncidentRecord& record, JsonStream& out) {
   const auto& ended = record.ended;
   const auto& period = record.headline_period;
   const auto causes = record.headline_causes();
-  const auto& diagnosis = !causes.empty()         ? causes.front()->diagnosis
-                          : record.causes.empty() ? record.worst
-                                                  : record.causes.front().diagnosis;
+  const bool has_cause = !causes.empty() || (!record.causes.empty() && !record.is_about_split());
+  const auto& diagnosis = !has_cause       ? record.worst
+                          : causes.empty() ? record.causes.front().diagnosis
+                                           : causes.front()->diagnosis;
   out.key("id").text(record.id);
-  out.key("cause").text(record.causes.empty() ? "" : diagnosis.what);
+  out.key("cause").text(has_cause ? diagnosis.what : "");
   out.key("severity").text(journal::name(record.worst.severity));
   out.key("subject").text(diagnosis.subject);
   out.key("summary").text(record.summary());

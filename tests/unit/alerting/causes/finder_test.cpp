@@ -183,6 +183,35 @@ TEST_F(Estate, ACauseOfDamageIsSaidToHaveEndedOnlyWhenItHas) {
   EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("This followed a fault that has ended: Host c")));
 }
 
+TEST_F(Estate, OnlyAFaultThatPrecededASplitBrainIsItsCause) {
+  static constexpr auto kSplit = gauge(metric::kSplitBrain);
+  const auto is_named = [this] {
+    return std::ranges::any_of(series_->samples, [](const Sample& sample) {
+      return sample.series->family->name == metric::kCauseOfDamageInfo &&
+             sample.series->labels.get("target") == "one";
+    });
+  };
+  const auto split = [](const std::string& member, Round&, Samples& samples) {
+    if (member == "b:1") samples.add(kSplit, 1);
+  };
+  run(2);
+  more_ = split;
+  run(10);
+  fail_host("a");
+  run(5);
+  ASSERT_THAT(found(), Contains("host_unreachable a"));
+  EXPECT_FALSE(is_named());
+
+  more_ = [](const auto&, auto&, auto&) {};
+  failures_.clear();
+  run(100);
+  fail_host("a");
+  run(3);
+  more_ = split;
+  run(10);
+  EXPECT_TRUE(is_named());
+}
+
 TEST_F(Estate, OneLostVoterOfThreeIsNotTheCauseOfALostQuorum) {
   static constexpr auto kTolerated = gauge(metric::kQuorumFailuresTolerated),
                         kVoters = gauge(metric::kQuorumMembers);
