@@ -384,7 +384,7 @@ The top-level `delivery_note` is `null` unless this daemon notifies nobody.
 
 **`/api/v1/incidents`**: `data.incidents`, each with `id`, `headline`, `summary`, `severity`, `impact`, `since`, `ended` (`null` while it lasts), `episodes`, `notified`, `paged`,
 `first_step`, `affected` (a list of `system` and `target`), and `cause` (empty if none was identified) with its `cause_summary`, `subject` and `evidence`.
-Here and in `/api/v1/health`, `headline_since` and `headline_ended` date only the problem that the headline names. `/api/v1/health` also has `headline_duration_seconds`.
+Here and in `/api/v1/health`, `headline_since` and `headline_ended` date only the problem that the headline names. `/api/v1/health` also has `headline_duration_seconds`, and the `description` of the incident's firing alert.
 Here, `headline` and `severity` describe the worst problem of the whole incident, even if that problem has ended. In `/api/v1/health`, they describe the worst problem that is still open.
 
 **`/api/v1/observations`** is text. The first line is `quorumwatch-observations 1`. Each further line has these fields, separated by tabs: the daemon that made the

@@ -53,6 +53,8 @@ class StatusCommand(unittest.TestCase):
         until(lambda: "(critical alert raised)" in screen(), PATIENCE, screen, pause=1)
         text = screen()
         self.assertRegex(text, r"Alert: +not sent")
+        self.assertRegex(text, r"Problem: +redis jobs: ")
+        self.assertLessEqual(max(map(len, text.splitlines())), 120, text)
         for view in (text, daemon.page()):
             self.assertIn("This daemon notifies nobody: no Alertmanager is configured.", view)
         self.assertRegex(text, r"(?s)^Health: critical.*First step: \w.*jobs +redis +critical +0/1")
@@ -89,7 +91,7 @@ class StatusCommand(unittest.TestCase):
         self.assertIn("rules are not loaded: rules.files: cannot list", status(daemon.url).stdout)
         daemon.expect_text("rules are not loaded")
         reload_with(readable, lambda text: text and "rules.files" not in text)
-        reload_with(rules, lambda text: re.search("last reload failed.*cannot list", text))
+        reload_with(rules, lambda text: re.search("last reload failed.*cannot list", " ".join(text.split())))
         daemon.expect_text("last reload failed")
         self.assertIn("OwnAlert", daemon.get("/api/v1/rules"))
         self.assertEqual(status(daemon.url, "--fail-on=warning").returncode, 0)

@@ -11,18 +11,31 @@
 #include "daemon/alerting/templates/template_builtins.hpp"
 #include "daemon/app/commands/daemon_client.hpp"
 #include "daemon/app/commands/text_table.hpp"
-#include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
+#include "daemon/core/base/words.hpp"
 #include "probes/wire/json_reader.hpp"
 
 namespace qw {
 namespace {
 
 /// The daemon lists the worst incidents first. The table of targets shows the effects of the others.
-constexpr std::size_t kMaxIncidentsOnScreen = 5, kMaxRecentOnScreen = 5;
+constexpr std::size_t kMaxIncidentsOnScreen = 5;
 /// With more targets, the output is cut to 24 lines. The daemon lists the worst targets first.
 constexpr std::size_t kMaxTargetsInFull = 20;
 constexpr std::size_t kIncidentsInBrief = 1, kTargetsInBrief = 8;
+constexpr std::size_t kScreenColumns = 120;
+
+std::string paragraph(std::string_view text) {
+  return wrap_lines("", text, 2, kScreenColumns);
+}
+
+/// Each line of `text` begins with a line break, and becomes a paragraph.
+std::string paragraphs(std::string_view text) {
+  if (text.empty()) return "";
+  std::string out = "\n";
+  for (const auto line : split(text.substr(1), '\n')) out += paragraph(line);
+  return out;
+}
 
 std::string printable_field(wire::JsonReader& object, std::string_view key) {
   return sanitize(object.text(key), kMaxDaemonResponseBytes);
@@ -41,18 +54,21 @@ std::string alerting_state(wire::JsonReader& incident) {
   return incident.flag("notified") ? "warning raised" : "no alert yet";
 }
 
-std::string incident_paragraph(wire::JsonReader& incident, std::string_view url, bool color) {
+std::string incident_paragraph(wire::JsonReader& incident, std::string_view url, bool color, bool is_brief) {
+  constexpr std::size_t kIndent = 14;
   const auto severity = printable_field(incident, "severity");
-  auto out = fmt::format("\n{}: {}\n", paint(severity, tone_of_verdict(severity), color),
-                         printable_field(incident, "headline"));
+  auto out = "\n" + paint(severity, tone_of_verdict(severity), color) +
+             wrap_lines(severity + ": ", printable_field(incident, "headline"), 2, kScreenColumns)
+                 .substr(severity.size());
   const auto add = [&out](std::string_view label, const std::string& text) {
-    if (!text.empty()) out += fmt::format("  {:<12}{}\n", label, text);
+    if (!text.empty()) out += wrap_lines(fmt::format("  {:<12}", label), text, kIndent, kScreenColumns);
   };
+  if (!is_brief) add("Problem:", printable_field(incident, "description"));
   // A daemon up to 0.4.0 sends only the duration of the whole incident.
   const auto total = incident.plain("duration_seconds");
   const auto own = incident.maybe_plain("headline_duration_seconds").value_or(total);
   const auto duration =
-      fmt::format("{} ({})", spoken_duration(static_cast<double>(own)), alerting_state(incident));
+      fmt::format("{} ({})", words::duration(static_cast<double>(own)), alerting_state(incident));
   add("Targets:", name_some(incident.names("targets")));
   if (incident.text("headline_ended").empty()) {
     add("Open for:", duration);
@@ -92,6 +108,7 @@ std::string target_table(std::span<wire::JsonReader> targets, bool color) {
     if (has_blind_spots) row.insert(row.end() - 1, or_dash(blind_spot_titles(target)));
     table.add(std::move(row));
   }
+  table.fit(kScreenColumns);
   return targets.empty() ? "" : "\n" + table.print(color);
 }
 
@@ -105,7 +122,7 @@ std::string unlisted_voter_lines(std::span<wire::JsonReader> targets, std::size_
         fmt::format("\n{} {}: {}.", printable_field(target, "system"), printable_field(target, "name"), text);
   }
   if (count > most) out += fmt::format(" {} targets omit voters.", count);
-  return out.empty() ? out : out + "\n";
+  return paragraphs(out);
 }
 
 /// Most targets have unverified writes, so only `status TARGET` explains them.
@@ -122,7 +139,7 @@ std::string blind_spot_lines(std::span<wire::JsonReader> targets, std::size_t mo
     }
   }
   if (count > most) out += fmt::format(" Use --json to list all {} blind spots.", count);
-  return out.empty() ? out : out + "\n";
+  return paragraphs(out);
 }
 
 std::string refused_write_lines(std::span<wire::JsonReader> targets, std::size_t most) {
@@ -136,7 +153,7 @@ std::string refused_write_lines(std::span<wire::JsonReader> targets, std::size_t
                     printable_field(target, "system"), printable_field(target, "name"), name_some(replicas));
   }
   if (count > most) out += fmt::format(" {} targets have such a replica.", count);
-  return out.empty() ? out : out + "\n";
+  return paragraphs(out);
 }
 
 std::string recent_event_lines(std::span<wire::JsonReader> events, std::size_t most) {
@@ -144,8 +161,11 @@ std::string recent_event_lines(std::span<wire::JsonReader> events, std::size_t m
   std::string out = "\nLast 15 minutes:\n";
   for (auto& event : events.first(std::min(events.size(), most))) {
     const auto target = printable_field(event, "target");
-    out += fmt::format("  {} ago, {}{}{}\n", spoken_duration(static_cast<double>(event.plain("age_seconds"))),
-                       target, target.empty() ? "" : ": ", printable_field(event, "text"));
+    out += wrap_lines(
+        "  ",
+        fmt::format("{} ago, {}{}{}", words::duration(static_cast<double>(event.plain("age_seconds"))),
+                    target, target.empty() ? "" : ": ", printable_field(event, "text")),
+        4, kScreenColumns);
   }
   return out;
 }
@@ -159,7 +179,8 @@ std::string unmeasured_signal_lines(std::span<wire::JsonReader> targets) {
     out += fmt::format("\nNot measured for {} {}:\n", printable_field(target, "system"),
                        printable_field(target, "name"));
     for (auto& signal : signals)
-      out += fmt::format("  {}: {}\n", printable_field(signal, "title"), printable_field(signal, "advice"));
+      out += wrap_lines("  ", printable_field(signal, "title") + ": " + printable_field(signal, "advice"), 4,
+                        kScreenColumns);
   }
   return out;
 }
@@ -181,15 +202,16 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   const auto state = printable_field(verdict, "state");
   auto text = fmt::format("Health: {}. {}\n", paint(state, tone_of_verdict(state), color),
                           printable_field(verdict, "summary"));
-  if (const auto note = printable_field(health, "delivery_note"); !note.empty()) text += note + "\n";
+  if (const auto note = printable_field(health, "delivery_note"); !note.empty()) text += paragraph(note);
   for (auto& warning : health.list("configuration_warnings"))
-    text += paint(printable_field(warning, "text"), Tone::bad, color) + "\n";
+    text += paint(trim(paragraph(printable_field(warning, "text"))), Tone::bad, color) + "\n";
 
   auto incidents = health.list("incidents");
   auto targets = health.list("targets");
   const bool is_brief = targets.size() > kMaxTargetsInFull;
   const auto shown = std::min(incidents.size(), is_brief ? kIncidentsInBrief : kMaxIncidentsOnScreen);
-  for (auto& incident : std::span(incidents).first(shown)) text += incident_paragraph(incident, url, color);
+  for (auto& incident : std::span(incidents).first(shown))
+    text += incident_paragraph(incident, url, color, is_brief);
   if (shown < incidents.size())
     text +=
         fmt::format("\n{} incidents are open. The worst are listed at {}/incident/\n", incidents.size(), url);
@@ -199,7 +221,7 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   text += blind_spot_lines(targets, is_brief ? 1 : kMaxTargetsInFull);
   text += refused_write_lines(targets, is_brief ? 1 : targets.size());
   auto recent = health.list("recent");
-  text += recent_event_lines(recent, is_brief ? 1 : kMaxRecentOnScreen);
+  text += recent_event_lines(recent, is_brief ? 1 : recent.size());
   text += unmeasured_signal_lines(targets);
   if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));
   return health.finish(StatusScreen{.state = state, .text = std::move(text)});

@@ -6,7 +6,9 @@
 
 #include <array>
 #include <string>
+#include <utility>
 #include "daemon/core/base/pattern.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/base/utf8.hpp"
 
 namespace qw {
@@ -43,6 +45,18 @@ bool takes_no_room(char32_t value) {
   return kNoRoom && kNoRoom->matches(text);
 }
 
+std::string cut_to_columns(std::string_view text, std::size_t columns) {
+  if (columns_of(text) <= columns) return std::string(text);
+  std::size_t end = 0;
+  for (std::size_t used = 0; end < text.size();) {
+    const auto size = next_code_point(text.substr(end)).size;
+    used += columns_of(text.substr(end, size));
+    if (used >= columns) break;
+    end += size;
+  }
+  return std::string(trim(text.substr(0, end))) + "\xE2\x80\xA6";
+}
+
 }  // namespace
 
 std::size_t columns_of(std::string_view text) {
@@ -65,12 +79,50 @@ std::string paint(std::string_view text, Tone tone, bool color) {
   return fmt::format("\x1b[{}m{}\x1b[0m", code, text);
 }
 
-std::string TextTable::print(bool color) const {
-  std::vector<std::size_t> widths;
-  for (const auto& row : rows_) {
-    widths.resize(std::max(widths.size(), row.size()));
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], columns_of(row[i].text));
+std::string wrap_lines(std::string_view lead, std::string_view text, std::size_t indent,
+                       std::size_t columns) {
+  std::string out(lead);
+  auto used = columns_of(lead);
+  bool is_first = true;
+  for (const auto word : split(text, ' ')) {
+    const auto width = columns_of(word);
+    if (!std::exchange(is_first, false)) {
+      const bool fits = used + 1 + width <= columns;
+      out += fits ? " " : "\n" + std::string(indent, ' ');
+      used = fits ? used + 1 : indent;
+    }
+    out += word;
+    used += width;
   }
+  return out + '\n';
+}
+
+std::vector<std::size_t> TextTable::column_widths() const {
+  std::vector<std::size_t> out;
+  for (const auto& row : rows_) {
+    out.resize(std::max(out.size(), row.size()));
+    for (std::size_t i = 0; i < row.size(); ++i) out[i] = std::max(out[i], columns_of(row[i].text));
+  }
+  return out;
+}
+
+void TextTable::fit(std::size_t columns) {
+  constexpr std::size_t kUsefulLastCell = 36;
+  auto limits = column_widths();
+  std::size_t total = 0;
+  for (const auto width : limits) total += 2 + width;
+  for (; total > columns; --total) {
+    auto& narrowed = limits.back() > kUsefulLastCell ? limits.back() : *std::ranges::max_element(limits);
+    if (narrowed <= 1) break;
+    --narrowed;
+  }
+  for (auto& row : rows_) {
+    for (std::size_t i = 0; i < row.size(); ++i) row[i].text = cut_to_columns(row[i].text, limits[i]);
+  }
+}
+
+std::string TextTable::print(bool color) const {
+  const auto widths = column_widths();
   std::string out;
   for (const auto& row : rows_) {
     out += "  ";

@@ -28,13 +28,21 @@ class TextTable {
   void add(std::vector<Cell> row) { rows_.push_back(std::move(row)); }
   std::size_t size() const { return rows_.size() - 1; }
   std::string print(bool color) const;
+  /// Shortens cells until a row has at most this many columns: first the last cell, and then the widest.
+  void fit(std::size_t columns);
 
  private:
+  std::vector<std::size_t> column_widths() const;
+
   std::vector<std::vector<Cell>> rows_;
 };
 
 /// How many columns of a terminal the text takes: two for each wide character (Chinese, emoji), none for an
 /// accent that stands on the letter before. `text` has no control characters (sanitize).
 std::size_t columns_of(std::string_view text);
+
+/// One or more lines of at most `columns` columns, broken between words. The first begins with `lead`, and
+/// the others with `indent` spaces. A longer word, such as a link, stays whole.
+std::string wrap_lines(std::string_view lead, std::string_view text, std::size_t indent, std::size_t columns);
 
 }  // namespace qw

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -22,6 +23,7 @@
 #include "daemon/web/pages/cluster.hpp"
 #include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
+#include "daemon/web/pages/leading_alert.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/recent_events.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -88,15 +90,16 @@ void write_refusing_replicas(const TargetVerdict& target, JsonStream& out) {
 
 void write_recent_events(const status::View& view, std::string_view wanted, JsonStream& out) {
   constexpr std::size_t kMaxRecentEvents = 20;
-  out.objects(status::recent_events(view, kMaxRecentEvents, wanted),
-              [&view](const status::RecentEvent& recent, JsonStream& entry) {
-                entry.key("system").text(recent.event->target.system);
-                entry.key("target").text(recent.event->target.name);
-                entry.key("time").text(format_time(recent.event->at));
-                entry.key("age_seconds")
-                    .value(std::max<Nanoseconds>(view.wall - recent.event->at, {}) / std::chrono::seconds(1));
-                entry.key("text").text(recent.text);
-              });
+  auto events = status::recent_events(view, kMaxRecentEvents, wanted);
+  std::ranges::move(status::ended_problems(view, kMaxRecentEvents, wanted), std::back_inserter(events));
+  out.objects(events, [&view](const status::RecentEvent& recent, JsonStream& entry) {
+    entry.key("system").text(recent.event->target.system);
+    entry.key("target").text(recent.event->target.name);
+    entry.key("time").text(format_time(recent.event->at));
+    entry.key("age_seconds")
+        .value(std::max<Nanoseconds>(view.wall - recent.event->at, {}) / std::chrono::seconds(1));
+    entry.key("text").text(recent.text);
+  });
 }
 
 void write_target_health(const TargetVerdict& target, JsonStream& out) {
@@ -169,6 +172,8 @@ void write_open_incident(const journal::IncidentRecord& incident, const status::
   out.key("paged").value(incident.has_paged());
   write_text_or_null(status::disabled_alert_of(incident, view.conditions), out.key("disabled_alert"));
   write_text_or_null(delivery_of_incident(incident, view), out.key("delivery"));
+  const auto* const alert = status::leading_alert_of(incident, view);
+  write_text_or_null(alert != nullptr ? std::string_view(alert->description) : "", out.key("description"));
   write_text_or_null(incident.cause(), out.key("cause"));
   write_text_or_null(incident.first_step(view.conditions), out.key("first_step"));
   out.key("path").text(status::path_of(incident));

@@ -40,6 +40,7 @@ AlertView copy(const ActiveAlert& alert, Nanoseconds offset) {
   out.summary = alert.annotations.get("summary");
   out.description = alert.annotations.get("description");
   out.first_step = alert.annotations.get("first_step");
+  out.sides = alert.annotations.get("sides");
   out.cause = alert.annotations.get("cause");
   out.runbook_url = alert.annotations.get("runbook_url");
   return out;

@@ -28,6 +28,7 @@ struct AlertView {
   std::string summary, description, first_step, runbook_url;
   std::string cause = {};
   std::string_view delivery = {};  ///< a literal; empty unless this daemon fires the alert
+  std::string sides = {};          ///< of a split brain, one on each line
 };
 
 /// Takes the labels that the rule gave an alert.

@@ -12,6 +12,7 @@
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/host_names.hpp"
+#include "daemon/web/pages/leading_alert.hpp"
 #include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -98,6 +99,10 @@ void write_card_title(Html& html, const IncidentCard& card, std::string_view hea
 }
 
 std::string card_sentence(const IncidentCard& card, const View& view) {
+  // The alert of a cause would repeat the title.
+  if (const auto* alert = card.incident != nullptr ? leading_alert_of(*card.incident, view) : nullptr;
+      alert != nullptr && !alert->target.name.empty())
+    return alert->description;
   if (card.problems.empty()) {
     if (!card.faults.empty()) {
       const auto& evidence = card.faults.front()->cause->evidence;
@@ -136,13 +141,6 @@ std::string_view first_step_of(const IncidentCard& card, const View& view) {
     if (fact == "first_step") return value;
   }
   return {};
-}
-
-void write_first_step(Html& html, std::string_view step) {
-  if (step.empty()) return;
-  const auto line = html.in("p", {{"class", "step"}});
-  html.leaf("b", "First step: ");
-  write_with_code(html, step);
 }
 
 std::vector<TargetId> targets_of(const IncidentCard& card) {

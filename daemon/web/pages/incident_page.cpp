@@ -17,9 +17,12 @@
 #include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
+#include "daemon/web/pages/leading_alert.hpp"
 #include "daemon/web/pages/page.hpp"
+#include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
+#include "daemon/web/pages/topology.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::status {
@@ -57,6 +60,19 @@ void write_incident_causes(Html& html, const IncidentRecord& record) {
   }
 }
 
+/// From the latest probe, so only while both sides are leaders.
+void write_incident_sides(Html& html, const IncidentRecord& record, const View& view) {
+  if (!view.snapshot) return;
+  const auto& rounds = view.snapshot->rounds;
+  for (const auto& event : record.ongoing) {
+    if (!is_split(event.kind, event.what)) continue;
+    const auto round = std::ranges::lower_bound(rounds, event.target, {}, &Round::target);
+    if (round == rounds.end() || (*round)->target != event.target) continue;
+    if (const auto sides = compare_sides((*round)->samples, evidence_named(event, "scope")))
+      write_side_table(html, *sides, (*round)->tuning.get());
+  }
+}
+
 void write_diagnosis(Html& html, const IncidentRecord& record, const View& view) {
   const auto now = view.wall;
   const auto state = record.ended ? "ended" : journal::name(record.current_severity());
@@ -72,8 +88,15 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const View& view)
     if (record.episodes > 1) html.text(" " + count(record.episodes, "episode") + ".");
   }
   write_whole_period(html, record, now);
-  if (record.worst.kind != journal::Kind::cause)
+  const auto* const alert = leading_alert_of(record, view);
+  if (alert != nullptr && alert->severity >= record.worst.severity && !alert->target.name.empty()) {
+    const auto line = html.in("p");
+    write_with_code(html, alert->description);
+  } else if (record.worst.kind != journal::Kind::cause) {
     html.leaf("p", with_host_names(find_tuning(view, record.worst.target), record.summary()));
+  }
+  write_first_step(html, record.first_step(view.conditions));
+  write_incident_sides(html, record, view);
   if (!record.ongoing.empty() && record.ongoing.front().severity < record.worst.severity)
     html.leaf("p", {{"class", "behind"}},
               "Still ongoing: " + describe(record.ongoing.front(), /*has_ended=*/false));
@@ -137,12 +160,13 @@ std::vector<IncidentStep> find_incident_steps(const IncidentRecord& record,
   return out;
 }
 
-void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bool has_ended) {
+void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bool has_ended,
+                          std::string_view first) {
   if (steps.empty()) return;
   const auto section =
       has_ended ? begin_section(html, "steps", "Runbooks") : begin_section(html, "steps", "Steps to take");
   const auto list = html.in("ol", {{"class", "steps"}});
-  std::set<std::string_view> written{""};
+  std::set<std::string_view> written{"", first};
   for (const auto& step : steps | std::views::take(kMaxIncidentSteps)) {
     const auto item = html.in("li");
     if (written.insert(step.text).second) write_with_code(html, std::string(step.text) + " ");
@@ -290,7 +314,8 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
     html.leaf("span", {{"class", "soft"}}, record.id);
   }
   write_diagnosis(html, record, view);
-  write_incident_steps(html, find_incident_steps(record, problems), record.ended.has_value());
+  write_incident_steps(html, find_incident_steps(record, problems), record.ended.has_value(),
+                       record.first_step(view.conditions));
   write_problem_table(html, problems, false, view.wall);
   write_problem_table(html, problems, true, view.wall);
   write_episodes(html, record, view.wall);

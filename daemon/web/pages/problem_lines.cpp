@@ -29,6 +29,13 @@ void write_incident_link(Html& html, const journal::IncidentRecord* incident, co
   html.text(fmt::format("({})", describe_notification(*incident, view.conditions)));
 }
 
+void write_first_step(Html& html, std::string_view step) {
+  if (step.empty()) return;
+  const auto line = html.in("p", {{"class", "step"}});
+  html.leaf("b", "First step: ");
+  write_with_code(html, step);
+}
+
 std::string describe_condition(const journal::Condition& condition, const View& view) {
   return with_host_names(
       find_tuning(view, condition.target),
@@ -46,7 +53,7 @@ void write_condition(Html& html, const journal::Condition& condition, const View
 
 void write_alert_line(Html& html, const AlertView& alert, bool alone, WallTime now, std::size_t others) {
   const auto line = html.in("p", {{"class", alone ? "what" : "alerting"}});
-  if (alone) html.text((alert.description.empty() ? alert.summary : alert.description) + " ");
+  if (alone) write_with_code(html, (alert.description.empty() ? alert.summary : alert.description) + " ");
   html.text("Alert ");
   html.leaf("b", alert.name);
   const auto since = html.in("span", {{"class", "since"}});

@@ -14,6 +14,8 @@ void write_incident_link(Html& html, const journal::IncidentRecord* incident, co
 /// With its subject, and with the names of hosts.
 std::string describe_condition(const journal::Condition& condition, const View& view);
 void write_condition(Html& html, const journal::Condition& condition, const View& view);
+/// Nothing if the step is empty.
+void write_first_step(Html& html, std::string_view step);
 /// `alone` adds the description. `others` is the number of further alerts of the same name.
 void write_alert_line(Html& html, const AlertView& alert, bool alone, WallTime now, std::size_t others = 0);
 

@@ -3,10 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <ranges>
 #include <tuple>
+#include <utility>
 
+#include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/history/journal/report.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/host_names.hpp"
@@ -62,6 +66,45 @@ std::vector<RecentEvent> recent_events(const View& view, std::size_t most, std::
                    .text = with_host_names(find_tuning(view, event->target),
                                            describe_recent(*event, times[key_of(*event)]))});
   }
+  return out;
+}
+
+std::vector<RecentEvent> ended_problems(const View& view, std::size_t most, std::string_view target) {
+  if (!view.events) return {};
+  struct History {
+    const Event* open = nullptr;
+    const Event* began = nullptr;
+    const Event* ended = nullptr;
+    std::size_t times = 0;
+  };
+  std::map<std::tuple<TargetId, std::string_view, std::string_view>, History> problems;
+  for (const auto& event : *view.events) {
+    if (event.kind == Kind::alert || event.kind == Kind::cause || !journal::is_about(event.target, target))
+      continue;
+    const std::tuple<TargetId, std::string_view, std::string_view> key{event.target, event.what,
+                                                                       event.subject};
+    if (event.change == Change::began && event.severity > journal::Severity::info)
+      problems[key].open = &event;
+    const auto known = problems.find(key);
+    if (event.change != Change::ended || known == problems.end()) continue;
+    auto& history = known->second;
+    const auto* const began = std::exchange(history.open, nullptr);
+    if (began != nullptr && event.at >= view.wall - kRecentPeriod && !is_worth_listing(event))
+      history = {.began = began, .ended = &event, .times = history.times + 1};
+  }
+
+  std::vector<RecentEvent> out;
+  for (const auto& [key, history] : problems) {
+    if (history.ended == nullptr) continue;
+    const auto& began = *history.began;
+    const auto text = fmt::format(
+        "ended after {}{}: {}{}{}", words::duration(std::round(seconds(history.ended->at - began.at))),
+        history.times > 1 ? fmt::format(" ({} times)", history.times) : "", began.subject,
+        began.subject.empty() ? "" : ": ", journal::in_past_tense(began.text));
+    out.push_back({.event = history.ended, .text = with_host_names(find_tuning(view, began.target), text)});
+  }
+  sort_stably(out, [](const RecentEvent& recent) { return -recent.event->at.time_since_epoch(); });
+  out.resize(std::min(out.size(), most));
   return out;
 }
 

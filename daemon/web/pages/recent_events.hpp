@@ -18,4 +18,7 @@ struct RecentEvent {
 /// Changes of leadership first, and otherwise the newest first. `target` selects as in journal::is_about().
 std::vector<RecentEvent> recent_events(const View& view, std::size_t most, std::string_view target = {});
 
+/// The other problems that have ended in that period, the newest first. Each is listed once, with its count.
+std::vector<RecentEvent> ended_problems(const View& view, std::size_t most, std::string_view target = {});
+
 }  // namespace qw::status

@@ -54,22 +54,7 @@ class Forest {
 
  private:
   void write_sides(const SideComparison& sides) {
-    {
-      const auto table = html_->in("table", {{"class", "sides"}});
-      {
-        const auto head = html_->in("thead");
-        const auto row = html_->in("tr");
-        html_->leaf("th", {{"scope", "col"}}, "side");
-        for (const auto member : sides.members)
-          html_->leaf("th", {{"scope", "col"}}, with_host_names(cluster_->tuning, member));
-      }
-      const auto body = html_->in("tbody");
-      for (const auto& [aspect, states] : sides.rows) {
-        const auto row = html_->in("tr");
-        html_->leaf("th", {{"scope", "row"}}, aspect);
-        for (const auto state : states) html_->leaf("td", state);
-      }
-    }
+    write_side_table(*html_, sides, cluster_->tuning);
     // Undecided sides have the same advice.
     const auto* const first = cluster_->find(sides.members.front());
     if (first == nullptr || first->advice != SplitAdvice::undecided) return;
@@ -242,6 +227,24 @@ std::string describe_quorum(const LeadershipRow& row) {
 }
 
 }  // namespace
+
+void write_side_table(Html& html, const SideComparison& sides, const Tuning* tuning) {
+  const auto table = html.in("table", {{"class", "sides"}});
+  {
+    const auto head = html.in("thead");
+    const auto row = html.in("tr");
+    html.leaf("th", {{"scope", "col"}}, "side");
+    for (const auto member : sides.members)
+      html.leaf("th", {{"scope", "col"}}, with_host_names(tuning, member));
+  }
+  const auto body = html.in("tbody");
+  for (const auto& [aspect, states] : sides.rows) {
+    if (states.front() == "unknown" && states.back() == "unknown") continue;
+    const auto row = html.in("tr");
+    html.leaf("th", {{"scope", "row"}}, aspect);
+    for (const auto state : states) html.leaf("td", state);
+  }
+}
 
 void write_topology(Html& html, const Cluster& cluster) {
   const bool has_roles =

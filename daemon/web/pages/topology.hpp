@@ -8,6 +8,9 @@ namespace qw::status {
 /// has neither.
 void write_topology(Html& html, const Cluster& cluster);
 
+/// The two leaders of a split brain, side by side. `tuning` may be null.
+void write_side_table(Html& html, const SideComparison& sides, const Tuning* tuning);
+
 /// One row for each member.
 void write_member_table(Html& html, const Cluster& cluster);
 

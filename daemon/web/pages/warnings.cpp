@@ -50,7 +50,11 @@ void write_warnings(const View& view, const TargetId* target, Html& html) {
       const auto write = [&](Html& row) {
         const auto item = row.in("li");
         if (target == nullptr) write_target(row, *advice.target);
-        row.text(fmt::format(" {}{}{}", advice.subject, advice.subject.empty() ? "" : ": ", advice.text));
+        const bool needs_subject =
+            !std::string_view(advice.text).starts_with(fmt::format("{} ", advice.subject));
+        row.text(" ");
+        if (needs_subject && !advice.subject.empty()) row.text(fmt::format("{}: ", advice.subject));
+        write_with_code(row, advice.text);
       };
       if (!lines.add(write)) break;
     }

@@ -11,6 +11,7 @@
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/incident_cards.hpp"
+#include "daemon/web/pages/leading_alert.hpp"
 #include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -24,7 +25,7 @@ using journal::Severity;
 
 /// On a target's page; the others are folded.
 constexpr std::size_t kMostLines = 4;
-constexpr RowList::Limits kFaults{.rows = 6, .bytes = 16'000};
+constexpr RowList::Limits kFaults{.rows = 18, .bytes = 16'000};
 
 /// Where a probe warns, something may be wrong that it cannot see. `target` null: any.
 std::string all_clear(const View& view, const TargetId* target) {
@@ -208,6 +209,17 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
       }
       write_incident_link(row, &incident, view);
     });
+    const auto* const alert = leading_alert_of(incident, view);
+    const bool is_own = alert != nullptr && alert->target == target;
+    // write_target_problems() has the descriptions that no condition states.
+    if (is_own && !fine && !says_more(*alert, *found)) {
+      summaries.add([alert](Html& row) {
+        const auto line = row.in("p", {{"class", "what"}});
+        write_with_code(row, alert->description);
+      });
+    }
+    if (is_own || incident.targets.size() == 1)
+      summaries.add([&](Html& row) { write_first_step(row, incident.first_step(view.conditions)); });
   }
   // These are no problems, but they explain lag: a paused replay, for example.
   for (const auto& condition : view.conditions) {

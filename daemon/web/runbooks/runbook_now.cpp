@@ -106,6 +106,8 @@ void write_runbook_alert(status::Html& html, const status::AlertView& alert, Wal
   // Html cuts each text at kMaxText, which descriptions exceed.
   for (const auto word : std::views::split(alert.description, ' '))
     html.text(std::string(std::string_view(word)) + " ");
+  for (const auto side : std::views::split(alert.sides, '\n'))
+    html.text(std::string(std::string_view(side)) + " ");
 }
 
 void write_runbook_leaders(status::Html& html, const probes::RunbookSubject& subject) {

@@ -1,6 +1,10 @@
 #include "daemon/app/commands/status.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+
+#include "daemon/app/commands/text_table.hpp"
+#include "daemon/core/base/text.hpp"
 
 namespace qw {
 namespace {
@@ -20,7 +24,7 @@ TEST(StatusScreen, ShowsTheVerdictWithoutControlCharactersOrInventedCounts) {
 
 critical: No leader
   Targets:    orders
-  Open for:   1m 13s (no critical alert yet)
+  Open for:   73 seconds (no critical alert yet)
   Cause:      db-1 is down. [2J
   Details:    http://daemon/incidents/7
 
@@ -28,6 +32,21 @@ critical: No leader
   orders  postgres  critical  2/3  -       No leader
   jobs    redis     unknown   -    -       -
 )");
+}
+
+TEST(StatusScreen, FitsLongTextsInto120Columns) {
+  std::string text;
+  for (int i = 0; i < 40; ++i) text += "several words ";
+  const auto body = fmt::format(R"({{"verdict": {{"state": "critical"}}, "delivery_note": "{0}",
+"incidents": [{{"severity": "critical", "headline": "{0}", "description": "{0}harm", "first_step": "{0}warning"}}],
+"targets": [{{"name": "orders", "leader_names": ["{1}", "{1}"], "summary": "{0}", "unlisted_voters": "{0}"}}],
+"recent": [{{"target": "orders", "text": "{0}"}}]}})",
+                                text, std::string(70, 'n'));
+  const auto screen = status_screen(body, "http://daemon", false);
+  ASSERT_TRUE(screen) << screen.error().message();
+  for (const auto line : split(screen->text, '\n')) EXPECT_LE(columns_of(line), 120) << line;
+  for (const auto* kept : {" harm\n", " warning\n", "\n  orders "})
+    EXPECT_TRUE(screen->text.contains(kept)) << kept;
 }
 
 TEST(StatusScreen, RejectsTheResponseOfAnotherProgram) {
@@ -60,7 +79,7 @@ TEST(StatusScreen, ShowsTheHeadlinesOwnDurationAndTheLeadersHost) {
 "targets": [{"leaders": ["a:1"], "leader_names": ["db-1 (a:1)"]}]})json",
                                     "http://daemon", false);
   ASSERT_TRUE(screen) << screen.error().message();
-  EXPECT_TRUE(screen->text.contains("Lasted:     1m 10s")) << screen->text;
+  EXPECT_TRUE(screen->text.contains("Lasted:     70 seconds")) << screen->text;
   EXPECT_TRUE(screen->text.contains("db-1 (a:1)")) << screen->text;
 }
 
@@ -82,7 +101,7 @@ TEST(StatusScreen, ShowsRecentEventsAndRefusedWritesOfAHealthyTarget) {
 redis sessions: clients keep writing to a replica, which refuses their writes: a:1.
 
 Last 15 minutes:
-  1m 5s ago, sessions: b:1: became leader
+  65 seconds ago, sessions: b:1: became leader
 )")) << screen->text;
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "daemon/history/journal/open_events.hpp"
+#include "daemon/web/pages/recent_events.hpp"
 #include "tests/unit/web/pages/markup.hpp"
 
 namespace qw::status {
@@ -64,6 +65,47 @@ TEST(IncidentPage, HasTheDiagnosisTheDamageAndTheSteps) {
     EXPECT_THAT(page.text, testing::HasSubstr(text));
   EXPECT_THAT(page.attributes, testing::IsSupersetOf({R"(href="runbooks/QuorumwatchSplitBrain?target=a")",
                                                       R"(href="runbooks/QuorumwatchHostPartitioned")"}));
+}
+
+TEST(IncidentPage, AFaultAfterASplitBrainIsNotItsCause) {
+  auto events = partition_events("", "");
+  events.pop_back();
+  events.front().at = kIncidentBegan + std::chrono::seconds(40);
+  events.front().evidence.emplace_back("fault", "1-a");
+  std::ranges::rotate(events, events.begin() + 1);
+  const auto page = incident_markup(events, "1-a");
+  EXPECT_THAT(page.text, testing::HasSubstr("No cause was identified"));
+  EXPECT_THAT(page.text, testing::HasSubstr("Also in this incident: Host a is cut off."));
+}
+
+TEST(EndedProblems, EachIsListedOnceWithItsCount) {
+  using std::chrono::minutes;
+  journal::Event problem{.at = kIncidentBegan,
+                         .kind = journal::Kind::target,
+                         .change = journal::Change::began,
+                         .severity = journal::Severity::critical,
+                         .target = {.system = "redis", .name = "cache"},
+                         .subject = "",
+                         .what = "outage",
+                         .text = "writes fail",
+                         .evidence = {}};
+  std::vector<journal::Event> events;
+  for (const int start : {0, 20, 25}) {
+    problem.at = kIncidentBegan + minutes(start);
+    events.push_back(problem);
+    events.push_back(journal::end_of(problem, problem.at + minutes(2), ""));
+  }
+  problem.what = "still_open";
+  events.push_back(problem);
+  View view;
+  view.wall = kIncidentBegan + minutes(30);
+  view.events = std::make_shared<const std::vector<journal::Event>>(events);
+
+  const auto ended = ended_problems(view, 5);
+  ASSERT_EQ(ended.size(), 1U);
+  for (const auto* fact : {"2 minutes", "2 times", "writes failed"})
+    EXPECT_THAT(ended.front().text, testing::HasSubstr(fact));
+  EXPECT_TRUE(ended_problems(view, 5, "other").empty());
 }
 
 TEST(IncidentPage, AnOngoingIncidentOmitsTheStepOfAResolvedAlert) {
