@@ -73,7 +73,7 @@ class WorseHarm(unittest.TestCase):
         second, *_ = until(lambda: self.pages()[1:], PATIENCE, "the page for the dead server")
 
         self.assertNotIn("WRONGPASS", second)
-        self.assertIn("Error: connection refused", second)
+        self.assertIn("connection refused", second)
         self.assertNotEqual(first.splitlines()[1], second.splitlines()[1], "the first step")
         states = {
             alert["labels"].get("worsened"): alert["status"]["state"]

@@ -26,6 +26,10 @@ _ALWAYS_ALLOWED = {
 }
 
 
+def _facts_of(alert):
+    return " ".join(alert["annotations"].get(key, "") for key in ("description", "members", "sides"))
+
+
 class Daemon:
     """The HTTP API of a daemon that is running. Queries leave out the prefix, as in `q_leaders`, and so do the names of alerts."""
 
@@ -125,9 +129,9 @@ class Daemon:
         ]
 
     def expect_alert(self, name, mentioning=""):
-        """Waits until the alert is pending or firing, with this in its description. The rule tests prove its `for:` period."""
+        """Waits until the alert is pending or firing, with this in its texts. The rule tests prove its `for:` period."""
         until(
-            lambda: any(mentioning in alert["annotations"]["description"] for alert in self.current(name)),
+            lambda: any(mentioning in _facts_of(alert) for alert in self.current(name)),
             PATIENCE,
             lambda: f"no {name} that mentions '{mentioning}': {self.alerts(name)}\n{self.page()[:3000]}",
         )

@@ -137,7 +137,7 @@ class Search(Watching):
             {"settings": {"number_of_replicas": 0, "routing.allocation.require._name": "opensearch-3"}},
         )
         self.lab("kill", "opensearch-3")
-        daemon.expect_alert("PartitionsLeaderless", "shards are offline")
+        daemon.expect_alert("PartitionsLeaderless", "no active primary")
         daemon.expect_text("unreplicated")
         self.lab("kill", "opensearch-2")
         until(lambda: "QuorumLost" in daemon.fired(), PATIENCE, "QuorumLost to fire")

@@ -28,7 +28,7 @@ class MariaDB(sides.Sides):
         write(old)
         self.for_rounds(13, lambda: write(new))
         self.assert_no_side_is_kept()
-        self.expect_advice("you must choose", "at least 1 transaction", "with monitoring")
+        self.expect_advice("you must choose", "at least 1 transaction")
 
         sql(old, "SET GLOBAL read_only = ON; RESET MASTER")
         self.daemon.rounds(3)

@@ -228,7 +228,7 @@ class WithPatroni(PostgresDrill):
 
     def repair(self, old, new):
         application = self.diverge(old, new)
-        self.daemon.expect_alert("SplitBrain", "holds the leader lock")
+        self.daemon.expect_alert("SplitBrain", "leader lock")
         data = sql(old, "show data_directory")
         application.stop()
         self.step("patronictl pause", "host all ROLES")

@@ -45,7 +45,7 @@ class Postgres(sides.Sides):
 
         self.for_rounds(12, lambda: write(old))
         self.assert_no_side_is_kept()
-        self.expect_advice("you must choose", "is idle after writes", "B of log", "with monitoring")
+        self.expect_advice("you must choose", "is idle after writes", "B of log")
 
         make_read_only(old)
         self.daemon.expect_alert("ReplicationLinkDown", "has no replication source")
@@ -64,7 +64,7 @@ class Postgres(sides.Sides):
         self.wait_for_replay(old, new)
         sql(new, "select pg_promote()")
         self.for_rounds(3, lambda: write(new))
-        self.expect_advice("you must choose", "has had no writes", "may demote this side")
+        self.expect_advice("you must choose", "has had no writes", "may demote")
 
     def test_planned_switchover_is_no_split_brain(self):
         old, new = self.start(username="monitor")

@@ -68,7 +68,7 @@ class RedisQueues(Watching):
         self.send_tasks(7)
         daemon.expect_values('q_consumer_lag_messages{topic="db1/celery"}', 7)
         daemon.expect_alert("ConsumerStalled", "db1/celery")
-        daemon.expect_page("ConsumerStopped", "db1/celery: messages are pending, and no progress is seen")
+        daemon.expect_page("ConsumerStopped", '"db1/celery" shows no progress')
         self.assertEqual(len([alert for alert in daemon.alerts() if "topic" in alert["labels"]]), 2)
         self.start_worker("second-worker")
         daemon.expect_values("q_consumer_lag_messages", 0, 0)

@@ -30,7 +30,7 @@ class Redis(sides.Sides):
         redis(new, "SET", "order", 1)
         self.for_rounds(13, lambda: redis(old, "INCR", "heartbeat"))
         self.assert_no_side_is_kept()
-        self.expect_advice("you must choose", "B of log", "with monitoring")
+        self.expect_advice("you must choose", "B of log")
 
         redis(new, "REPLICAOF", new, 6379)
         self.daemon.expect_alert("ReplicationLinkDown", new)

@@ -42,7 +42,9 @@ class Verification(watching.Watching):
         self.variables = {"MYSQL": f"mariadb --no-defaults -h {address} -ulab -plab"}
         self.paste("mariadb")
         mysql.sql(address, "SET GLOBAL log_output = 'TABLE', GLOBAL general_log = 1")
-        logins = "SELECT count(*) FROM mysql.general_log WHERE command_type = 'Connect' AND argument LIKE '%quorumwatch%'"
+        logins = (
+            "SELECT count(*) FROM mysql.general_log WHERE command_type = 'Connect' AND argument LIKE '%quorumwatch%'"
+        )
         keys = f"system: mysql, members: [{address}], username: quorumwatch, password_file: mysql.password"
         return keys, lambda: int(mysql.sql(address, logins))
 

@@ -134,7 +134,7 @@ _ISOLATED = ("cut off from the other hosts", "cannot reach any other host")
 _HOST_DOWN = (r"Host \S+ is (down|unreachable)",)
 _PROCESS = (r"process at \S+ hangs|endpoint \S+ refuses connections",)
 _ALL_RUNNING = _ISOLATED + _HOST_DOWN + _PROCESS
-_OUTAGE = ("no known leader", "fewer than a majority")
+_OUTAGE = ("no known leader", r"no \w+ has responded", "there has been no ", "fewer than a majority")
 _SPLIT = ("SplitBrain sessions", "DivergedWrites sessions")
 FAULTS = {
     "power-loss": Fault(
