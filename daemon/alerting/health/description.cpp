@@ -54,7 +54,7 @@ std::string describe_problem(const Episode& episode, const Problem& problem) {
   const double age = seconds(problem.worded - problem.since);
   // Otherwise a page for several short failures would show only the age of the last.
   if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
-    text += " The problem has come and gone repeatedly.";
+    text += " The problem has recurred after a short recovery.";
   } else if (shows_age(problem) && age >= 1 && presence != Presence::recovered) {
     text += fmt::format(" This began {} ago.", words::duration(std::floor(age)));
   }

@@ -329,6 +329,8 @@ void update_headline_text(Episode& episode) {
     }
     for (const auto& other : episode.problems) {
       if (!is_observed(other) || is_reported(other) || other.target.name.empty()) continue;
+      // A lost quorum already explains why there is no leader.
+      if (headline.code->id == ProblemCode::quorum_lost && other.code->id == ProblemCode::no_leader) continue;
       headline.text += " Also, " + gist_of(other);
       headline.figures.insert(headline.figures.end(), other.figures.begin(), other.figures.end());
     }

@@ -106,7 +106,9 @@ std::string step_for_running_members(Survey& survey, std::string_view scope) {
 /// Neither a refused connection nor a timeout proves that the server has stopped.
 std::string step_for(const Survey::Down& down) {
   return fmt::format("{} of {}. If a server has stopped there, start it with its existing data.",
-                     down.unreachable.empty() ? "the log" : "the host, the network and the log",
+                     down.unreachable.empty() && down.refusing.size() >= down.names.size()
+                         ? "the log"
+                         : "the host, the network and the log",
                      words::list(down.names));
 }
 
@@ -158,10 +160,12 @@ std::string describe_down_members(Survey& survey) {
          sentence(down.unreachable, "is unreachable", "are unreachable");
 }
 
-std::string describe_fenced_brokers(Survey& survey) {
+std::string describe_unavailable_brokers(Survey& survey) {
   auto brokers = survey.names(survey.select(survey.profile().broker_up_metric, is_zero));
   std::erase_if(brokers, [&survey](const std::string& broker) {
-    return std::ranges::count(survey.down().names, broker) > 0;
+    return std::ranges::count(survey.down().refusing, broker) +
+               std::ranges::count(survey.down().unreachable, broker) >
+           0;
   });
   return sentence(std::move(brokers), "is not available as a broker", "are not available as brokers");
 }

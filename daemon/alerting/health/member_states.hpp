@@ -19,8 +19,9 @@ struct MemberStates {
 MemberStates describe_members(const Survey& survey);
 /// " a refuses connections. b and c are unreachable." May be empty.
 std::string describe_down_members(Survey& survey);
-/// The brokers that the cluster reports as unavailable, although they respond. May be empty.
-std::string describe_fenced_brokers(Survey& survey);
+/// The brokers that the cluster reports as unavailable, except those of describe_down_members(). May be
+/// empty.
+std::string describe_unavailable_brokers(Survey& survey);
 /// A sentence if the cluster has one primary, and none of its replicas works.
 std::string describe_missing_copy(Survey& survey);
 

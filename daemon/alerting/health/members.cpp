@@ -160,7 +160,7 @@ void find_broken_links(Survey& survey) {
   for (const auto* sample : links) {
     const auto member = label(sample, "member");
     const auto scope = label(sample, "scope");
-    auto text = fmt::format("the replication link of {} is down, so it receives no new data.",
+    auto text = fmt::format("the replication link of {} is down, so its data may be stale.",
                             survey.with_host(member));
     const bool is_detached = scope.empty() && has_no_source(*survey.round().facts, member);
     if (is_detached)

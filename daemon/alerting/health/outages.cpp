@@ -372,7 +372,7 @@ void find_unavailable_shards(Survey& survey) {
                 sentence("There is no leader for", "There is no leader for", std::move(scopes)) +
                 sentence(survey.names(samples), "reports this", "report this") +
                 survey.reason("This affects", shards.metric) + describe_down_members(survey) +
-                describe_fenced_brokers(survey);
+                describe_unavailable_brokers(survey);
     if (shards.code == ProblemCode::partitions_leaderless || shards.code == ProblemCode::shards_leaderless)
       text += " A planned restart also causes this if the data has only one copy.";
     auto& problem = survey.add(shards.code, samples.front(), text, {"member"});

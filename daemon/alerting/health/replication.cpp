@@ -107,7 +107,7 @@ void find_under_replicated_partitions(Survey& survey) {
     auto& problem = survey.add(ProblemCode::under_replicated, sample,
                                count + " under-replicated." +
                                    survey.reason("This affects", metric::kKafkaPartitionsUnderReplicated) +
-                                   describe_down_members(survey) + describe_fenced_brokers(survey));
+                                   describe_down_members(survey) + describe_unavailable_brokers(survey));
     problem.figures = {count};
     problem.entry.statement = "partitions are under-replicated" + survey.detail(*sample);
     problem.value = sample->value;

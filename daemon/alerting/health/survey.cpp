@@ -163,7 +163,6 @@ const Survey::Down& Survey::down() {
   for (const auto* broker : select(profile_->broker_up_metric, is_zero)) {
     if (is_member(label(broker, "member"))) continue;
     down.names.push_back(with_host(label(broker, "member")));
-    down.unreachable.push_back(down.names.back());
   }
   std::ranges::sort(down.names, NumericLess());
   down.names.erase(std::ranges::unique(down.names).begin(), down.names.end());

@@ -40,12 +40,12 @@ TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {
     return text;
   };
   cluster.run(15, kAllDown);
-  EXPECT_THAT(exported_text(), testing::Not(testing::HasSubstr("repeatedly")));
+  EXPECT_THAT(exported_text(), testing::Not(testing::HasSubstr("recurred")));
   for (int failure = 0; failure < 3; ++failure) {
     cluster.run(10);
     cluster.run(15, kAllDown);
   }
-  EXPECT_THAT(exported_text(), testing::HasSubstr("repeatedly"));
+  EXPECT_THAT(exported_text(), testing::HasSubstr("recurred"));
 }
 
 TEST(Verdict, AGrowingDurationRenewsTheTextOnlyNowAndThen) {

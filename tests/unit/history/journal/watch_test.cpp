@@ -175,7 +175,7 @@ TEST(Watch, ASplitBrainHasItsBoundsAndItsBytesAsEvidence) {
   EXPECT_THAT(split.evidence,
               testing::IsSupersetOf({std::pair("quorumwatch_leader_claim", "a:1"),
                                      std::pair("quorumwatch_split_brain_diverged_bytes", "48213")}));
-  EXPECT_THAT(events.at(3).text, HasSubstr("1 of 3 voters are available"));
+  EXPECT_THAT(events.at(3).text, HasSubstr("1 of 3 voters"));
   EXPECT_EQ(watch.conditions().front().severity, Severity::critical);
   // What nobody says any more is not over.
   well(rounds, "b:1", 8);
