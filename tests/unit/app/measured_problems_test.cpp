@@ -155,7 +155,7 @@ TEST(MeasuredProblems, AnAlertHasTheLabelsOfItsMeasurementAndItsValueInTheText) 
                                    {"severity", "warning"},
                                    {"system", "postgres"},
                                    {"target", "orders"}}));
-  EXPECT_THAT(alert->annotations.get("description"), HasSubstr("100 seconds"));
+  EXPECT_THAT(alert->annotations.get("description"), HasSubstr("1.7 minutes"));
 }
 
 /// A replica's lag pages, and then the replica is unreachable for this long.
