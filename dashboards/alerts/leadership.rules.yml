@@ -329,8 +329,8 @@ groups:
         annotations:
           summary: A member's leader epoch (term) went backwards.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a leader epoch (term) has gone backwards, so committed
-            writes may be missing. The cause is a restored backup, a wiped disk or a different cluster.
+            {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a leader epoch (term) went backwards in the last 30
+            minutes, so committed writes may be missing. The cause is a restored backup, a wiped disk or a different cluster.
             {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}{{ $members := "" }}
             {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[30m:15s]))) / 60)
             or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`

@@ -139,9 +139,9 @@ groups:
             (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
             {{ if .Labels.part }}It is now {{ .Value | printf "%.2g" | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
             {{- else }}The usual time of the slowest pair is {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}{{ end }}
-            {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
-            best value of the last hour. The delay is {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }},
-            as measured with {{ $labels.method }}.
+            {{- else if eq $labels.system "nodes" "clocks" }}round trips to {{ $labels.member }} have been slow. The delay
+            {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }} is at least 50% above its best value of the
+            last hour, as measured with {{ $labels.method }}.
             {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
             includes the network and the server's own work.{{ end }}
           first_step: >-

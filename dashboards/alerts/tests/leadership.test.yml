@@ -94,7 +94,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: a leader epoch (term) has gone backwards, so committed writes may be missing. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6 minutes."
+              description: "etcd broken: a leader epoch (term) went backwards in the last 30 minutes, so committed writes may be missing. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6 minutes."
               first_step: "Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of the data that later writes are missing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression"
               summary: "A member's leader epoch (term) went backwards."

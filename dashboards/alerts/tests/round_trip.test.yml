@@ -104,7 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The delay is in the network, as measured with stamp."
+              description: "nodes broken: for 5 minutes, round trips to n2 have been slow. The delay in the network is at least 50% above its best value of the last hour, as measured with stamp."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path to n2 for saturation or a changed route."

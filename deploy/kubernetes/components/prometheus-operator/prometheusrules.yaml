@@ -2223,8 +2223,8 @@ spec:
           annotations:
             summary: A member's leader epoch (term) went backwards.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a leader epoch (term) has gone backwards, so committed
-              writes may be missing. The cause is a restored backup, a wiped disk or a different cluster.
+              {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: a leader epoch (term) went backwards in the last 30
+              minutes, so committed writes may be missing. The cause is a restored backup, a wiped disk or a different cluster.
               {{- $cluster := printf "{system=%q,target=%q,scope=%q}" $labels.system $labels.target $labels.scope }}{{ $members := "" }}
               {{- range printf `ceil((time() + 30 - max(max_over_time(timestamp(%[1]s < %[1]s @ end())[30m:15s]))) / 60)
               or topk(5, count by (member) (quorumwatch_member_epoch_regressions_total%[2]s > 0))`
@@ -3061,9 +3061,9 @@ spec:
               (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
               {{ if .Labels.part }}It is now {{ .Value | printf "%.2g" | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
               {{- else }}The usual time of the slowest pair is {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}{{ end }}
-              {{- else if eq $labels.system "nodes" "clocks" }}the round-trip time to {{ $labels.member }} has been higher than its
-              best value of the last hour. The delay is {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }},
-              as measured with {{ $labels.method }}.
+              {{- else if eq $labels.system "nodes" "clocks" }}round trips to {{ $labels.member }} have been slow. The delay
+              {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }} is at least 50% above its best value of the
+              last hour, as measured with {{ $labels.method }}.
               {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
               includes the network and the server's own work.{{ end }}
             first_step: >-
