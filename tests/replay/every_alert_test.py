@@ -2,12 +2,15 @@
 """Checks that each shipped alert fires on what a probe reported, and that its text names what was broken. Needs no server.
 
 alerts/NAME.rec.gz is a recording that ends during the fault. Its last round is repeated until the alert's `for:` period has passed.
-alerts/subjects.yml has what each description must contain, and alerts/exceptions.tsv the alerts without a recording of their own."""
+alerts/subjects.yml has what each description must contain, and alerts/exceptions.tsv the alerts without a recording of their own.
+alerts/notifications.md shows the texts. QW_UPDATE_GOLDEN=1 rewrites it."""
 
 import argparse
+import difflib
 import functools
 import gzip
 import json
+import os
 import re
 import sys
 import tempfile
@@ -15,11 +18,11 @@ from pathlib import Path
 
 import yaml
 
+from support import notification_texts, shipped_rules
 from support.conformance import replaying
 from support.multi_host import recordings
 from support.multi_host.estate import configuration, write_configuration
 from support.multi_host.faults import FAULTS
-from support.paths import ROOT
 
 HERE = Path(__file__).resolve().parent
 ALERTS = sorted(name.removeprefix("Quorumwatch") for name in replaying.RULES)
@@ -28,6 +31,7 @@ EXCEPTIONS = dict(
 )
 SETTINGS = yaml.safe_load((HERE / "alerts/settings.yml").read_text(encoding="utf-8"))
 SUBJECTS = yaml.safe_load((HERE / "alerts/subjects.yml").read_text(encoding="utf-8"))
+NOTIFICATIONS = HERE / "alerts/notifications.md"
 STEP_SECONDS = 15
 # Until a consumer that makes no progress pages.
 STALL_SECONDS = 900
@@ -96,10 +100,9 @@ def fires(name, recording, targets=()):
     return named(name, replayed(continued(recording, seconds), others | own, "5s", "--output=json", targets=targets))
 
 
-def declaration_problem(name, undeclared):
-    """Checks that the alert pages once its consumer is declared, and only warns before."""
-    if any(alert["labels"]["severity"] != "warning" for alert in undeclared):
-        return "pages for a consumer that is not expected to run"
+@functools.cache
+def declared_pages(name):
+    """The pages of an alert about a consumer, once that is declared."""
     target = {
         "system": "kafka",
         "name": SETTINGS["of_expected_consumers"][name],
@@ -107,7 +110,14 @@ def declaration_problem(name, undeclared):
         "consumers": [{"match": ".*", "purpose": "work"}],
     }
     declared = fires(name, gzip.decompress(path(name).read_bytes()).decode(), [target])
-    pages = [alert for alert in declared if alert["labels"]["severity"] == "critical"]
+    return [alert for alert in declared if alert["labels"]["severity"] == "critical"]
+
+
+def declaration_problem(name, undeclared):
+    """Checks that the alert pages once its consumer is declared, and only warns before."""
+    if any(alert["labels"]["severity"] != "warning" for alert in undeclared):
+        return "pages for a consumer that is not expected to run"
+    pages = declared_pages(name)
     return text_problem(name, pages) if pages else "does not page for a declared consumer"
 
 
@@ -127,12 +137,16 @@ def replayed_on_several_hosts(fault, host):
 
 def text_problem(name, alerts):
     for text in (alert[key] for alert in alerts for key in ("description", "first_step")):
-        if re.search(r"<error expanding|<no value>|%!|  | [.,]( |$)", text):
+        if re.search(r"<error expanding|<no value>|%!|  | [.,]( |$)|\(s\)|\.\.( |$)", text):
             return f"has a malformed text: {text}"
     for alert in alerts:
+        if not alert["first_step"]:
+            return f"has no first step: {alert['description']}"
         if len(alert["first_step"].encode()) >= JOURNAL_BYTES - len("…".encode()):
             return f"has a first step that the journal shortens: {alert['first_step']}"
-    descriptions = [alert["description"] for alert in alerts]
+    descriptions = [
+        " ".join(alert["annotations"].get(key, "") for key in ("description", "members", "sides")) for alert in alerts
+    ]
     if not SUBJECTS.get(name):
         return f"is missing from alerts/subjects.yml: {descriptions}"
     return (
@@ -144,43 +158,50 @@ def text_problem(name, alerts):
 def split_brain_problem():
     """The alert's own recording has two leaders of the same epoch, so their order is unknown there."""
     alerts = named("SplitBrain", replayed_on_several_hosts("partition", "monitor"))
-    expected = "10.0.0.1:6379 on node-1 | 10.0.0.3:6379 on node-3; promoted: no, the old leader | yes, the new leader"
+    sides = alerts[0]["annotations"]["sides"].splitlines() if alerts else []
+    old, new = (next((side for side in sides if re.search(rf"\b{age}\b", side)), "") for age in ("old", "new"))
     return (
-        not (alerts and expected in alerts[0]["description"] and "you must choose" in alerts[0]["first_step"])
+        not ("10.0.0.1:6379" in old and "10.0.0.3:6379" in new and "choose" in alerts[0]["first_step"])
         and f"has the wrong leaders: {alerts}"
     )
 
 
 def without_first_step():
     """Reads every rule, because an alert can have one for each severity."""
-    rules = [
-        rule | {"file": file.name}
-        for file in Path(ROOT).glob("dashboards/alerts/*.rules.yml")
-        for group in yaml.safe_load(file.read_text(encoding="utf-8"))["groups"]
-        for rule in group["rules"]
-        if "alert" in rule
-    ]
     return {
         rule["alert"].removeprefix("Quorumwatch")
-        for rule in rules
+        for rule in shipped_rules.alerts()
         if not rule["annotations"].get("first_step")
-        and (
-            rule["labels"]["severity"] == "critical"
-            or "host=%q" in rule["annotations"]["description"]
-            or (rule["labels"]["severity"] == "warning" and not rule["file"].startswith(("daemon.", "infrastructure.")))
-        )
     }
 
 
-def problem(name):
+@functools.cache
+def firings(name):
     if name in SETTINGS["multi_host"]:
-        alerts = named(name, replayed_on_several_hosts(*SETTINGS["multi_host"][name]))
-    elif name in EXCEPTIONS:
-        return path(name).exists() and "has a recording, so remove it from alerts/exceptions.tsv"
-    elif not path(name).exists():
-        return "has no recording: cause the fault, then run `tests/replay/every_alert_test.py --add RECORDING`"
-    else:
-        alerts = fires(name, gzip.decompress(path(name).read_bytes()).decode())
+        return named(name, replayed_on_several_hosts(*SETTINGS["multi_host"][name]))
+    return fires(name, gzip.decompress(path(name).read_bytes()).decode()) if path(name).exists() else []
+
+
+def notifications_problem():
+    text = notification_texts.render(
+        {
+            name: firings(name) + (declared_pages(name) if name in SETTINGS["of_expected_consumers"] else [])
+            for name in ALERTS
+        }
+    )
+    if os.environ.get("QW_UPDATE_GOLDEN") == "1":
+        NOTIFICATIONS.write_text(text, encoding="utf-8")
+    changes = difflib.unified_diff(NOTIFICATIONS.read_text(encoding="utf-8").splitlines(), text.splitlines(), n=0)
+    return "\n".join(changes)
+
+
+def problem(name):
+    if name not in SETTINGS["multi_host"]:
+        if name in EXCEPTIONS:
+            return path(name).exists() and "has a recording, so remove it from alerts/exceptions.tsv"
+        if not path(name).exists():
+            return "has no recording: cause the fault, then run `tests/replay/every_alert_test.py --add RECORDING`"
+    alerts = firings(name)
     if not alerts:
         return "does not fire on its recording"
     return (
@@ -234,7 +255,9 @@ def main():
     for name, text in problems.items():
         print(f"Quorumwatch{name} {text}")
     print(f"{len(ALERTS)} alerts: {len(EXCEPTIONS)} exceptions, {len(problems)} problems")
-    return bool(problems)
+    if changes := notifications_problem():
+        print(f"{changes}\n{NOTIFICATIONS.name} is out of date: review these changes, and run with QW_UPDATE_GOLDEN=1")
+    return bool(problems or changes)
 
 
 if __name__ == "__main__":
