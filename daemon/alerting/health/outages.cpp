@@ -221,13 +221,15 @@ std::string describe_candidates(const Survey& survey) {
   return out;
 }
 
+constexpr std::string_view kMayStillRun = "is unreachable, but may still be running";
+
 /// How the probe of a member has failed, as a predicate. Empty if it has not.
 std::string_view describe_silence(const Survey& survey, std::string_view member) {
   const auto& failures = survey.round().facts->unanswered;
   const auto failure = std::ranges::find(failures, member, &Unanswered::member);
   if (failure == failures.end()) return "";
   if (failure->error.kind() == ErrorKind::refused) return "refuses connections";
-  return is_lost(failure->error) ? "is unreachable, but may still be running" : "cannot be probed";
+  return is_lost(failure->error) ? kMayStillRun : "cannot be probed";
 }
 
 std::string describe_absence(Survey& survey, const LeadershipRow& row, std::string_view duration) {
@@ -267,8 +269,9 @@ void find_missing_leaders(Survey& survey, Memory& memory) {
       text += describe_down_members(survey);
     }
     if (!row.unchecked.empty() && row.leaders != 0.0) {
-      text +=
-          fmt::format(" A member that does not respond may still be the {}.", survey.profile().roles.leader);
+      if (!text.contains(kMayStillRun))
+        text += fmt::format(" A member that does not respond may still be the {}.",
+                            survey.profile().roles.leader);
       statement += "; a member that does not respond may still be the leader";
     }
     if (scope.empty()) text += describe_candidates(survey);
