@@ -45,6 +45,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
   out.target = problem.target.name;
   out.annotations = {{"description", problem.text},
                      {"first_step", problem.first_step},
+                     {"sides", problem.sides},
                      {"subject", problem.subject},
                      {"metric", problem.metric},
                      {"witnesses", fmt::to_string(fmt::join(problem.witnesses, "\n"))},
@@ -80,6 +81,7 @@ health::Problem problem_from(const ActiveAlert& alert, const health::Code& code,
   }
   out.text = alert.annotations.get("description");
   out.first_step = alert.annotations.get("first_step");
+  out.sides = alert.annotations.get("sides");
   out.impact = code.impact;
   out.wait = code.wait;
   out.since = stored_time(since);

@@ -196,6 +196,20 @@ TEST(Verdict, ARestoredProblemWaitsForSeveralResponsesIfTheClusterWasUnreachable
   EXPECT_THAT(cluster.run(10, kLeaderDown), testing::Not(testing::Contains("SplitBrain")));
 }
 
+TEST(Verdict, ARestartKeepsTheSidesOfASplitBrain) {
+  JudgedCluster cluster;
+  const auto sides = [&cluster] {
+    std::string out;
+    for (const auto& problem : cluster.problems()) out += problem.sides;
+    return out;
+  };
+  cluster.run(150, "promotion");
+  const auto before = sides();
+  ASSERT_THAT(before, testing::HasSubstr("\n"));
+  cluster.restart();
+  EXPECT_EQ(sides(), before);
+}
+
 TEST(Verdict, ADiskIsOnlyAWarningIfItsClusterPages) {
   JudgedCluster cluster("postgres write_check=1");
   cluster.diagnose(causes::Kind::disk_fault);
