@@ -27,8 +27,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_skewed',host=%q,daemon=%q})"
-            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clock_skewed',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
       # This rule belongs to the folding rules of daemon.rules.yml. It folds QuorumwatchCertificateRefused.
       - record: quorumwatch:folded:critical
@@ -50,8 +50,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -70,8 +70,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clocks_apart',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clocks_apart',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
       # quorumwatch_clock_offset_seconds differs from that of most members by more than the warning threshold of `clock_profile`. Without a
       # majority, the reference is the clock of the quorumwatch host or of another member.
@@ -88,8 +88,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
       # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
@@ -106,8 +106,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
       # A long `for` and only a warning, because nothing is known to be wrong.
       - alert: QuorumwatchClockUnproved

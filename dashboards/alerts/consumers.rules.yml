@@ -29,8 +29,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
       - alert: QuorumwatchConsumerStopped
@@ -46,8 +46,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
@@ -76,11 +76,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_lag >-
             {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
             $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -101,11 +101,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
@@ -122,8 +122,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
       # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerSlow
@@ -139,8 +139,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
       # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
       # usual interval.
@@ -157,11 +157,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
       # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
@@ -179,11 +179,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
       # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
@@ -200,8 +200,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
       # The same for a consumer that has not been seen in regular use, such as a leftover group.
       - alert: QuorumwatchRetentionOvertakes
@@ -217,8 +217,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
       - alert: QuorumwatchMessagesLost
         expr: >-
@@ -326,11 +326,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_damage >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -348,11 +348,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
       # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
       - alert: QuorumwatchPartitionsUnderReplicated
@@ -368,11 +368,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
       - alert: QuorumwatchCanaryLost
         expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0

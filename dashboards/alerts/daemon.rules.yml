@@ -26,8 +26,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
             $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitor_isolated',host=%q,instance=%q})"
-            $labels.host $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='monitor_isolated',host=%q,instance=%q})"
+            $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
       # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
       - alert: QuorumwatchHostUnreachable
@@ -42,8 +42,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_unreachable',host=%q,daemon=%q})"
-            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='host_unreachable',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
       # Critical, because clients that still reach the host get stale data or write to a former leader.
       - alert: QuorumwatchHostPartitioned
@@ -58,8 +58,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_partitioned',host=%q,daemon=%q})"
-            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='host_partitioned',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
       - alert: QuorumwatchLinkFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
@@ -73,8 +73,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
-            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchLinkFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
@@ -88,8 +88,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
-            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchDiskFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
@@ -103,8 +103,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='leader_disk_fault',host=%q,daemon=%q})"
-            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='leader_disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchDiskFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
@@ -118,8 +118,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='disk_fault',host=%q,daemon=%q})"
-            $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='disk_fault',host=%q,daemon=%q})"
+            $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchProbingBlocked
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
@@ -133,8 +133,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
-            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       - alert: QuorumwatchProbingBlocked
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
@@ -148,8 +148,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
             $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
-            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
+            $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
       # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
@@ -188,11 +188,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_target >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -213,11 +213,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_host >-
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
             $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -240,8 +240,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
             $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
-            $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
       # Fires only in Prometheus, for a daemon that is older than these rules.
       - alert: QuorumwatchMonitoringIncomplete

@@ -27,8 +27,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
       # One alert per network partition, although both sides see it.
@@ -88,8 +88,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
       - alert: QuorumwatchNoMajority
@@ -105,11 +105,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
       - alert: QuorumwatchGroupSplit
@@ -125,8 +125,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='group_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='group_split',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
       # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -234,11 +234,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
             $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
       # A leftover replica of a merged range trips its breaker in a healthy cluster.

@@ -74,11 +74,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
       # Only a warning, because a partition with quorum keeps running.
@@ -98,8 +98,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
       # Without this alert, the problem goes unnoticed until the first node failure.
@@ -150,11 +150,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
       # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -253,11 +253,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
             $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
-            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
-            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+            $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
       # No `for`, because the value is already a proven duration.

@@ -30,11 +30,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           sides: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.sides }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_sides_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_damage >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -109,11 +109,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
@@ -130,8 +130,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
       # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
@@ -189,11 +189,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
@@ -222,11 +222,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
@@ -360,11 +360,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
             $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
-            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+            $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
       - alert: QuorumwatchLeaderViewsDisagree
@@ -399,11 +399,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
       - alert: QuorumwatchAlarmActive
@@ -419,11 +419,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
       - alert: QuorumwatchSlotsUnserved
@@ -439,11 +439,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
             $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
-            $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+            $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
       # 10 minutes leave time to restart a node, or to add the replica of a new shard.
@@ -531,11 +531,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
             $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
-            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+            $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 

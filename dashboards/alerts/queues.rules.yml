@@ -82,11 +82,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
       # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.

@@ -38,11 +38,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_member >-
             {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
             and on (system, target, host) quorumwatch_member_up{member=%q})`
@@ -63,11 +63,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_member
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
       # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
@@ -84,11 +84,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
       # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
@@ -105,8 +105,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_damage >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -125,11 +125,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
       # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
@@ -165,8 +165,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
       # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
@@ -202,11 +202,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 

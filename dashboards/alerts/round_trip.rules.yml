@@ -29,8 +29,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
           effects: &effects >-
             {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
             and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
@@ -55,8 +55,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+            $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
           effects: *effects
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss

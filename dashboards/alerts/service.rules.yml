@@ -28,11 +28,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: &cause_of_damage >-
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -54,8 +54,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchReadsFailing
@@ -71,11 +71,11 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
             $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
           members: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_members_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_damage
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
@@ -95,8 +95,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -175,8 +175,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
             $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
-            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+            $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
       - alert: QuorumwatchMemberDiverged
@@ -192,8 +192,8 @@ groups:
             {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
-            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+            $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
       # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.

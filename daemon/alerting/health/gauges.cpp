@@ -46,16 +46,28 @@ constexpr MetricFamily kProblemInfoFamily{
         "code backend name status text first_step severity consumer_group topic precision scope member "
         "operation alarm kind "
         "reason part cause host peer slot state method direction worsened"};
-constexpr MetricFamily kProblemDetailsFamily{
-    .name = "quorumwatch_problem_details_info",
+
+// These texts are not further labels of quorumwatch_problem_info, because released rules and dashboards join
+// that series by ignoring a fixed list of labels, and a target's own labels may have any other name.
+constexpr std::string_view kLabelsOfDetails =
+    "code text backend consumer_group name status topic scope member operation alarm kind reason part cause "
+    "host peer slot state method direction worsened";
+constexpr MetricFamily kMembersFamily{
+    .name = "quorumwatch_problem_members_info",
     .type = MetricType::gauge,
     .help =
-        "Further texts of a reported problem, for the annotations of the same names. members has the state "
-        "of the members, and sides compares the sides of a split brain. resolution is present shortly before "
-        "an alert ends without evidence. Always 1, and absent if the problem has none of these texts.",
-    .labels =
-        "code members sides resolution backend consumer_group name status topic scope member operation alarm "
-        "kind reason part cause host peer slot state method direction worsened"};
+        "1 for a reported problem to which the state of the members matters. text is the annotation members.",
+    .labels = kLabelsOfDetails};
+constexpr MetricFamily kSidesFamily{
+    .name = "quorumwatch_problem_sides_info",
+    .type = MetricType::gauge,
+    .help = "1 for a reported split brain. text is the annotation sides, with one line for each leader.",
+    .labels = kLabelsOfDetails};
+constexpr MetricFamily kResolutionFamily{
+    .name = "quorumwatch_problem_resolution_info",
+    .type = MetricType::gauge,
+    .help = "1 in the two minutes before an alert ends without evidence. text is the annotation resolution.",
+    .labels = kLabelsOfDetails};
 
 constexpr MetricFamily kConsumerInUseFamily{
     .name = metric::kConsumerInUse,
@@ -74,14 +86,12 @@ std::string shorten_lines(std::string_view text) {
   return out;
 }
 
-/// These are not labels of quorumwatch_problem_info, because released rules and dashboards join that series
-/// by ignoring a fixed list of labels.
-Labels details_of(const Problem& problem) {
-  Labels out;
+std::vector<std::pair<const MetricFamily*, std::string>> details_of(const Problem& problem) {
+  std::vector<std::pair<const MetricFamily*, std::string>> out;
   if (problem.stage != Stage::reported || problem.code->alert.empty()) return out;
-  if (!problem.members.empty()) out.set("members", shorten(problem.members, kMaxProblemText));
-  if (!problem.sides.empty()) out.set("sides", shorten_lines(problem.sides));
-  if (will_end_without_evidence(problem)) out.set(kResolutionAnnotation, kNoRecoverySeen);
+  if (!problem.members.empty()) out.emplace_back(&kMembersFamily, shorten(problem.members, kMaxProblemText));
+  if (!problem.sides.empty()) out.emplace_back(&kSidesFamily, shorten_lines(problem.sides));
+  if (will_end_without_evidence(problem)) out.emplace_back(&kResolutionFamily, kNoRecoverySeen);
   return out;
 }
 
@@ -96,8 +106,9 @@ Severity severity_in_gauge(const Code& code, const Policy& policy) {
 }  // namespace
 
 std::span<const MetricFamily* const> families() {
-  static constexpr const MetricFamily* kFamilies[] = {&kHealthFamily, &kProblemFamily, &kProblemInfoFamily,
-                                                      &kProblemDetailsFamily, &kConsumerInUseFamily};
+  static constexpr const MetricFamily* kFamilies[] = {
+      &kHealthFamily, &kProblemFamily,    &kProblemInfoFamily,  &kMembersFamily,
+      &kSidesFamily,  &kResolutionFamily, &kConsumerInUseFamily};
   return kFamilies;
 }
 
@@ -134,9 +145,10 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
           auto of_alert = of_problem;
           if (!worsened.empty()) of_alert.set(kWorsenedLabel, worsened);
           add(kProblemFamily, of_alert, is_reported ? 2 : 1);
-          if (details.empty()) continue;
-          for (const auto& [label, text] : details) of_alert.set(label, text);
-          add(kProblemDetailsFamily, of_alert, 1);
+          for (const auto& [family, text] : details) {
+            of_alert.set("text", text);
+            add(*family, of_alert, 1);
+          }
         }
         add_level(levels, problem.impact, severity_in_gauge(*problem.code, policy),
                   /*is_confirmed=*/problem.stage != Stage::waiting && !problem.is_excused);

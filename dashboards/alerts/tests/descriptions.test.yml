@@ -48,10 +48,11 @@ tests:
     input_series:
       - {series: 'quorumwatch_problem{code="split_brain",system="redis",target="t"}', values: "2 2"}
       - {series: 'quorumwatch_problem_info{code="split_brain",system="redis",target="t",text="two primaries.",first_step="Choose."}', values: "9 9"}
-      - {series: 'quorumwatch_problem_details_info{code="split_brain",system="redis",target="t",sides="a is old.\nb is new.",resolution="no recovery seen"}', values: "1 1"}
+      - {series: 'quorumwatch_problem_sides_info{code="split_brain",system="redis",target="t",text="a is old.\nb is new."}', values: "1 1"}
+      - {series: 'quorumwatch_problem_resolution_info{code="split_brain",system="redis",target="t",text="no recovery seen"}', values: "1 1"}
       - {series: 'quorumwatch_problem{code="quorum_lost",system="redis",target="t"}', values: "2 2"}
       - {series: 'quorumwatch_problem_info{code="quorum_lost",system="redis",target="t",text="no quorum.",first_step="Start c."}', values: "9 9"}
-      - {series: 'quorumwatch_problem_details_info{code="quorum_lost",system="redis",target="t",members="c is unreachable."}', values: "1 1"}
+      - {series: 'quorumwatch_problem_members_info{code="quorum_lost",system="redis",target="t",text="c is unreachable."}', values: "1 1"}
     alert_rule_test:
       - alertname: QuorumwatchSplitBrain
         eval_time: 15s

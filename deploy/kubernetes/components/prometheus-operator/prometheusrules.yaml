@@ -36,8 +36,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clock_skewed',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_skewed',host=%q,daemon=%q})"
-              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clock_skewed',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostClockSkewed
         # This rule belongs to the folding rules of daemon.rules.yml. It folds QuorumwatchCertificateRefused.
         - record: quorumwatch:folded:critical
@@ -59,8 +59,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_clock_skewed',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             host: &host >-
               {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
               {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}
@@ -79,8 +79,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:clock_text{code='clocks_apart',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clocks_apart',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clocks_apart',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClocksApart
         # quorumwatch_clock_offset_seconds differs from that of most members by more than the warning threshold of `clock_profile`. Without a
         # majority, the reference is the clock of the quorumwatch host or of another member.
@@ -97,8 +97,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clock_outlier',system=%q,target=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockOutlier
         # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
@@ -115,8 +115,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='own_clock_outlier',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchOwnClockOutlier
         # A long `for` and only a warning, because nothing is known to be wrong.
         - alert: QuorumwatchClockUnproved
@@ -233,8 +233,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
         - alert: QuorumwatchConsumerStopped
@@ -250,8 +250,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
         # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
         - alert: QuorumwatchConsumerForgotten
@@ -280,11 +280,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_lag >-
               {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
               $labels.system $labels.target | query | sortByLabel "alertname" }}
@@ -305,11 +305,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_lag
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
         # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
@@ -326,8 +326,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_blocked',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerBlocked
         # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
         - alert: QuorumwatchConsumerSlow
@@ -343,8 +343,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
         # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
         # usual interval.
@@ -361,11 +361,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_lagging',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_lag
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
         # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
@@ -383,11 +383,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_lag_long',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_lag
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagLong
         # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
@@ -404,8 +404,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:consumer_text{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='retention_overtakes',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
         # The same for a consumer that has not been seen in regular use, such as a leftover group.
         - alert: QuorumwatchRetentionOvertakes
@@ -421,8 +421,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='retention_near',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRetentionOvertakes
         - alert: QuorumwatchMessagesLost
           expr: >-
@@ -530,11 +530,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'partitions_leaderless|shards_leaderless',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_damage >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -552,11 +552,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:kafka_text{code='under_min_isr',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='under_min_isr',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderMinIsr
         # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
         - alert: QuorumwatchPartitionsUnderReplicated
@@ -572,11 +572,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='under_replicated',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
         - alert: QuorumwatchCanaryLost
           expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
@@ -648,8 +648,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='monitor_isolated',host=%q,instance=%q})"
               $labels.host $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitor_isolated',host=%q,instance=%q})"
-              $labels.host $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='monitor_isolated',host=%q,instance=%q})"
+              $labels.host $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitorIsolated
         # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
         - alert: QuorumwatchHostUnreachable
@@ -664,8 +664,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_unreachable',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_unreachable',host=%q,daemon=%q})"
-              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='host_unreachable',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
         # Critical, because clients that still reach the host get stale data or write to a former leader.
         - alert: QuorumwatchHostPartitioned
@@ -680,8 +680,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='host_partitioned',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='host_partitioned',host=%q,daemon=%q})"
-              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='host_partitioned',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
         - alert: QuorumwatchLinkFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
@@ -695,8 +695,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
-              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchLinkFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
@@ -710,8 +710,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
               $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
-              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+              $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
         - alert: QuorumwatchDiskFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
@@ -725,8 +725,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='leader_disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='leader_disk_fault',host=%q,daemon=%q})"
-              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='leader_disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchDiskFault
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
@@ -740,8 +740,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='disk_fault',host=%q,daemon=%q})"
               $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='disk_fault',host=%q,daemon=%q})"
-              $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='disk_fault',host=%q,daemon=%q})"
+              $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
         - alert: QuorumwatchProbingBlocked
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
@@ -755,8 +755,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
-              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='probing_blocked',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         - alert: QuorumwatchProbingBlocked
           expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
@@ -770,8 +770,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
               $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
-              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='probing_at_risk',cause=%q,host=%q,daemon=%q})"
+              $labels.cause $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
         # These three rules decide which symptoms are folded (docs/causes.md). The first has those whose cause has an alert that is firing, or
         # was within the 2 minutes in which clusters recover. A single process is reported by QuorumwatchMemberUnanswered.
@@ -810,11 +810,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'target_down|target_unobserved',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_target >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!='clock_skewed'})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -835,11 +835,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_unanswered',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_host >-
               {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
               $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -862,8 +862,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
               $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
-              $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='monitoring_incomplete',system=%q,target=%q,part=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.part $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete
         # Fires only in Prometheus, for a daemon that is older than these rules.
         - alert: QuorumwatchMonitoringIncomplete
@@ -1138,8 +1138,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
 
         # One alert per network partition, although both sides see it.
@@ -1199,8 +1199,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_not_serving',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
         - alert: QuorumwatchNoMajority
@@ -1216,11 +1216,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
 
         - alert: QuorumwatchGroupSplit
@@ -1236,8 +1236,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='group_split',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='group_split',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
 
         # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
@@ -1345,11 +1345,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
               $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
-              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='ranges_unavailable',system=%q,target=%q,daemon=%q})"
+              $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRangesUnavailable
 
         # A leftover replica of a merged range trips its breaker in a healthy cluster.
@@ -1469,11 +1469,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='clone_stopped',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCloneStopped
 
         # Only a warning, because a partition with quorum keeps running.
@@ -1493,8 +1493,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_without_quorum',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionWithoutQuorum
 
         # Without this alert, the problem goes unnoticed until the first node failure.
@@ -1545,11 +1545,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='backend_down',system=%q,target=%q,member=%q,backend=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.backend $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchBackendDown
 
         # Only a warning, because a backup server may be a full replacement. One that returns 503 raises QuorumwatchBackendDown.
@@ -1648,11 +1648,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:infrastructure_text{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
               $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
-              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
-              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='name_missing',system=%q,target=%q,name=%q,daemon=%q})"
+              $labels.system $labels.target $labels.name $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDnsNameMissing
 
         # No `for`, because the value is already a proven duration.
@@ -1924,11 +1924,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             sides: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.sides }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_sides_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='split_brain',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_damage >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -2003,11 +2003,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='isolated_leader',system=%q,target=%q,scope=%q,member=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.instance | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchIsolatedLeader
 
@@ -2024,8 +2024,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='identity_split',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterIdentitySplit
 
         # A standby can neither elect a leader nor accept writes, and one from before an upgrade may be kept for days deliberately. So this is
@@ -2083,11 +2083,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'quorum_lost|failover_quorum_lost',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumLost
 
@@ -2116,11 +2116,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'no_leader|lock_not_held',system=%q,target=%q,scope=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoLeader
 
@@ -2254,11 +2254,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
               $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
-              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='quorum_at_risk',system=%q,target=%q,scope=%q,instance=%q})"
+              $labels.system $labels.target $labels.scope $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk
 
         - alert: QuorumwatchLeaderViewsDisagree
@@ -2293,11 +2293,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'sentinels_unreachable|sentinels_in_tilt',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoFailOver
 
         - alert: QuorumwatchAlarmActive
@@ -2313,11 +2313,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'alarm_active|shard_alarm_active',system=%q,target=%q,alarm=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.alarm $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchAlarmActive
 
         - alert: QuorumwatchSlotsUnserved
@@ -2333,11 +2333,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='slots_unserved',system=%q,target=%q,instance=%q})"
               $labels.system $labels.target $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
-              $labels.system $labels.target $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='slots_unserved',system=%q,target=%q,instance=%q})"
+              $labels.system $labels.target $labels.instance | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotsUnserved
 
         # 10 minutes leave time to restart a node, or to add the replica of a new shard.
@@ -2425,11 +2425,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:leadership_text{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
               $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
-              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='locks_unavailable',system=%q,target=%q,instance=%q,worsened=%q})"
+              $labels.system $labels.target $labels.instance $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLocksUnavailable
 
@@ -2583,11 +2583,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:queues_text{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
               $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='queue_unavailable',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
+              $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchQueueUnavailable
 
         # An occasional bad message is what the queue is for. New ones in every 15-minute window indicate a fault.
@@ -2708,11 +2708,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_down',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_member >-
               {{ range printf `count by (reason) (quorumwatch_cause_info{system=%q,target=%q,cause!="clock_skewed"}
               and on (system, target, host) quorumwatch_member_up{member=%q})`
@@ -2733,11 +2733,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='replication_lag',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_member
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLag
         # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
@@ -2754,11 +2754,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='replication_lag_long',system=%q,target=%q,scope=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong
 
         # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
@@ -2775,8 +2775,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='diverged_writes',system=%q,target=%q,scope=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_damage >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -2795,11 +2795,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='commits_hang',system=%q,target=%q,scope=%q,member=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.scope $labels.member $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchCommitsHang
         # A replica that restarts is back within 5 minutes. Replicas often have the setting too, in case they are promoted.
@@ -2835,8 +2835,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:replication_text{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='slot_lost',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
         # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
@@ -2872,11 +2872,11 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='slot_holds_log',system=%q,target=%q,member=%q,slot=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotHoldsLog
 
@@ -2951,8 +2951,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
             effects: &effects >-
               {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
               and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
@@ -2977,8 +2977,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:round_trip_text{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
               $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
-              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='heavy_packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
+              $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
             effects: *effects
             host: *host
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
@@ -3226,11 +3226,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='writes_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: &cause_of_damage >-
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
@@ -3252,8 +3252,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_writes_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
         - alert: QuorumwatchReadsFailing
@@ -3269,11 +3269,11 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
               $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
             members: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.members }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_members_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
-              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='reads_failing',system=%q,target=%q,daemon=%q,worsened=%q})"
+              $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
             cause: *cause_of_damage
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
@@ -3293,8 +3293,8 @@ spec:
               {{ range printf "topk(1, quorumwatch_problem_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_reads_failing',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
         # A healthy cluster completes a check in milliseconds, and one that spans continents in up to 300 ms. The quantile also catches a
@@ -3373,8 +3373,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
               $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
-              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='cluster_reset',system=%q,target=%q,scope=%q,reason=%q,daemon=%q})"
+              $labels.system $labels.target $labels.scope $labels.reason $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClusterReset
 
         - alert: QuorumwatchMemberDiverged
@@ -3390,8 +3390,8 @@ spec:
               {{ range printf "topk(1, quorumwatch:scraped:service_text{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
               $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
             resolution: >-
-              {{ range printf "topk(1, quorumwatch_problem_details_info{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
-              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.resolution }}{{ end }}
+              {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='member_diverged',system=%q,target=%q,member=%q,daemon=%q})"
+              $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
         # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
