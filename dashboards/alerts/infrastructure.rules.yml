@@ -171,8 +171,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has no usable regular server, so
             its backup servers receive all requests.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
-            {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }}
+            {{ $servers := . | first | label "reason" }}The server{{ if match "^[^ ]+,|^[^ ]+ and " $servers }}s{{ end }} {{ $servers }}.{{ end }}
           first_step: >-
             Check whether the backup servers provide the service or only a maintenance page. Start the regular servers, or roll back their latest
             deployment.
@@ -195,8 +195,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has only {{ $value }} usable
             server{{ if ne $value 1.0 }}s{{ end }}.
             {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
-            {{ . | first | label "reason" }}.{{ end }}
+            $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }}
+            {{ $servers := . | first | label "reason" }}The server{{ if match "^[^ ]+,|^[^ ]+ and " $servers }}s{{ end }} {{ $servers }}.{{ end }}
           first_step: >-
             Start the servers that are down. If they were retired, disable them in the proxy.
           host: *host
@@ -342,9 +342,9 @@ groups:
             {{ $time := $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
             | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" -}}
             {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.part "authority" }}a CA{{ else }}the{{ end }} certificate
-            {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} {{ if lt $value 0.0 }}expired {{ $time }} ago, so clients that
-            verify it cannot connect.
-            {{- else }}expires in {{ $time }}. After that, clients that verify it cannot connect.{{ end }}
+            {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} {{ if lt $value 0.0 }}expired {{ $time }} ago, so connections that
+            depend on it fail.
+            {{- else }}expires in {{ $time }}. After that, connections that depend on it fail.{{ end }}
           first_step: >-
             Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
             CA first.

@@ -89,7 +89,7 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            No daemon sees both sides, so you must choose the one to keep. Until then, hold the writes on one side as the
+            No daemon sees both sides, so you must choose the one to keep. Until then, pause the writes on one side as the
             runbook describes, and compare the sides. Do not stop any server or repair the network yet.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
@@ -379,11 +379,15 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different leaders, so
             clients may reach the wrong one.
-            {{- range printf "quorumwatch_leader_dissent_info{%s} or topk(5, quorumwatch_leader_claim{%[1]s} == 1)"
+            {{- range printf `(quorumwatch_leader_dissent_info{%s} unless on () count(quorumwatch_leader_claim{%[1]s} == 1) > 1)
+            or topk(5, quorumwatch_leader_claim{%[1]s} == 1)`
             (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance)
-            | query | sortByLabel "member" }} {{ or .Labels.reason (print .Labels.member " claims leadership.") }}{{ end }}
+            | query | sortByLabel "member" }} {{ or .Labels.reason (printf "The member %q claims leadership." .Labels.member) }}{{ end }}
           first_step: >-
-            Compare the configuration and the log of the dissenting member with those of the others.
+            {{ if printf "count(quorumwatch_leader_claim{system=%q,target=%q,scope=%q,instance=%q} == 1) > 1"
+            $labels.system $labels.target $labels.scope $labels.instance | query -}}
+            Ask each member that claims leadership for its role, and find out which of them the clients use. Do not stop or demote any of them yet.
+            {{- else }}Compare the configuration and the log of each member that names a different leader with those of the majority.{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
       - alert: QuorumwatchNoFailOver

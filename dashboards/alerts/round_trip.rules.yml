@@ -134,16 +134,23 @@ groups:
           summary: A round-trip time or a response time has increased.
           description: >-
             {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
+            {{- $daemon := printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance }}
+            {{- $series := "quorumwatch_rtt_seconds" }}{{ if eq $labels.part "peer" }}{{ $series = "quorumwatch_rtt_peer_held_seconds" }}{{ end }}
+            {{- $times := printf "max by (method) (%s{%s,member=%q,method=%q}) or min(min_over_time(%[1]s{%[2]s,member=%[3]q,method=%[4]q}[30m]))"
+            $series $daemon $labels.member $labels.method }}
             {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
-            {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
-            (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
-            {{ if .Labels.part }}It is now {{ .Value | printf "%.2g" | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
-            {{- else }}The usual time of the slowest pair is {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}{{ end }}
-            {{- else if eq $labels.system "nodes" "clocks" }}round trips to {{ $labels.member }} have been slow. The delay
-            {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }} is at least 50% above its best value of the
-            last hour, as measured with {{ $labels.method }}.
+            {{- $times = printf `topk(1, quorumwatch:member_rtt:risen{%s})
+            or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+            (print $daemon ",source!='coordinates'") }}
+            {{- else if eq $labels.system "nodes" "clocks" }}round trips to {{ $labels.member }} have been slow, because of a delay
+            {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }}.
             {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
             includes the network and the server's own work.{{ end }}
+            {{- $best := "" }}{{ range query $times }}{{ $time := .Value | printf "%.2g" | humanizeDuration }}
+            {{- if .Labels.part }} It is now {{ $time }} from {{ .Labels.member }} to {{ .Labels.peer }}.
+            {{- else if .Labels.method }} The delay is now {{ $time }}.
+            {{- else if .Labels.peer }}{{ $best = print " The usual time of this pair is " $time "." }}
+            {{- else }}{{ $best = print " Its lowest recent value was " $time "." }}{{ end }}{{ end }}{{ $best }}
           first_step: >-
             {{ if eq $labels.part "members" }}{{ range printf `topk(1, max by (member, peer) (quorumwatch_member_rtt_seconds{%s,source="mesh"}
             or label_join(label_join(label_join(quorumwatch_member_rtt_seconds{%[1]s,source="mesh"}, "from", "", "member"), "member", "", "peer"), "peer", "", "from"))

@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: 2 members are leaders at the same time, and none is fenced. a:1 is the leader as seen from db-1. b:1 is the leader as seen from b. b:1 was promoted within the last minute. If both sides take writes, their data will differ, and the writes of one side will be lost."
-              first_step: "No daemon sees both sides, so you must choose the one to keep. Until then, hold the writes on one side as the runbook describes, and compare the sides. Do not stop any server or repair the network yet."
+              first_step: "No daemon sees both sides, so you must choose the one to keep. Until then, pause the writes on one side as the runbook describes, and compare the sides. Do not stop any server or repair the network yet."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons"
               summary: "Daemons on different sides of a partition see different leaders (split brain)."
   - name: elections name the leaders
@@ -110,21 +110,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, system: redis, target: t, member: "a:1", part: leaf}
             exp_annotations:
-              description: "redis t: the certificate of a:1 expired 1 day ago, so clients that verify it cannot connect."
+              description: "redis t: the certificate of a:1 expired 1 day ago, so connections that depend on it fail."
               first_step: "Renew the certificate of a:1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
               summary: "TLS certificate has expired or expires soon."
           - exp_labels: {severity: critical, system: redis, target: t, member: "b:1", part: authority}
             exp_annotations:
-              description: "redis t: a CA certificate of b:1 expires in 1 hour 1 minute. After that, clients that verify it cannot connect."
-              first_step: "Renew the certificate of b:1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
+              description: "redis t: a CA certificate of b:1 expires in 1 hour 1 minute. After that, connections that depend on it fail."
+              first_step: "Renew the certificate of b:1 and reload the server. If the CA changes, all clients and servers must trust the new CA first. If this CA is retired and nothing depends on it, remove it from the bundle instead."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
               summary: "TLS certificate has expired or expires soon."
           - exp_labels: {severity: critical, system: redis, target: t, member: c.crt, part: file}
             exp_annotations:
-              description: "redis t: the certificate in c.crt expires in 21 minutes. After that, clients that verify it cannot connect."
+              description: "redis t: the certificate in c.crt expires in 21 minutes. After that, connections that depend on it fail."
               first_step: "Renew the certificate of c.crt and reload the server. If the CA changes, all clients and servers must trust the new CA first."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"

@@ -257,7 +257,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", part: "leaf"}
             exp_annotations:
-              description: "etcd broken: the certificate of n1 expires in 1 day. After that, clients that verify it cannot connect."
+              description: "etcd broken: the certificate of n1 expires in 1 day. After that, connections that depend on it fail."
               first_step: "Renew the certificate of n1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
@@ -273,7 +273,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", target: "bundle", system: "certificates", member: "ca.pem", part: "authority"}
             exp_annotations:
-              description: "certificates bundle: the certificate of ca.pem (authority) expired 1h 0m 0s ago."
+              description: "certificates bundle: a CA certificate of ca.pem expired 1 hour ago, so connections that depend on it fail."
               first_step: "Renew the certificate of ca.pem and reload the server. If the CA changes, all clients and servers must trust the new CA first. If this CA is retired and nothing depends on it, remove it from the bundle instead."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"

@@ -112,7 +112,7 @@ tests:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
               description: "etcd broken: the members report 2 different leaders, so clients may reach the wrong one. c names b as the leader."
-              first_step: "Compare the configuration and the log of the dissenting member with those of the others."
+              first_step: "Compare the configuration and the log of each member that names a different leader with those of the majority."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree"
               summary: "Members disagree about which member is the leader."
   - name: QuorumwatchLeaderViewsDisagree does not repeat a split brain

@@ -104,7 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: for 5 minutes, round trips to n2 have been slow. The delay in the network is at least 50% above its best value of the last hour, as measured with stamp."
+              description: "nodes broken: for 5 minutes, round trips to n2 have been slow, because of a delay in the network."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path to n2 for saturation or a changed route."
@@ -132,7 +132,7 @@ tests:
         exp_alerts:
           - exp_labels: {part: "members", severity: "warning", system: "etcd", target: "risen"}
             exp_annotations:
-              description: "etcd risen: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 2ms. It is now 150ms from n1 to n2."
+              description: "etcd risen: for 5 minutes, the round-trip time between members has been more than twice as long as usual. It is now 150ms from n1 to n2. The usual time of this pair is 2ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path between these members for saturation or a changed route, and both hosts for CPU starvation."
@@ -169,14 +169,14 @@ tests:
         exp_alerts:
           - exp_labels: {part: "members", severity: "warning", system: "etcd", target: "throttled"}
             exp_annotations:
-              description: "etcd throttled: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 1ms. It is now 50ms from n1 to n2."
+              description: "etcd throttled: for 5 minutes, the round-trip time between members has been more than twice as long as usual. It is now 50ms from n1 to n2. The usual time of this pair is 1ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "The network is fast: the mesh measures 1ms between the hosts of n1 and n2. Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too."
               summary: "A round-trip time or a response time has increased."
           - exp_labels: {part: "members", severity: "warning", system: "consul", target: "measured"}
             exp_annotations:
-              description: "consul measured: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 1ms. It is now 200ms from n1 to n2."
+              description: "consul measured: for 5 minutes, the round-trip time between members has been more than twice as long as usual. It is now 200ms from n1 to n2. The usual time of this pair is 1ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path between these members for saturation or a changed route, and both hosts for CPU starvation."

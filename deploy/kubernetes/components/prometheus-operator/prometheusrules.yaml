@@ -1566,8 +1566,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has no usable regular server, so
               its backup servers receive all requests.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
-              {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }}
+              {{ $servers := . | first | label "reason" }}The server{{ if match "^[^ ]+,|^[^ ]+ and " $servers }}s{{ end }} {{ $servers }}.{{ end }}
             first_step: >-
               Check whether the backup servers provide the service or only a maintenance page. Start the regular servers, or roll back their latest
               deployment.
@@ -1590,8 +1590,8 @@ spec:
               {{ $labels.system }} {{ $labels.target }}: the backend "{{ $labels.backend }}" on {{ $labels.member }} has only {{ $value }} usable
               server{{ if ne $value 1.0 }}s{{ end }}.
               {{- with printf "quorumwatch_fault_info{system=%q,target=%q,what='backend_usable_servers',member=%q,backend=%q}"
-              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }} Of its servers,
-              {{ . | first | label "reason" }}.{{ end }}
+              $labels.system $labels.target $labels.member $labels.backend | query | sortByLabel "reason" }}
+              {{ $servers := . | first | label "reason" }}The server{{ if match "^[^ ]+,|^[^ ]+ and " $servers }}s{{ end }} {{ $servers }}.{{ end }}
             first_step: >-
               Start the servers that are down. If they were retired, disable them in the proxy.
             host: *host
@@ -1737,9 +1737,9 @@ spec:
               {{ $time := $value | printf "%.0f" | humanizeDuration | reReplaceAll `^-?(\d[dhm] [1-9]\d?.|\d+.).*` "$1" | reReplaceAll "s" " seconds"
               | reReplaceAll `m\b` " minutes" | reReplaceAll `h\b` " hours" | reReplaceAll `d\b` " days" | reReplaceAll `\b(1 \w+)s` "$1" -}}
               {{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.part "authority" }}a CA{{ else }}the{{ end }} certificate
-              {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} {{ if lt $value 0.0 }}expired {{ $time }} ago, so clients that
-              verify it cannot connect.
-              {{- else }}expires in {{ $time }}. After that, clients that verify it cannot connect.{{ end }}
+              {{ if eq $labels.part "file" }}in{{ else }}of{{ end }} {{ $labels.member }} {{ if lt $value 0.0 }}expired {{ $time }} ago, so connections that
+              depend on it fail.
+              {{- else }}expires in {{ $time }}. After that, connections that depend on it fail.{{ end }}
             first_step: >-
               Renew the certificate of {{ $labels.member }} and reload the server. If the CA changes, all clients and servers must trust the new
               CA first.
@@ -1984,7 +1984,7 @@ spec:
               {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
               $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
             first_step: >-
-              No daemon sees both sides, so you must choose the one to keep. Until then, hold the writes on one side as the
+              No daemon sees both sides, so you must choose the one to keep. Until then, pause the writes on one side as the
               runbook describes, and compare the sides. Do not stop any server or repair the network yet.
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 
@@ -2274,11 +2274,15 @@ spec:
             description: >-
               {{ $labels.system }} {{ $labels.target }}{{ with $labels.scope }} {{ . }}{{ end }}: the members report {{ $value }} different leaders, so
               clients may reach the wrong one.
-              {{- range printf "quorumwatch_leader_dissent_info{%s} or topk(5, quorumwatch_leader_claim{%[1]s} == 1)"
+              {{- range printf `(quorumwatch_leader_dissent_info{%s} unless on () count(quorumwatch_leader_claim{%[1]s} == 1) > 1)
+              or topk(5, quorumwatch_leader_claim{%[1]s} == 1)`
               (printf "system=%q,target=%q,scope=%q,instance=%q" $labels.system $labels.target $labels.scope $labels.instance)
-              | query | sortByLabel "member" }} {{ or .Labels.reason (print .Labels.member " claims leadership.") }}{{ end }}
+              | query | sortByLabel "member" }} {{ or .Labels.reason (printf "The member %q claims leadership." .Labels.member) }}{{ end }}
             first_step: >-
-              Compare the configuration and the log of the dissenting member with those of the others.
+              {{ if printf "count(quorumwatch_leader_claim{system=%q,target=%q,scope=%q,instance=%q} == 1) > 1"
+              $labels.system $labels.target $labels.scope $labels.instance | query -}}
+              Ask each member that claims leadership for its role, and find out which of them the clients use. Do not stop or demote any of them yet.
+              {{- else }}Compare the configuration and the log of each member that names a different leader with those of the majority.{{ end }}
             runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLeaderViewsDisagree
 
         - alert: QuorumwatchNoFailOver
@@ -3057,16 +3061,23 @@ spec:
             summary: A round-trip time or a response time has increased.
             description: >-
               {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
+              {{- $daemon := printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance }}
+              {{- $series := "quorumwatch_rtt_seconds" }}{{ if eq $labels.part "peer" }}{{ $series = "quorumwatch_rtt_peer_held_seconds" }}{{ end }}
+              {{- $times := printf "max by (method) (%s{%s,member=%q,method=%q}) or min(min_over_time(%[1]s{%[2]s,member=%[3]q,method=%[4]q}[30m]))"
+              $series $daemon $labels.member $labels.method }}
               {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
-              {{- range printf "topk(1, quorumwatch:member_rtt:risen{%s}) or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})"
-              (printf "system=%q,target=%q,instance=%q,source!='coordinates'" $labels.system $labels.target $labels.instance) | query | sortByLabel "part" }}
-              {{ if .Labels.part }}It is now {{ .Value | printf "%.2g" | humanizeDuration }} from {{ .Labels.member }} to {{ .Labels.peer }}.
-              {{- else }}The usual time of the slowest pair is {{ .Value | printf "%.2g" | humanizeDuration }}.{{ end }}{{ end }}
-              {{- else if eq $labels.system "nodes" "clocks" }}round trips to {{ $labels.member }} have been slow. The delay
-              {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }} is at least 50% above its best value of the
-              last hour, as measured with {{ $labels.method }}.
+              {{- $times = printf `topk(1, quorumwatch:member_rtt:risen{%s})
+              or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})`
+              (print $daemon ",source!='coordinates'") }}
+              {{- else if eq $labels.system "nodes" "clocks" }}round trips to {{ $labels.member }} have been slow, because of a delay
+              {{ if eq $labels.part "wire" }}in the network{{ else }}in that host's replies{{ end }}.
               {{- else }}{{ $labels.member }} has responded to the daemon more slowly than at its best in the last hour. The response time
               includes the network and the server's own work.{{ end }}
+              {{- $best := "" }}{{ range query $times }}{{ $time := .Value | printf "%.2g" | humanizeDuration }}
+              {{- if .Labels.part }} It is now {{ $time }} from {{ .Labels.member }} to {{ .Labels.peer }}.
+              {{- else if .Labels.method }} The delay is now {{ $time }}.
+              {{- else if .Labels.peer }}{{ $best = print " The usual time of this pair is " $time "." }}
+              {{- else }}{{ $best = print " Its lowest recent value was " $time "." }}{{ end }}{{ end }}{{ $best }}
             first_step: >-
               {{ if eq $labels.part "members" }}{{ range printf `topk(1, max by (member, peer) (quorumwatch_member_rtt_seconds{%s,source="mesh"}
               or label_join(label_join(label_join(quorumwatch_member_rtt_seconds{%[1]s,source="mesh"}, "from", "", "member"), "member", "", "peer"), "peer", "", "from"))
