@@ -11,6 +11,10 @@
 namespace qw::health {
 namespace {
 
+std::string name_topic(const ConsumerRow& row) {
+  return (row.queue ? "the queue " : "the topic ") + words::quoted(row.topic);
+}
+
 std::string describe_clients(std::span<const PartitionOwner> owners) {
   std::set<std::string> clients;
   for (const auto& owner : owners) {
@@ -49,12 +53,12 @@ std::string ConsumerWords::waiting() const {
 
 /// The subject of a sentence that does not name the topic otherwise.
 std::string ConsumerWords::consumer() const {
-  return name_consumers(*row_) + (row_->group.empty() ? "" : " on " + words::quoted(row_->topic));
+  return name_consumers(*row_) + (row_->group.empty() ? "" : " of " + name_topic(*row_));
 }
 
 std::string ConsumerWords::stopped() const {
   const auto& row = *row_;
-  const auto topic = words::quoted(row.topic);
+  const auto topic = name_topic(row);
   if (row.queue && !row.members)
     return fmt::format("{} shows no progress, and {}. Its consumers are dead or stuck.", consumer(),
                        waiting());
@@ -70,7 +74,7 @@ std::string ConsumerWords::stalled_log(const StalledOwners& owners) const {
   const auto& row = *row_;
   const auto partitions = describe_partitions(row);
   auto out = fmt::format("{} is not committing offsets on {}{}{}, and {}.", name_consumers(row), partitions,
-                         partitions.empty() ? "" : " of ", words::quoted(row.topic), waiting());
+                         partitions.empty() ? "" : " of ", name_topic(row), waiting());
   const auto clients = describe_clients(owners.of(row.group, row.topic));
   if (clients.empty() && row.members > 0.0)
     out += fmt::format(" It still has {}.", words::count(row.members.value_or(0), "member"));
@@ -140,14 +144,14 @@ std::string ConsumerWords::lagging() const {
   const auto lag = lag_figure();
   const auto backlog = row.messages.value_or(0) < 1 ? "" : ", and " + waiting();
   if (row.group.empty()) return fmt::format("the consumers of {} are {} behind{}.", consumer(), lag, backlog);
-  return fmt::format("{} is {} behind on {}{}.", name_consumers(row), lag, words::quoted(row.topic), backlog);
+  return fmt::format("{} is {} behind on {}{}.", name_consumers(row), lag, name_topic(row), backlog);
 }
 
 std::string ConsumerWords::retention(double seconds_left) const {
   const auto& row = *row_;
   const auto time = figure(seconds_left < 1 ? "at any moment" : "in about " + words::duration(seconds_left));
   return fmt::format("{}, retention may delete messages of {} that {} has not consumed.", time,
-                     words::quoted(row.topic), row.group.empty() ? "its consumer" : name_consumers(row));
+                     name_topic(row), row.group.empty() ? "its consumer" : name_consumers(row));
 }
 
 }  // namespace qw::health

@@ -44,8 +44,10 @@ MemberFault fault_of_probe(const Error& error) {
   if (error.kind() == ErrorKind::refused)
     return {.one = "refuses connections", .several = "refuse connections", .responds = false};
   if (!host_responded) return {.one = "cannot be probed", .several = "cannot be probed", .responds = false};
-  return {.one = fmt::format("responds, but cannot be probed ({})", word),
-          .several = fmt::format("respond, but cannot be probed ({})", word)};
+  // A server can also reject a probe with an error of its own, such as a timeout.
+  const auto reason = word == "probe rejected" ? "" : fmt::format(" ({})", word);
+  return {.one = "is reachable, but its probe fails" + reason,
+          .several = "are reachable, but their probes fail" + reason};
 }
 
 MemberFaults read_member_faults(const Survey& survey) {
@@ -146,6 +148,10 @@ MemberStates describe_members(const Survey& survey) {
   for (const auto& [name, fault] : members) {
     if (fault) by_fault[*fault].push_back(survey.with_host(name));
   }
+
+  if (members.size() == 1 && by_fault.empty() &&
+      describe_unlisted_voters(survey.round().facts->warnings).empty())
+    return {};
 
   MemberStates out{.text = count_responding(members), .are_all_healthy = by_fault.empty()};
   for (auto& [fault, names] : by_fault) out.text += sentence(std::move(names), fault.one, fault.several);

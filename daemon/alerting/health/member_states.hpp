@@ -12,7 +12,7 @@ bool shows_members(const Code& code, bool are_all_healthy);
 
 struct MemberStates {
   /// "2 of 3 members respond. a refuses connections." It names only the members that have a problem. Empty
-  /// if the target has no members.
+  /// if the target has no members, or only one that is healthy.
   std::string text;
   bool are_all_healthy = true;
 };

@@ -28,6 +28,8 @@ std::string step_for_failed_probe(const Survey& survey, const Error* error) {
   if (error != nullptr && error->kind() != ErrorKind::refused && !is_lost(*error))
     return "Connect to the member with its own client, using the credentials and TLS settings of "
            "quorumwatch, and read its log.";
+  if (!survey.profile().is_cluster)
+    return "Check whether the member is running and reachable from another host.";
   return "Check whether the member is running and reachable from another host, and read its log. If it was "
          "replaced as the leader or has lost its data, read the runbook before you start it.";
 }

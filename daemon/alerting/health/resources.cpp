@@ -9,6 +9,20 @@
 namespace qw::health {
 namespace {
 
+std::string describe_dead_queue(std::string_view group, std::string_view topic) {
+  return fmt::format(
+      "the queue {} cannot deliver messages{}, because it has crashed, has no leader or is on a node that is "
+      "down.",
+      words::quoted(topic), group.empty() ? "" : " to " + words::quoted(group));
+}
+
+/// `copy` is "mirror NAME" or "stream NAME".
+std::string describe_cut_off_copy(std::string_view copy, std::string_view origin) {
+  const auto space = copy.find(' ');
+  return fmt::format("the {} {} receives no messages, because it is cut off from its source, the stream {}.",
+                     copy.substr(0, space), words::quoted(copy.substr(space + 1)), words::quoted(origin));
+}
+
 void find_unavailable_queues(Survey& survey) {
   // Partitions, quorum queues and streams without a leader have codes of their own.
   if (survey.profile().queues_are_shards) return;
@@ -17,16 +31,22 @@ void find_unavailable_queues(Survey& survey) {
     const auto topic = label(sample, "topic");
     const auto group = label(sample, "consumer_group");
     if (!survey.select(metric::kLeaderAbsentSeconds, "scope", topic, is_positive).empty()) continue;
-    const auto text =
-        fmt::format("{} cannot deliver messages{}, because a queue process, server or link is down.{}",
-                    words::quoted(topic), group.empty() ? "" : " to " + words::quoted(group),
-                    survey.reason("The cluster reports these nodes as down:", metric::kMembersDown));
-    auto& problem = survey.add(ProblemCode::queue_unavailable, sample, text);
+    // The NATS probe reports a mirror, or a stream with a source, as a consumer of its origin.
+    const bool is_copy = survey.round().target.system == "nats" && group.contains(' ');
+    auto& problem =
+        survey.add(ProblemCode::queue_unavailable, sample,
+                   (is_copy ? describe_cut_off_copy(group, topic) : describe_dead_queue(group, topic)) +
+                       survey.reason("The cluster reports these nodes as down:", metric::kMembersDown));
     problem.subject = name_consumer(group, topic);
     problem.entry.kind = journal::Kind::consumer;
     problem.first_step =
         "Do not delete and recreate the queue, because that loses its messages or its position.";
-    advise_first(problem, step_to_restore_data(survey));
+    advise_first(
+        problem,
+        is_copy
+            ? fmt::format("Check that the stream {} exists, has a leader and is reachable from this cluster.",
+                          words::quoted(topic))
+            : step_to_restore_data(survey));
   }
 }
 

@@ -139,7 +139,7 @@ class Queues(Watching):
         daemon.expect_values('q_consumer_lost_messages_total{topic="capped"}', 7)
         daemon.expect_page("MessagesLost", "at least")
         daemon.expect_alert("QueueUnattended", "temporary")
-        daemon.expect_alert("QueueUnavailable", "mirror orphan")
+        daemon.expect_alert("QueueUnavailable", 'mirror "orphan"')
         daemon.expect_alert("ConsumerFailing", "rejected")
         daemon.expect_text(r"failed dead_letters \(inferred\) 4 .*later delay \(inferred\) 4")
         self.lab("kill", "feeder")

@@ -116,12 +116,12 @@ TEST_F(Naming, AFrozenMachineIsNoDiskFault) {
 
 TEST_F(Naming, ASlowPathHasItsRoundTripTime) {
   probe("a", "b:1", Step::echo, Outcome::slow).value = 0.612;
-  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("The round-trip time is about 600ms.")));
+  EXPECT_THAT(summaries(), ElementsAre(HasSubstr("The round-trip time is about 610 ms.")));
 }
 
 TEST_F(Naming, AClockOffsetHasNoFalsePrecision) {
   probe("a", "b:1", Step::clock, Outcome::skewed).value = 53 * 60 + 14;
-  EXPECT_THAT(summaries(), ElementsAre("The clock of host b is about 53m ahead."));
+  EXPECT_THAT(summaries(), ElementsAre("The clock of host b is about 53 minutes ahead."));
 }
 
 }  // namespace

@@ -670,7 +670,7 @@ TEST_F(Estate, ASkewedClockNeedsAMajorityAndExplainsARejectedCertificate) {
   outlier = true;
   run(2);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host b is about 5m.* behind."));
+              testing::MatchesRegex("The clock of host b is about 5 minutes behind."));
   EXPECT_THAT(explained(), ElementsAre("b:1", "b:2", "one", "two"));
 }
 
@@ -685,7 +685,7 @@ TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
   own_host_ = "a";
   run(1);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host a is about 5m.* ahead."));
+              testing::MatchesRegex("The clock of host a is about 5 minutes ahead."));
   EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
 }
 

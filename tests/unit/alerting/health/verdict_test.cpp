@@ -345,7 +345,7 @@ TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
   ASSERT_THAT(cluster.run(15, "promotion"), testing::Contains("SplitBrain"));
   EXPECT_THAT(cluster.run(100), testing::Contains("SplitBrain"));
   EXPECT_THAT(explain_problems(cluster.verdict().state(), "QuorumwatchSplitBrain"),
-              testing::HasSubstr("no longer observed. The leaders were 10.0.0.1:5432, 10.0.0.2:5432."));
+              testing::HasSubstr("no longer observed. The leaders were 10.0.0.1:5432 and 10.0.0.2:5432."));
   EXPECT_EQ(std::ranges::count(cluster.watch().conditions(), "unfenced", &journal::Condition::what), 0);
   EXPECT_FALSE(cluster.run(15).contains("SplitBrain"));
 }
@@ -374,7 +374,7 @@ TEST(Verdict, TheCapKeepsKnownProblemsAndEveryTeamAndCountsTheRest) {
     found.push_back(queue(number, number < 2000 ? "shop" : "search"));
   cap_problems(found, {{episode_key(found[1999]), {.problems = {found[1999]}}}}, {});
   ASSERT_EQ(found.size(), 501U);
-  EXPECT_THAT(found[0].text, testing::EndsWith(": 1500."));
+  EXPECT_THAT(found[0].text, testing::HasSubstr("1,500 further"));
   EXPECT_EQ(found[499].subject, "1999");
   EXPECT_EQ(found[500].labels.get("team"), "search");
 }

@@ -38,9 +38,10 @@ TEST(StatusScreen, FitsLongTextsInto120Columns) {
   std::string text;
   for (int i = 0; i < 40; ++i) text += "several words ";
   const auto body = fmt::format(R"({{"verdict": {{"state": "critical"}}, "delivery_note": "{0}",
-"incidents": [{{"severity": "critical", "headline": "{0}", "description": "{0}harm", "first_step": "{0}warning"}}],
+"incidents": [{{"severity": "critical", "headline": "{0}", "description": "{0}harm", "first_step": "{0}warning",
+  "duration_seconds": 1}}],
 "targets": [{{"name": "orders", "leader_names": ["{1}", "{1}"], "summary": "{0}", "unlisted_voters": "{0}"}}],
-"recent": [{{"target": "orders", "text": "{0}"}}]}})",
+"recent": [{{"target": "orders", "age_seconds": 1, "text": "{0}"}}]}})",
                                 text, std::string(70, 'n'));
   const auto screen = status_screen(body, "http://daemon", false);
   ASSERT_TRUE(screen) << screen.error().message();

@@ -73,8 +73,8 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
     probe(second);
   }
   EXPECT_THAT(report(0, 320), HasSubstr("* **Duration:** 5m 15s so far, **ongoing**\n"));
-  EXPECT_THAT(report(0, 320), HasSubstr("for at least 4m 35s, start not observed; 27.5kB were "
-                                        "written only to the old leader (as of 11:11:15) |"));
+  EXPECT_THAT(report(0, 320), HasSubstr("at least 4.6 minutes, start not observed; 28 kB"));
+  EXPECT_THAT(report(0, 320), HasSubstr("(as of 11:11:15) |"));
   split_for(320, 0);
   probe(325);
   EXPECT_THAT(words(probe(1220)), ElementsAre("ended diverged_writes"));
@@ -89,9 +89,8 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
                  "(with related problems: 20m 15s, until 2026-11-18 11:27:00 UTC)\n"
                  "* **Affected clusters:** redis sessions\n"
                  "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
-                 "the same time and accepted writes, for at least 5m 20s, start not observed; "
-                 "32kB were written only to the old leader. **redis sessions**: some writes went only"));
-  EXPECT_THAT(report(0, 1300), Not(HasSubstr("27.5kB"))) << "the timeline lists no updates";
+                 "the same time and accepted writes, for at least 5.3 minutes, start not observed; 32 kB"));
+  EXPECT_THAT(report(0, 1300), Not(HasSubstr("28 kB"))) << "the timeline lists no updates";
   EXPECT_EQ(newest_of(journal, Search()).events.size(), 4U) << "nor does the API";
 }
 

@@ -171,7 +171,7 @@ TEST(Watch, ASplitBrainHasItsBoundsAndItsBytesAsEvidence) {
   const auto& split = events.at(2);
   EXPECT_EQ(split.severity, Severity::critical);
   EXPECT_THAT(split.text, HasSubstr("a:1 and b:1 are leaders at the same time and accept writes"));
-  EXPECT_THAT(split.text, HasSubstr("48.21kB"));
+  EXPECT_THAT(split.text, HasSubstr("48 kB"));
   EXPECT_THAT(split.evidence,
               testing::IsSupersetOf({std::pair("quorumwatch_leader_claim", "a:1"),
                                      std::pair("quorumwatch_split_brain_diverged_bytes", "48213")}));
