@@ -136,8 +136,8 @@ groups:
             {{ $labels.system }} {{ $labels.target }}: for 5 minutes,
             {{- $daemon := printf "system=%q,target=%q,instance=%q" $labels.system $labels.target $labels.instance }}
             {{- $series := "quorumwatch_rtt_seconds" }}{{ if eq $labels.part "peer" }}{{ $series = "quorumwatch_rtt_peer_held_seconds" }}{{ end }}
-            {{- $times := printf "max by (method) (%s{%s,member=%q,method=%q}) or min(min_over_time(%[1]s{%[2]s,member=%[3]q,method=%[4]q}[30m]))"
-            $series $daemon $labels.member $labels.method }}
+            {{- $times := printf "%s{%s,member=%q,method=%q}" $series $daemon $labels.member $labels.method
+            | printf "max by (method) (%[1]s) or min(min_over_time(%[1]s[30m])) < max(%[1]s) / 1.5" }}
             {{ if eq $labels.part "members" }}the round-trip time between members has been more than twice as long as usual.
             {{- $times = printf `topk(1, quorumwatch:member_rtt:risen{%s})
             or quorumwatch_member_rtt_baseline_seconds{%[1]s} and ignoring (part) topk(1, quorumwatch:member_rtt:risen{%[1]s})`

@@ -93,6 +93,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="broken",member="n2",method="stamp",part="wire"}', values: "1x10"}
+      - {series: 'quorumwatch_rtt_seconds{system="nodes",target="broken",member="n2",method="stamp"}', values: "0.002 0.0943x9"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="fine",member="n2",method="stamp",part="wire"}', values: "0x10"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="unknown",member="n2",method="stamp",part="wire"}', values: "1 stale"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="ours",member="n2",method="stamp",part="self"}', values: "1x10"}
@@ -104,7 +105,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: for 5 minutes, round trips to n2 have been slow, because of a delay in the network."
+              description: "nodes broken: for 5 minutes, round trips to n2 have been slow, because of a delay in the network. The delay is now 94ms. Its lowest recent value was 2ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path to n2 for saturation or a changed route."
