@@ -193,7 +193,7 @@ FAULTS = {
     "clock": Fault(
         lambda estate: estate.set_clock("node-2", 300),
         80,
-        summary="The clock of host node-2 is about 5m",
+        summary="The clock of host node-2 is about 5 minutes",
         single=["HostClockSkewed node-2"],
         every_node=["HostClockSkewed node-2"],
     ),
