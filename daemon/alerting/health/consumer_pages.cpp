@@ -6,7 +6,7 @@
 #include <map>
 
 #include "daemon/alerting/health/finders.hpp"
-#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -94,7 +94,7 @@ void add_consumer_page(Survey& survey, ProblemCode code, const Sample* status,
   page.labels.set("status", page.code->what);
   if (!overdue) return;
   page.lasted = overdue->lasted;
-  page.text = fmt::format(" {} for more than {}.", overdue->observation, spoken_duration(overdue->limit));
+  page.text = fmt::format(" {} for more than {}.", overdue->observation, words::duration(overdue->limit));
 }
 
 /// A member that has joined is no recovery until it makes progress, whatever the status says meanwhile.

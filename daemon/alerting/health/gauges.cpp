@@ -4,11 +4,13 @@
 #include <array>
 #include <cmath>
 
-#include "daemon/alerting/health/explanation.hpp"
+#include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/levels.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/health/worsening.hpp"
 #include "daemon/core/base/prose.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
@@ -45,6 +47,28 @@ constexpr MetricFamily kProblemInfoFamily{
         "operation alarm kind "
         "reason part cause host peer slot state method direction worsened"};
 
+// These texts are not further labels of quorumwatch_problem_info, because released rules and dashboards join
+// that series by ignoring a fixed list of labels, and a target's own labels may have any other name.
+constexpr std::string_view kLabelsOfDetails =
+    "code text backend consumer_group name status topic scope member operation alarm kind reason part cause "
+    "host peer slot state method direction worsened";
+constexpr MetricFamily kMembersFamily{
+    .name = "quorumwatch_problem_members_info",
+    .type = MetricType::gauge,
+    .help =
+        "1 for a reported problem to which the state of the members matters. text is the annotation members.",
+    .labels = kLabelsOfDetails};
+constexpr MetricFamily kSidesFamily{
+    .name = "quorumwatch_problem_sides_info",
+    .type = MetricType::gauge,
+    .help = "1 for a reported split brain. text is the annotation sides, with one line for each leader.",
+    .labels = kLabelsOfDetails};
+constexpr MetricFamily kResolutionFamily{
+    .name = "quorumwatch_problem_resolution_info",
+    .type = MetricType::gauge,
+    .help = "1 in the two minutes before an alert ends without evidence. text is the annotation resolution.",
+    .labels = kLabelsOfDetails};
+
 constexpr MetricFamily kConsumerInUseFamily{
     .name = metric::kConsumerInUse,
     .type = MetricType::gauge,
@@ -53,25 +77,22 @@ constexpr MetricFamily kConsumerInUseFamily{
         "its lost messages only raise a warning. Present only if the consumer has lost messages.",
     .labels = "consumer_group topic"};
 
-constexpr std::size_t kMaxProblemText = 2000;
+/// shorten() alone would replace the line breaks.
+std::string shorten_lines(std::string_view text) {
+  const auto lines = split(text, '\n');
+  std::string out;
+  for (const auto line : lines)
+    out += (out.empty() ? "" : "\n") + shorten(line, kMaxProblemText / lines.size());
+  return out;
+}
 
-std::string current_text(const Episode& episode, const Problem& problem) {
-  auto text = shorten(problem.text, kMaxProblemText);
-  const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
-  // Otherwise a page for several short failures would show only the age of the last.
-  if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0)
-    text += " This is a repeated failure.";
-  if (presence == Presence::unknown && problem.evidence == Evidence::unchanged) {
-    text += " The consumer's status has changed since, but its backlog has not shrunk.";
-  } else if (presence == Presence::unknown) {
-    text += describe_unconfirmed(
-        std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
-  }
-  if (problem.notified.alerts.size() > 1)
-    text += " The number of affected parts has at least doubled since the first page.";
-  if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
-  if (!problem.members.empty()) text += " " + shorten(problem.members, kMaxProblemText);
-  return text;
+std::vector<std::pair<const MetricFamily*, std::string>> details_of(const Problem& problem) {
+  std::vector<std::pair<const MetricFamily*, std::string>> out;
+  if (problem.stage != Stage::reported || problem.code->alert.empty()) return out;
+  if (!problem.members.empty()) out.emplace_back(&kMembersFamily, shorten(problem.members, kMaxProblemText));
+  if (!problem.sides.empty()) out.emplace_back(&kSidesFamily, shorten_lines(problem.sides));
+  if (will_end_without_evidence(problem)) out.emplace_back(&kResolutionFamily, kNoRecoverySeen);
+  return out;
 }
 
 /// Only an explicit `warning` or `info` lowers a problem. A user's own severity or a template may page, and a
@@ -85,8 +106,9 @@ Severity severity_in_gauge(const Code& code, const Policy& policy) {
 }  // namespace
 
 std::span<const MetricFamily* const> families() {
-  static constexpr const MetricFamily* kFamilies[] = {&kHealthFamily, &kProblemFamily, &kProblemInfoFamily,
-                                                      &kConsumerInUseFamily};
+  static constexpr const MetricFamily* kFamilies[] = {
+      &kHealthFamily, &kProblemFamily,    &kProblemInfoFamily,  &kMembersFamily,
+      &kSidesFamily,  &kResolutionFamily, &kConsumerInUseFamily};
   return kFamilies;
 }
 
@@ -117,11 +139,16 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       auto of_problem = problem.labels;
       if (const auto own = problem.labels.get("code"); !own.empty()) of_problem.set("exported_code", own);
       of_problem.set("code", problem.code->name);
+      const auto details = details_of(problem);
       if (!problem.code->alert.empty()) {
         for (const auto& worsened : problem.notified.alerts) {
           auto of_alert = of_problem;
           if (!worsened.empty()) of_alert.set(kWorsenedLabel, worsened);
           add(kProblemFamily, of_alert, is_reported ? 2 : 1);
+          for (const auto& [family, text] : details) {
+            of_alert.set("text", text);
+            add(*family, of_alert, 1);
+          }
         }
         add_level(levels, problem.impact, severity_in_gauge(*problem.code, policy),
                   /*is_confirmed=*/problem.stage != Stage::waiting && !problem.is_excused);
@@ -132,7 +159,7 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       if (is_reported && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
         of_problem.set("severity", policy.severity_label(*problem.code));
       if (!problem.precision.empty()) of_problem.set("precision", problem.precision);
-      of_problem.set("text", current_text(episode, problem));
+      of_problem.set("text", describe_problem(episode, problem));
       if (!problem.first_step.empty())
         of_problem.set("first_step", shorten(problem.first_step, kMaxProblemText));
       const double size = problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since))));

@@ -5,6 +5,7 @@
 
 #include "daemon/alerting/health/cause_survey.hpp"
 #include "daemon/alerting/health/consumer_pages.hpp"
+#include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/presence.hpp"
@@ -51,12 +52,12 @@ void follow_listing(Subject& target, const Round& round, double elapsed) {
 }
 
 void add_members(Episodes& episodes, const Survey& survey) {
-  std::optional<std::string> members;
+  std::optional<MemberStates> members;
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
-      if (!shows_members(*problem.code)) continue;
+      if (!shows_members(*problem.code, /*are_all_healthy=*/false)) continue;
       if (!members) members = describe_members(survey);
-      problem.members = *members;
+      problem.members = shows_members(*problem.code, members->are_all_healthy) ? members->text : "";
     }
   }
 }
@@ -120,6 +121,7 @@ bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) 
   auto next = std::make_shared<Episodes>(*subject.episodes);
   advance(*next, std::move(step), policy);
   if (survey != nullptr) add_members(*next, *survey);
+  hold_figures(*next, *subject.episodes, wall);
   const bool changed = reported_in(*next) != reported_in(*subject.episodes);
   subject.episodes = std::move(next);
   unpublished.insert(id);
@@ -213,7 +215,7 @@ bool Verdict::on_round(const Round& round) {
   step.elapsed = advance_time(target, round.finished);
   follow_listing(target, round, step.elapsed);
 
-  Survey survey(round);
+  Survey survey(round, self.policy.machine);
   // The other daemon judges the cluster, and this one only warns that it cannot reach the members.
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;

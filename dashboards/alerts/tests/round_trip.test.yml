@@ -23,6 +23,7 @@ tests:
               effects: ""
               first_step: "Check whether other paths to the member also lose packets."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"
               summary: "Packet loss on the network path to a member."
       - {alertname: QuorumwatchPacketLoss, eval_time: 2m, exp_alerts: []}
@@ -41,10 +42,11 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "a:10979", member: "n2", method: "stamp", node: "n", pod: "p", severity: "critical", system: "nodes", target: "broken", team: "a"}
             exp_annotations:
-              description: "nodes broken: more than 20% of the packets to n2 are lost (stamp). The loss in the last minute was 40%."
+              description: "nodes broken: more than 20% of the packets to n2 are lost (stamp)."
               effects: ""
               first_step: "Check the network interfaces and links."
               host: "node-7"
+              resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss"
               summary: "Packet loss to a member exceeded 20% in the last minute."
       - {alertname: QuorumwatchHeavyPacketLoss, eval_time: 2m, exp_alerts: []}
@@ -64,7 +66,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the election timeout is only 0.80 times the recommended minimum of 10 round trips between n2 and the other members. Elections can happen even when nothing has failed. A round trip from n1 to n2 takes 125ms."
+              description: "etcd broken: elections can happen although nothing has failed, because the round-trip time between n2 and the other members is too long. The election timeout is only 80% of the recommended 10 round trips. A round trip from n1 to n2 takes 120ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchElectionMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the election timeout on all of them."
@@ -82,7 +84,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "mesh", severity: "warning", system: "etcd", target: "broken"}
             exp_annotations:
-              description: "etcd broken: the round-trip time between n2 and the other members is longer than the heartbeat interval."
+              description: "etcd broken: the round-trip time between n2 and the other members is longer than the heartbeat interval, which makes needless elections more likely."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeartbeatMarginLow"
               first_step: "Check the member for CPU starvation, and its link for saturation. If the members are far apart, raise the heartbeat interval on all of them."
@@ -91,6 +93,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="broken",member="n2",method="stamp",part="wire"}', values: "1x10"}
+      - {series: 'quorumwatch_rtt_seconds{system="nodes",target="broken",member="n2",method="stamp"}', values: "0.002 0.0943x9"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="fine",member="n2",method="stamp",part="wire"}', values: "0x10"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="unknown",member="n2",method="stamp",part="wire"}', values: "1 stale"}
       - {series: 'quorumwatch_rtt_slow{system="nodes",target="ours",member="n2",method="stamp",part="self"}', values: "1x10"}
@@ -102,10 +105,10 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "stamp", part: "wire", severity: "warning", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: for 5 minutes, the round-trip time to n2 has been higher than its best value of the last hour. The slow part is the wire (stamp)."
+              description: "nodes broken: for 5 minutes, round trips to n2 have been slow, because of a delay in the network. The delay is now 94ms. Its lowest recent value was 2ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
-              first_step: "If the slow part is the wire, check the path for saturation or a changed route. Otherwise check the CPU load of the slow host."
+              first_step: "Check the path to n2 for saturation or a changed route."
               summary: "A round-trip time or a response time has increased."
   - name: QuorumwatchRoundTripSlow reports a lasting rise between members once, and not a constant distance
     interval: 1m
@@ -130,7 +133,7 @@ tests:
         exp_alerts:
           - exp_labels: {part: "members", severity: "warning", system: "etcd", target: "risen"}
             exp_annotations:
-              description: "etcd risen: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 2ms. It is now 150ms from n1 to n2."
+              description: "etcd risen: for 5 minutes, the round-trip time between members has been more than twice as long as usual. It is now 150ms from n1 to n2. The usual time of this pair is 2ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path between these members for saturation or a changed route, and both hosts for CPU starvation."
@@ -167,14 +170,14 @@ tests:
         exp_alerts:
           - exp_labels: {part: "members", severity: "warning", system: "etcd", target: "throttled"}
             exp_annotations:
-              description: "etcd throttled: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 1ms. It is now 50ms from n1 to n2."
+              description: "etcd throttled: for 5 minutes, the round-trip time between members has been more than twice as long as usual. It is now 50ms from n1 to n2. The usual time of this pair is 1ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "The network is fast: the mesh measures 1ms between the hosts of n1 and n2. Check the members for CPU starvation, such as an exhausted CPU limit. If the cluster uses another network than the mesh, check that too."
               summary: "A round-trip time or a response time has increased."
           - exp_labels: {part: "members", severity: "warning", system: "consul", target: "measured"}
             exp_annotations:
-              description: "consul measured: for 5 minutes, the round-trip time between members has been more than twice as long as usual. The usual time of the slowest pair is 1ms. It is now 200ms from n1 to n2."
+              description: "consul measured: for 5 minutes, the round-trip time between members has been more than twice as long as usual. It is now 200ms from n1 to n2. The usual time of this pair is 1ms."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundTripSlow"
               first_step: "Check the path between these members for saturation or a changed route, and both hosts for CPU starvation."
@@ -205,7 +208,8 @@ tests:
         exp_alerts:
           - exp_labels: {member: "n2", method: "tcp_info", severity: "info", system: "nodes", target: "broken"}
             exp_annotations:
-              description: "nodes broken: n2 is measured with tcp_info because no better method is available. The log shows which setting would enable a better one."
+              description: "nodes broken: the round-trip time to n2 is measured with tcp_info, which is less precise than the configured method. Clients are not affected."
+              first_step: "Read the daemon's log, which shows the setting that would enable a better method."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded"
               summary: "Round-trip time is measured with a less accurate method than configured."
@@ -234,7 +238,7 @@ tests:
         exp_alerts:
           - exp_labels: {peer: "10.0.0.2", port_class: "etcd", severity: "warning", system: "host", target: "broken"}
             exp_annotations:
-              description: "6% of the TCP segments to 10.0.0.2 (etcd) were retransmitted in the last 5 minutes."
+              description: "The host of quorumwatch retransmitted 6% of its TCP segments to 10.0.0.2 in the last 5 minutes, so its etcd connections are slow."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits"
-              first_step: "Check the path to the peer with `ping`, with both small and large packets."
+              first_step: "Check the path to 10.0.0.2 with `ping`, with both small and large packets."
               summary: "The TCP retransmission rate to a peer was high in the last 5 minutes."

@@ -102,7 +102,7 @@ class Manual(PostgresDrill):
         data = Path(self.node(old)["data"])
         sql(new, "select pg_promote()")
         self.diverge(old, new).stop()
-        self.first_step("SplitBrain", "hold the writes on one side")
+        self.first_step("SplitBrain", "pause the writes on one side")
         # The first hold is on the side that turns out to be KEEP.
         self.hold_and_compare(new, old, "PGUSER=postgres PGDATABASE=shop TABLE=orders", "TABLE=missing")
         application = self.application(new)
@@ -228,7 +228,7 @@ class WithPatroni(PostgresDrill):
 
     def repair(self, old, new):
         application = self.diverge(old, new)
-        self.daemon.expect_alert("SplitBrain", "holds the leader lock")
+        self.daemon.expect_alert("SplitBrain", "leader lock")
         data = sql(old, "show data_directory")
         application.stop()
         self.step("patronictl pause", "host all ROLES")

@@ -134,7 +134,7 @@ _ISOLATED = ("cut off from the other hosts", "cannot reach any other host")
 _HOST_DOWN = (r"Host \S+ is (down|unreachable)",)
 _PROCESS = (r"process at \S+ hangs|endpoint \S+ refuses connections",)
 _ALL_RUNNING = _ISOLATED + _HOST_DOWN + _PROCESS
-_OUTAGE = ("no known leader", "fewer than a majority")
+_OUTAGE = ("no known leader", r"no \w+ has responded", "there has been no ", "fewer than a majority")
 _SPLIT = ("SplitBrain sessions", "DivergedWrites sessions")
 FAULTS = {
     "power-loss": Fault(
@@ -193,7 +193,7 @@ FAULTS = {
     "clock": Fault(
         lambda estate: estate.set_clock("node-2", 300),
         80,
-        summary="The clock of host node-2 is about 5m",
+        summary="The clock of host node-2 is about 5 minutes",
         single=["HostClockSkewed node-2"],
         every_node=["HostClockSkewed node-2"],
     ),

@@ -183,6 +183,35 @@ TEST_F(Estate, ACauseOfDamageIsSaidToHaveEndedOnlyWhenItHas) {
   EXPECT_THAT(reasons(), ElementsAre(testing::StartsWith("This followed a fault that has ended: Host c")));
 }
 
+TEST_F(Estate, OnlyAFaultThatPrecededASplitBrainIsItsCause) {
+  static constexpr auto kSplit = gauge(metric::kSplitBrain);
+  const auto is_named = [this] {
+    return std::ranges::any_of(series_->samples, [](const Sample& sample) {
+      return sample.series->family->name == metric::kCauseOfDamageInfo &&
+             sample.series->labels.get("target") == "one";
+    });
+  };
+  const auto split = [](const std::string& member, Round&, Samples& samples) {
+    if (member == "b:1") samples.add(kSplit, 1);
+  };
+  run(2);
+  more_ = split;
+  run(10);
+  fail_host("a");
+  run(5);
+  ASSERT_THAT(found(), Contains("host_unreachable a"));
+  EXPECT_FALSE(is_named());
+
+  more_ = [](const auto&, auto&, auto&) {};
+  failures_.clear();
+  run(100);
+  fail_host("a");
+  run(3);
+  more_ = split;
+  run(10);
+  EXPECT_TRUE(is_named());
+}
+
 TEST_F(Estate, OneLostVoterOfThreeIsNotTheCauseOfALostQuorum) {
   static constexpr auto kTolerated = gauge(metric::kQuorumFailuresTolerated),
                         kVoters = gauge(metric::kQuorumMembers);
@@ -641,7 +670,7 @@ TEST_F(Estate, ASkewedClockNeedsAMajorityAndExplainsARejectedCertificate) {
   outlier = true;
   run(2);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host b is about 5m.* behind."));
+              testing::MatchesRegex("The clock of host b is about 5 minutes behind."));
   EXPECT_THAT(explained(), ElementsAre("b:1", "b:2", "one", "two"));
 }
 
@@ -656,7 +685,7 @@ TEST_F(Estate, TheDaemonsOwnClockIsBlamedOnItsHostOrOnNone) {
   own_host_ = "a";
   run(1);
   EXPECT_THAT(finder_.causes().at(0).summary,
-              testing::MatchesRegex("The clock of host a is about 5m.* ahead."));
+              testing::MatchesRegex("The clock of host a is about 5 minutes ahead."));
   EXPECT_THAT(explained(), ElementsAre("a:1", "a:2", "b:1", "b:2", "c:1", "c:2", "one", "two"));
 }
 

@@ -40,12 +40,23 @@ TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {
     return text;
   };
   cluster.run(15, kAllDown);
-  EXPECT_THAT(exported_text(), testing::HasSubstr("probably fail too. Members:"));
+  EXPECT_THAT(exported_text(), testing::Not(testing::HasSubstr("recurred")));
   for (int failure = 0; failure < 3; ++failure) {
     cluster.run(10);
     cluster.run(15, kAllDown);
   }
-  EXPECT_THAT(exported_text(), testing::HasSubstr("This is a repeated failure. Members:"));
+  EXPECT_THAT(exported_text(), testing::HasSubstr("recurred"));
+}
+
+TEST(Verdict, AGrowingDurationRenewsTheTextOnlyNowAndThen) {
+  JudgedCluster cluster;
+  std::set<std::string> texts;
+  for (int round = 0; round < 720; ++round) {
+    cluster.run(5, kLeaderDown);
+    for (const auto& problem : cluster.problems()) texts.insert(problem.text);
+  }
+  EXPECT_THAT(texts.size(), testing::AllOf(testing::Gt(10U), testing::Lt(50U)));
+  EXPECT_THAT(cluster.problems().front().text, testing::ContainsRegex("for (5[4-9] minutes|1 hour)"));
 }
 
 TEST(Verdict, WithoutExplainEachSpecificSymptomHasItsAlert) {
@@ -58,7 +69,7 @@ TEST(Verdict, TheHeadlineDescribesTheCurrentSymptom) {
   JudgedCluster cluster;
   cluster.run(30, kAllDown);
   EXPECT_EQ(cluster.run(30, kLeaderDown), Alerts{"TargetDown"});
-  EXPECT_THAT(cluster.verdict().problems().front().text, testing::StartsWith("no known leader"));
+  EXPECT_THAT(cluster.verdict().problems().front().text, testing::StartsWith("no primary"));
 }
 
 TEST(Verdict, ASplitBrainPagesBesideAnOutage) {
@@ -185,6 +196,20 @@ TEST(Verdict, ARestoredProblemWaitsForSeveralResponsesIfTheClusterWasUnreachable
   EXPECT_THAT(cluster.run(10, kLeaderDown), testing::Not(testing::Contains("SplitBrain")));
 }
 
+TEST(Verdict, ARestartKeepsTheSidesOfASplitBrain) {
+  JudgedCluster cluster;
+  const auto sides = [&cluster] {
+    std::string out;
+    for (const auto& problem : cluster.problems()) out += problem.sides;
+    return out;
+  };
+  cluster.run(150, "promotion");
+  const auto before = sides();
+  ASSERT_THAT(before, testing::HasSubstr("\n"));
+  cluster.restart();
+  EXPECT_EQ(sides(), before);
+}
+
 TEST(Verdict, ADiskIsOnlyAWarningIfItsClusterPages) {
   JudgedCluster cluster("postgres write_check=1");
   cluster.diagnose(causes::Kind::disk_fault);
@@ -282,7 +307,7 @@ TEST(Verdict, ExplainsWhyAProblemWaitsOrIsHidden) {
   };
   EXPECT_EQ(explanation(), "");
   cluster.run(10, kMajorityDown);
-  EXPECT_THAT(explanation(), testing::AllOf(HasSubstr("last leader: 10.0.0.1:9093"), HasSubstr("waiting: "),
+  EXPECT_THAT(explanation(), testing::AllOf(HasSubstr("10.0.0.1:9093"), HasSubstr("waiting: "),
                                             HasSubstr("quorumwatch_leader_absent_seconds = ")));
   cluster.run(60, kMajorityDown);
   EXPECT_THAT(explanation(), HasSubstr("hidden: another alert"));
@@ -312,8 +337,7 @@ TEST(Verdict, ACrashRecoveryIsAnOutageAndNoLoginProblem) {
 TEST(Verdict, TheErrorOfTheLastRunningServerComesBeforeTimeouts) {
   JudgedCluster cluster;
   ASSERT_EQ(cluster.run(90, "power_loss of=0; crash part=1; wrong_password"), Alerts{"TargetDown"});
-  EXPECT_THAT(cluster.problems().front().text,
-              testing::HasSubstr("all probes failed. Error: wrong password."));
+  EXPECT_THAT(cluster.problems().front().text, testing::HasSubstr("wrong password"));
 }
 
 TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
@@ -321,7 +345,7 @@ TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
   ASSERT_THAT(cluster.run(15, "promotion"), testing::Contains("SplitBrain"));
   EXPECT_THAT(cluster.run(100), testing::Contains("SplitBrain"));
   EXPECT_THAT(explain_problems(cluster.verdict().state(), "QuorumwatchSplitBrain"),
-              testing::HasSubstr("no longer observed. The leaders were 10.0.0.1:5432, 10.0.0.2:5432."));
+              testing::HasSubstr("no longer observed. The leaders were 10.0.0.1:5432 and 10.0.0.2:5432."));
   EXPECT_EQ(std::ranges::count(cluster.watch().conditions(), "unfenced", &journal::Condition::what), 0);
   EXPECT_FALSE(cluster.run(15).contains("SplitBrain"));
 }
@@ -350,7 +374,7 @@ TEST(Verdict, TheCapKeepsKnownProblemsAndEveryTeamAndCountsTheRest) {
     found.push_back(queue(number, number < 2000 ? "shop" : "search"));
   cap_problems(found, {{episode_key(found[1999]), {.problems = {found[1999]}}}}, {});
   ASSERT_EQ(found.size(), 501U);
-  EXPECT_THAT(found[0].text, testing::EndsWith(": 1500."));
+  EXPECT_THAT(found[0].text, testing::HasSubstr("1,500 further"));
   EXPECT_EQ(found[499].subject, "1999");
   EXPECT_EQ(found[500].labels.get("team"), "search");
 }
