@@ -221,7 +221,7 @@ bool Verdict::on_round(const Round& round) {
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
   find_consumer_pages(survey, target.consumers, *target.episodes, self.policy);
-  demote_unused_consumers(survey, target.consumers, *target.episodes);
+  demote_unused_consumers(survey, target.consumers, *target.episodes, self.policy);
   if (target.gauges.set_consumers(find_consumers_in_use(survey, target.consumers)))
     self.unpublished.insert(round.target);
   cap_problems(survey.found(), *target.episodes, self.policy);
