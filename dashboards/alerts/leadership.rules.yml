@@ -89,7 +89,7 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_of_damage_info{system=%q,target=%q})"
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           first_step: >-
-            No daemon sees both sides, so you must choose the one to keep. Until then, pause the writes on one side as the
+            No daemon sees both sides, so you must choose the one to keep. Until then, block the writes on one side as the
             runbook describes, and compare the sides. Do not stop any server or repair the network yet.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons
 

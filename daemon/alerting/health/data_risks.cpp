@@ -39,7 +39,7 @@ std::string step_for_split(Survey& survey, std::string_view scope) {
       return fmt::format("Keep {}. Copy the data of {} before it becomes a replica.",
                          survey.with_host(label(keep[0], "member")), member);
     return fmt::format(
-        "Keep {0}, which has all the data of {1}. Pause the writes on {1} as the runbook describes, and copy "
+        "Keep {0}, which has all the data of {1}. Block the writes on {1} as the runbook describes, and copy "
         "its data before it becomes a replica.",
         survey.with_host(label(keep[0], "member")), member);
   }
@@ -48,7 +48,7 @@ std::string step_for_split(Survey& survey, std::string_view scope) {
         "Find out whether {} is running and serving clients. Leave the other side in service, and copy the "
         "data before you reconnect the two.",
         survey.with_host(label(unreachable[0], "member")));
-  return "The evidence does not show which side to keep, so you must choose. Until then, pause the writes on "
+  return "The evidence does not show which side to keep, so you must choose. Until then, block the writes on "
          "one side as the runbook describes, and compare the sides. Do not stop or reconnect any server yet.";
 }
 

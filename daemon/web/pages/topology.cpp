@@ -126,7 +126,7 @@ class Forest {
     if (root.advice == SplitAdvice::stop) {
       return {.style = "tree old",
               .title = fmt::format("\xE2\x9C\x95 Discard this {} after you copy its data", leader),
-              .advice = "First pause the writes on this side, as the runbook describes."};
+              .advice = "First block the writes on this side, as the runbook describes."};
     }
     return {.style = row.unfenced == 1.0 ? "tree rival split" : "tree rival",
             .title = fmt::format("? Competing {}", leader),

@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis t: 2 members are leaders at the same time, and none is fenced. a:1 is the leader as seen from db-1. b:1 is the leader as seen from b. b:1 was promoted within the last minute. If both sides take writes, their data will differ, and the writes of one side will be lost."
-              first_step: "No daemon sees both sides, so you must choose the one to keep. Until then, pause the writes on one side as the runbook describes, and compare the sides. Do not stop any server or repair the network yet."
+              first_step: "No daemon sees both sides, so you must choose the one to keep. Until then, block the writes on one side as the runbook describes, and compare the sides. Do not stop any server or repair the network yet."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons"
               summary: "Daemons on different sides of a partition see different leaders (split brain)."
   - name: elections name the leaders

@@ -31,7 +31,7 @@ tests:
             exp_annotations:
               cause: ""
               description: "redis split: 2 members are leaders at the same time, and none is fenced. m1:6379 is the leader as seen from m1. m2:6379 is the leader as seen from m2. If both sides take writes, their data will differ, and the writes of one side will be lost."
-              first_step: "No daemon sees both sides, so you must choose the one to keep. Until then, pause the writes on one side as the runbook describes, and compare the sides. Do not stop any server or repair the network yet."
+              first_step: "No daemon sees both sides, so you must choose the one to keep. Until then, block the writes on one side as the runbook describes, and compare the sides. Do not stop any server or repair the network yet."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSplitBrainAcrossDaemons"
               summary: "Daemons on different sides of a partition see different leaders (split brain)."
   - name: QuorumwatchSplitBrainAcrossDaemons compares daemons with different labels, but not different installations

@@ -102,7 +102,7 @@ class Manual(PostgresDrill):
         data = Path(self.node(old)["data"])
         sql(new, "select pg_promote()")
         self.diverge(old, new).stop()
-        self.first_step("SplitBrain", "pause the writes on one side")
+        self.first_step("SplitBrain", "block the writes on one side")
         # The first hold is on the side that turns out to be KEEP.
         self.hold_and_compare(new, old, "PGUSER=postgres PGDATABASE=shop TABLE=orders", "TABLE=missing")
         application = self.application(new)
