@@ -88,7 +88,7 @@ std::string blind_spot_titles(wire::JsonReader& target) {
   return name_some(titles, 2);
 }
 
-std::string target_table(std::span<wire::JsonReader> targets, bool color) {
+std::string target_table(std::span<wire::JsonReader> targets, bool color, bool is_brief) {
   const bool has_blind_spots =
       std::ranges::any_of(targets, [](auto& target) { return !blind_spot_titles(target).empty(); });
   std::vector<Cell> columns{"TARGET", "SYSTEM", "STATE", "UP", "LEADER", "PROBLEM"};
@@ -108,6 +108,7 @@ std::string target_table(std::span<wire::JsonReader> targets, bool color) {
     if (has_blind_spots) row.insert(row.end() - 1, or_dash(blind_spot_titles(target)));
     table.add(std::move(row));
   }
+  if (!is_brief) table.wrap_last_cells(kScreenColumns);
   table.fit(kScreenColumns);
   return targets.empty() ? "" : "\n" + table.print(color);
 }
@@ -216,7 +217,8 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
     text +=
         fmt::format("\n{} incidents are open. The worst are listed at {}/incident/\n", incidents.size(), url);
 
-  text += target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color);
+  text +=
+      target_table(std::span(targets).first(is_brief ? kTargetsInBrief : targets.size()), color, is_brief);
   text += unlisted_voter_lines(targets, is_brief ? 1 : targets.size());
   text += blind_spot_lines(targets, is_brief ? 1 : kMaxTargetsInFull);
   text += refused_write_lines(targets, is_brief ? 1 : targets.size());

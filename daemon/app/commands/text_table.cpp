@@ -121,9 +121,22 @@ void TextTable::fit(std::size_t columns) {
   }
 }
 
+void TextTable::wrap_last_cells(std::size_t columns) {
+  constexpr std::size_t kIndent = 4;
+  const auto widths = column_widths();
+  std::size_t start = 2;
+  for (std::size_t i = 0; i + 1 < widths.size(); ++i) start += widths[i] + 2;
+  for (std::size_t i = 1; i < rows_.size(); ++i) {
+    auto& text = rows_[i].back().text;
+    if (start + columns_of(text) <= std::max(columns, start + 1)) continue;
+    below_[i] = wrap_lines(std::string(kIndent, ' '), std::exchange(text, "see below"), kIndent, columns);
+  }
+}
+
 std::string TextTable::print(bool color) const {
   const auto widths = column_widths();
   std::string out;
+  std::size_t number = 0;
   for (const auto& row : rows_) {
     out += "  ";
     for (std::size_t i = 0; i < row.size(); ++i) {
@@ -131,6 +144,7 @@ std::string TextTable::print(bool color) const {
       if (i + 1 < row.size()) out.append(widths[i] - columns_of(row[i].text) + 2, ' ');
     }
     out += '\n';
+    if (const auto lines = below_.find(number++); lines != below_.end()) out += lines->second;
   }
   return out;
 }

@@ -1,5 +1,6 @@
 #pragma once
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,11 +31,14 @@ class TextTable {
   std::string print(bool color) const;
   /// Shortens cells until a row has at most this many columns: first the last cell, and then the widest.
   void fit(std::size_t columns);
+  /// Moves each last cell that would exceed this many columns to lines of its own, below its row.
+  void wrap_last_cells(std::size_t columns);
 
  private:
   std::vector<std::size_t> column_widths() const;
 
   std::vector<std::vector<Cell>> rows_;
+  std::map<std::size_t, std::string> below_;  ///< the wrapped lines, by row
 };
 
 /// How many columns of a terminal the text takes: two for each wide character (Chinese, emoji), none for an

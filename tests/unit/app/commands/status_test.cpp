@@ -40,13 +40,13 @@ TEST(StatusScreen, FitsLongTextsInto120Columns) {
   const auto body = fmt::format(R"({{"verdict": {{"state": "critical"}}, "delivery_note": "{0}",
 "incidents": [{{"severity": "critical", "headline": "{0}", "description": "{0}harm", "first_step": "{0}warning",
   "duration_seconds": 1}}],
-"targets": [{{"name": "orders", "leader_names": ["{1}", "{1}"], "summary": "{0}", "unlisted_voters": "{0}"}}],
+"targets": [{{"name": "orders", "leader_names": ["{1}", "{1}"], "summary": "{0}reason", "unlisted_voters": "{0}"}}],
 "recent": [{{"target": "orders", "age_seconds": 1, "text": "{0}"}}]}})",
                                 text, std::string(70, 'n'));
   const auto screen = status_screen(body, "http://daemon", false);
   ASSERT_TRUE(screen) << screen.error().message();
   for (const auto line : split(screen->text, '\n')) EXPECT_LE(columns_of(line), 120) << line;
-  for (const auto* kept : {" harm\n", " warning\n", "\n  orders "})
+  for (const auto* kept : {" harm\n", " warning\n", " reason\n", "\n  orders "})
     EXPECT_TRUE(screen->text.contains(kept)) << kept;
 }
 
