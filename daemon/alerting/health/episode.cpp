@@ -27,6 +27,8 @@ constexpr double kReconfirmation = 10;
 /// A resolved alert has the annotations of its last evaluation, so they must announce an end without
 /// evidence. Two minutes are enough for a scrape and an evaluation by Prometheus.
 constexpr double kAnnouncedAfter = seconds(kLongestUnknown) - 120;
+/// A recovery after that needs another evaluation, which withdraws the announcement.
+constexpr double kWithdrawal = 30;
 
 using Pointers = std::vector<const Problem*>;
 
@@ -174,6 +176,7 @@ void add_observation(Episode& episode, Problem found, const Step& step, const Po
 }
 
 double calm_needed(const Episode& episode, const Problem& headline) {
+  if (headline.code->calm == 0 && headline.unconfirmed >= kAnnouncedAfter) return kWithdrawal;
   if (headline.code->calm == 0) return episode.blind > 0 && episode.longest_gap > 0 ? kMaxCalm : 0;
   // Neither of these has lasted long enough to notify anyone.
   if (headline.wait_reason == WaitReason::lag ||
