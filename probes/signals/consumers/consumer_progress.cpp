@@ -70,6 +70,9 @@ class Step {
     const auto before = place.committed;
     const auto lag_before = place.lag;
     const auto age_before = place.dated ? now - place.latest : Nanoseconds{};
+    // On a quiet topic, a partition's first commit may be the group's only progress in an hour.
+    if (is_commit && !place.has_commit && place.looks > 0 && committed > before)
+      consumer_.has_committed = true;
     place.has_commit = is_commit;
     place.committed = committed;
     if (first || (log && (log->disturbed || place.position(*log) != place.oldest_unread)))
