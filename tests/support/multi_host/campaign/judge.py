@@ -336,7 +336,7 @@ class _Judge:
     def score_fault(self, fault: Json) -> None:
         name, machines = f"{fault['mode']} {fault['resource']}", ", ".join(fault["machines"])
         texts = [
-            _text(alert, "cause", "description")
+            _text(alert, "cause", "description", "members")
             for notification in self._record["notifications"]
             if fault["began"] <= notification["at"] <= fault["ended"] + WARNING_DELAY_SECONDS
             for alert in notification["alerts"]
