@@ -244,6 +244,7 @@ TEST_F(PlacementServiceTest, AnOwnerThatWasBlindKeepsItsReliefUntilItHasCaughtUp
   EXPECT_TRUE(is_impaired_after(1h));
 
   round.facts->responded.emplace_back().member = "a";
+  round.success = true;
   EXPECT_TRUE(is_impaired_after(5min));
   EXPECT_FALSE(service.is_relieved(kShop)) << "it judges the cluster again";
   EXPECT_FALSE(is_impaired_after(1min));
@@ -251,6 +252,11 @@ TEST_F(PlacementServiceTest, AnOwnerThatWasBlindKeepsItsReliefUntilItHasCaughtUp
   clock.ahead += 1min;
   EXPECT_TRUE(is_impaired_after(55s)) << "it has seen nothing of its pause";
   EXPECT_FALSE(is_impaired_after(10s));
+
+  clock.ahead += 1min;
+  round.consumers.emplace_back().pause = 1h;
+  EXPECT_TRUE(is_impaired_after(16min)) << "the other daemon may already page for this consumer";
+  EXPECT_FALSE(is_impaired_after(2min));
 }
 
 TEST(AlertsOfAPeer, AreKeptForAProblemThatStillWaits) {
