@@ -99,6 +99,7 @@ BLOCKS = [
     (r"probes/network/README\.md", r"nodes -> peers", Figure("which part hands what to which")),
     (r"tests/support/lab/delayline/README\.md", r"ARRIVED LEFT\|lost", Figure("the fields of a line")),
     (r"README\.md", r"\$ quorumwatch status", Figure("the output of `status` and `ok-to-stop` in the demo")),
+    (r"tests/replay/alerts/notifications\.md", r"Summary: ", Figure("a notification, which tests/replay/every_alert_test.py keeps current")),
     (r"docs/concepts\.md", r" +Your clusters", Figure("how the programs are connected")),
     (r"docs/signals\.md", r"- alert:|[\w (),]*quorumwatch_", Figure("a sample, a query or a rule; tests/e2e/signals_page_test.py and demo_test.py check them")),
     (r"docs/getting-started\.md", r"\[Service\]", Figure("a systemd drop-in; tests/packaging/booted starts the service with one like it")),
