@@ -124,8 +124,11 @@ BROKEN = (
     # These servers cannot tell a consumer that has left from one that is busy.
     Habit("vanishes", "streams nats", _after_fault(AWAY), pages_after=(5, 15)),
     Habit("declared-exits", "rabbitmq", _after_fault(AWAY), declaration={"purpose": "work"}, pages_after=(1, 1)),
-    Habit("hangs", _BROKERS + " cached", _after_fault(BUSY), pages_after=(15, 15)),
-    Habit("crash-loop", "kafka rabbitmq", _crash_loop, pages_after=(15, 15)),
+    Habit("hangs", _BROKERS, _after_fault(BUSY), pages_after=(15, 15)),
+    # This exporter shows no consumers, and no progress of an empty queue. Undeclared, the hang would only warn.
+    Habit("hangs", "cached", _after_fault(BUSY), declaration={"purpose": "work"}, pages_after=(15, 15)),
+    # The times without a member add up.
+    Habit("crash-loop", "kafka rabbitmq", _crash_loop, pages_after=(5, 15)),
     Habit("stuck-partition", "kafka", _after_fault(SKIPPING), pages_after=(15, 15)),
     Habit("quiet-hangs", "kafka rabbitmq", _after_fault(BUSY), _ONE_MESSAGE_IN_20_MINUTES, pages_after=(15, 15)),
     Habit("quiet-exits", "kafka rabbitmq", _after_fault(AWAY), _ONE_MESSAGE_IN_20_MINUTES, pages_after=(5, 5)),

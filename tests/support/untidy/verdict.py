@@ -29,7 +29,7 @@ class Fired:
     @property
     def subject(self):
         """The target, and the habit or slot."""
-        part = self.labels.get("topic") or self.labels.get("group") or self.labels.get("slot", "")
+        part = self.labels.get("topic") or self.labels.get("consumer_group") or self.labels.get("slot", "")
         return self.labels.get("target", ""), part.removeprefix("queue:")
 
     def __str__(self):
