@@ -133,7 +133,7 @@ class LagRecipes(Watching):
         written = time.time()
         daemon.expect_values("q_consumer_lag_messages", 5, 5)
         drain("shipping")
-        self.expect_only(daemon, "ConsumerStalled", "group billing on orders")
+        self.expect_only(daemon, "ConsumerStalled", '"billing"')
         self.assertEqual(len(daemon.alerts("ConsumerStalled")), 1)
         self.assert_lag_is_true(daemon, 'quorumwatch_consumer_lag_seconds{consumer_group="billing"}', written)
         self.assertRegex(self.shell(ONCE), r"backlog.produced: \S+ found orders/billing = 10")

@@ -154,7 +154,7 @@ class FailoverPath(Watching):
         daemon.expect_values("count(q_dns_behind_seconds == 0)", 2)
         for words in (
             rf"{stale}:53 orders.db.example: DNS record is out of date: the server returns {old}, but the leader is {new}:5432; stale for at least \d+",
-            "haproxy front pg .{0,30}pg2",
+            "haproxy front pg: pg2 became leader",
         ):
             daemon.expect_text(words)
         eventually(lambda: self.assertEqual(daemon.fired(), {"DnsBehind"}))
