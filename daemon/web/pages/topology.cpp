@@ -131,7 +131,7 @@ class Forest {
     return {.style = row.unfenced == 1.0 ? "tree rival split" : "tree rival",
             .title = fmt::format("? Competing {}", leader),
             .advice =
-                "The evidence does not show which side to keep, so you must choose. Until then, hold "
+                "The evidence does not show which side to keep, so you must choose. Until then, block "
                 "the writes on one side as the runbook describes."};
   }
 
