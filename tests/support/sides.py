@@ -43,6 +43,14 @@ class Sides(drills.Drill):
         until(agree, PATIENCE, lambda: f"{step} and {facts}: {self.daemon.alerts()}", pause=0.5)
         self.assertNotIn("network", self.daemon.alerts("SplitBrain")[0]["annotations"]["first_step"])
 
+    def expect_sides_on_incident_page(self, step: str) -> None:
+        def has_them() -> bool:
+            incidents = json.loads(self.daemon.get("/api/v1/health"))["incidents"]
+            pages = [self.daemon.get(incident["path"]) for incident in incidents]
+            return any('<table class="sides">' in page and step in page for page in pages)
+
+        until(has_them, PATIENCE, f"the table of sides and '{step}' on the incident page", pause=0.5)
+
     def expect_kept(self, server: str) -> None:
         self.expect_advice("Keep ", "unshared data", "has had no writes since the split")
         self.assertIn(f"Keep {server}:{self.port},", self.daemon.alerts("SplitBrain")[0]["annotations"]["first_step"])

@@ -31,6 +31,7 @@ class Redis(sides.Sides):
         self.for_rounds(13, lambda: redis(old, "INCR", "heartbeat"))
         self.assert_no_side_is_kept()
         self.expect_advice("you must choose", "B of log")
+        self.expect_sides_on_incident_page("you must choose")
 
         redis(new, "REPLICAOF", new, 6379)
         self.daemon.expect_alert("ReplicationLinkDown", new)
