@@ -85,7 +85,7 @@ qw_library(qw_host probes/host LINK qw_network qw_net qw_model qw_wire qw_config
 qw_library(qw_probes probes LINK qw_systems qw_network qw_host qw_signals)
 qw_library(qw_targets daemon/targets EXCEPT discovery LINK qw_probes qw_store)
 qw_library(qw_notify daemon/alerting/notify LINK qw_net qw_model PRIVATE_LINK Boost::json)
-qw_library(qw_evaluation daemon/alerting/evaluation ALSO daemon/alerting/loading daemon/alerting/pipeline LINK qw_rules qw_async qw_storage)
+qw_library(qw_evaluation daemon/alerting/evaluation ALSO daemon/alerting/loading daemon/alerting/pipeline LINK qw_rules qw_async qw_storage PRIVATE_LINK qw_notify)
 include(cmake/builtin_rules.cmake)
 qw_library(qw_peers daemon/peers EXCEPT placement LINK qw_placement qw_evaluation qw_targets PRIVATE_LINK Boost::json)
 qw_library(qw_journal daemon/history/journal ALSO daemon/history/changes daemon/history/week LINK qw_causes qw_async qw_rules qw_storage PRIVATE_LINK Boost::json)
