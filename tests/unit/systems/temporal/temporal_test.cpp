@@ -147,8 +147,8 @@ TEST(Temporal, ASearchForRetriesThatKeepsFailingIsAGap) {
   server[workflows + "?pageSize=50&query=" + with_problems + " HTTP/1.1"] = empty_list;
   TextCluster single(kTemporal, {server}, std::string(kJobs) + ", consumer_window: 10ms");
   const auto poll_until = [&single](bool has_warning) {
-    for (int i = 0; i < 100 && single.warnings().empty() == has_warning; ++i) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    for (int i = 0; i < 500 && single.warnings().empty() == has_warning; ++i) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
       single.run_round();
     }
   };
