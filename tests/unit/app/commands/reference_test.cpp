@@ -26,7 +26,7 @@ TEST(SystemPage, EverySystemHasAllSections) {
 
 TEST(SystemPage, GeneratesOnlyItsOwnPasswords) {
   EXPECT_THAT(page_of("redis"),
-              HasSubstr("\n[ -s redis.password ] || openssl rand -hex 24 >redis.password\n"));
+              HasSubstr("\n[ -s redis.password ] || (umask 077; openssl rand -hex 24 >redis.password)\n"));
   EXPECT_THAT(page_of("redis"), Not(HasSubstr("postgres")));
   EXPECT_THAT(page_of("host"), Not(HasSubstr("openssl rand")));
 }

@@ -87,7 +87,7 @@ TEST_F(ClusterPage, ASplitBrainIsTwoTreesAndNamesTheSideToStop) {
   samples.add(kSideAdvice, 1, {{"member", "a:1"}, {"state", "stop"}, {"reason", "is idle"}});
   EXPECT_THAT(text("topology"),
               ContainsRegex("Keep this primaryThis side is busy. .*c:1replicab:1.*Discard "
-                            "this primary after you copy its dataThis side is idle. First pause.*a:1$"));
+                            "this primary after you copy its dataThis side is idle. First block.*a:1$"));
 }
 
 TEST_F(ClusterPage, ATableComparesTheSidesAndSaysWhichWasPromoted) {
