@@ -22,6 +22,7 @@ SEEDS is FIRST-LAST, or `listed`, `first-half` or `second-half` for those in tes
   --brief       does not shrink the failures
   --failures    prints all failures, in the format of known_failures.txt
   --scenarios   prints the scenario of each seed, without running it
+  --timelines   prints the timeline of each seed, so that two builds can be compared
 )";
 
 using Seeds = std::vector<std::uint32_t>;
@@ -122,6 +123,11 @@ void print_scenarios(const Seeds& seeds) {
   }
 }
 
+void print_timelines(const Seeds& seeds) {
+  for (const auto seed : seeds)
+    fmt::print("seed {}\n{}", seed, print_timeline(simulate(draw_scenario(seed))));
+}
+
 bool run_command(const std::vector<std::string>& words) {
   if (words.empty() || words.size() > 2) throw std::invalid_argument("wrong number of arguments");
   const auto seeds = parse_seeds(words[0]);
@@ -131,9 +137,15 @@ bool run_command(const std::vector<std::string>& words) {
   if (option.empty() && words[0] == std::to_string(seeds[0]))
     return check_seed(seeds[0], simulate(draw_scenario(seeds[0])), {}, false);
   if (option.empty() || option == "--brief") return check_seeds(seeds, !option.empty());
-  if (option != "--failures" && option != "--scenarios")
+  if (option == "--failures") {
+    print_failures(seeds);
+  } else if (option == "--scenarios") {
+    print_scenarios(seeds);
+  } else if (option == "--timelines") {
+    print_timelines(seeds);
+  } else {
     throw std::invalid_argument("unknown option " + option);
-  (option == "--failures" ? print_failures : print_scenarios)(seeds);
+  }
   return true;
 }
 
