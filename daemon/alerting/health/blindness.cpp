@@ -45,7 +45,7 @@ bool is_outdated(const causes::Cause& cause, const Survey& survey) {
 
 bool is_doubted(const Problem& problem) {
   return (problem.impact != problem.code->impact || problem.stage == Stage::hidden) &&
-         problem.code->inferred && problem.impact == Impact::blind && problem.presence != Presence::recovered;
+         problem.code->inferred && problem.impact == Impact::blind && problem.state != State::healthy;
 }
 
 }  // namespace

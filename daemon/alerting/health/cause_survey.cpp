@@ -2,7 +2,6 @@
 
 #include "daemon/alerting/causes/degraded_paths.hpp"
 #include "daemon/alerting/causes/lost_groups.hpp"
-#include "daemon/alerting/health/presence.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/core/model/visibility.hpp"
@@ -19,6 +18,11 @@ constexpr double kLastReportCounts = 90;
 bool needs_responses(const Code& code) {
   using enum ProblemCode;
   return code.id == leader_disk_fault || code.id == disk_fault || code.id == clock_skewed;
+}
+
+bool is_disproved_by_responses(const Code& code) {
+  using enum ProblemCode;
+  return code.id == monitor_isolated || code.id == probing_blocked || code.id == host_unreachable;
 }
 
 /// Whether the problem is about one path that has become a part of a wider fault.
@@ -142,12 +146,12 @@ void CauseSurvey::index_targets(SteadyTime now) {
       const auto has_responded = [&] { return coverage.responded && !coverage.unreachable.contains(member); };
       if (!coverage.is_unknown({{"member", member}}, has_responded)) ++probes.responding;
       probes.cluster_responds = probes.cluster_responds || coverage.responded;
-      probes.has_history = probes.has_history || has_history(target, now);
+      probes.has_history = probes.has_history || target.has_history(now);
     }
   }
 }
 
-Evidence CauseSurvey::evidence_for(const Problem& problem, SteadyTime now) {
+Judgement CauseSurvey::judge(const Problem& problem, SteadyTime now) {
   if (!std::exchange(is_indexed_, true)) index_targets(now);
   Probes sum;
   bool all_respond = !problem.witnesses.empty();
@@ -160,9 +164,9 @@ Evidence CauseSurvey::evidence_for(const Problem& problem, SteadyTime now) {
            .cluster_responds = sum.cluster_responds || probes.cluster_responds};
     all_respond = all_respond && probes.responding > 0;
   }
-  const auto unknown = sum.cluster_responds ? Evidence::missing : Evidence::awaited;
+  const Judgement unknown{State::unknown, sum.cluster_responds ? Doubt::gap : Doubt::silence};
   if (still_blinding_.contains(problem.labels)) return unknown;
-  if (problem.is_headline && is_merged_path(problem, *causes_)) return Evidence::awaited;
+  if (problem.is_headline && is_merged_path(problem, *causes_)) return {State::unknown, Doubt::silence};
   if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return unknown;
   // Servers exit when their disk is full, and then no longer report it.
   if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;
@@ -172,9 +176,9 @@ Evidence CauseSurvey::evidence_for(const Problem& problem, SteadyTime now) {
       sum.lost == sum.all &&
       std::ranges::count(*causes_, problem.labels.get("host"), &causes::Cause::host) == 0)
     return unknown;
-  const bool is_warm = !problem.is_restored || now - subjects_->at(TargetId()).watched_since >= kCausesWarmUp;
-  return is_warm || (problem.code->proof == Proof::any_response && all_respond) ? Evidence::ended
-                                                                                : Evidence::warming_up;
+  const bool is_warm = !problem.warmed_up || now - subjects_->at(TargetId()).watched_since >= kCausesWarmUp;
+  if (is_warm || (is_disproved_by_responses(*problem.code) && all_respond)) return {State::healthy};
+  return {State::unknown, Doubt::warm_up};
 }
 
 }  // namespace qw::health

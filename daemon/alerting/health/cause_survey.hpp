@@ -5,7 +5,7 @@ namespace qw::health {
 
 Members members_in(Survey& survey);
 
-/// Finds the problems that report the current causes, and the evidence that earlier causes have ended.
+/// Finds the problems that report the current causes, and decides whether earlier causes have ended.
 class CauseSurvey {
  public:
   CauseSurvey(const causes::Causes& causes, const Subjects& subjects, const Blindness& blindness,
@@ -14,7 +14,7 @@ class CauseSurvey {
 
   Problems find_problems() const;
   /// For a problem whose cause is no longer diagnosed.
-  Evidence evidence_for(const Problem& problem, SteadyTime now);
+  Judgement judge(const Problem& problem, SteadyTime now);
 
  private:
   /// The results for one address, which several targets may probe.

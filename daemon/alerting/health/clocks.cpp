@@ -201,4 +201,13 @@ void find_clock_problems(Survey& survey) {
   clocks.find_warnings();
 }
 
+Judgement judge_clocks_apart(const Problem& open, Survey& survey) {
+  // The spread leaves out the clocks that cannot be read.
+  const bool are_both_read = std::ranges::none_of(open.witnesses, [&survey](const std::string& member) {
+    return survey.select(metric::kClockOffsetSeconds, "member", member).empty();
+  });
+  return survey.is_unknown(open.labels, are_both_read) ? Judgement{State::unknown}
+                                                       : judge_by_measurement(open, survey);
+}
+
 }  // namespace qw::health

@@ -47,7 +47,7 @@ class OpenAlerts {
   explicit OpenAlerts(const Episodes& known) {
     for (const auto& [key, episode] : known) {
       for (const auto& problem : episode.problems) {
-        if (problem.stage == Stage::reported && problem.presence != Presence::recovered)
+        if (problem.stage == Stage::reported && problem.state != State::healthy)
           open_.emplace(std::pair(key_of_consumer(problem.labels), problem.code->id), &problem);
       }
     }

@@ -66,11 +66,15 @@ bool is_within_declared_window(const Survey& survey, const Sample* lag) {
   return entry != nullptr && entry->window && lag->value < seconds(*entry->window);
 }
 
-/// A message that arrived during a gap in the probes may be much younger than its estimate.
-double least_lag(Survey& survey, const Sample* lag) {
+/// A message that arrived during a gap in the probes may be much younger than its estimate, so a page needs
+/// the whole range of the error to exceed the threshold.
+State state_of_long_lag(Survey& survey, const Sample* lag, double threshold) {
+  if (lag->value <= threshold) return State::healthy;
   const auto* const error = survey.find(metric::kConsumerLagErrorSeconds, consumer_of(lag));
   // An infinite error marks a lower bound.
-  return error == nullptr || std::isinf(error->value) ? lag->value : lag->value - error->value;
+  const bool is_certain =
+      error == nullptr || std::isinf(error->value) || lag->value - error->value > threshold;
+  return is_certain ? State::failing : State::unknown;
 }
 
 void find_lag(Survey& survey) {
@@ -78,7 +82,7 @@ void find_lag(Survey& survey) {
   for (const auto* sample : survey.select(metric::kConsumerLagSeconds)) {
     if (sample->value <= lowest) continue;
     const auto set = thresholds_of(survey, sample->series->labels);
-    if (least_lag(survey, sample) > set.effective(Threshold::consumer_lag_critical))
+    if (state_of_long_lag(survey, sample, set.effective(Threshold::consumer_lag_critical)) == State::failing)
       survey.add(ProblemCode::consumer_lag_long, sample, "");
     if (sample->value <= set.effective(Threshold::consumer_lag)) continue;
 
@@ -194,6 +198,13 @@ bool is_of_consumer(const Problem& problem) {
   return problem.code->metric.starts_with(metric::kConsumerPrefix);
 }
 
+/// A consumer that is restarted often handles a message or a batch before it hangs again.
+bool has_backlog_shrunk(const Problem& stall, Survey& survey) {
+  const auto* const backlog = survey.find(metric::kConsumerLagMessages, stall.labels);
+  if (!stall.backlog || backlog == nullptr || backlog->value <= *stall.backlog / 2) return true;
+  return backlog->value < *stall.backlog && stall.absent > kSignalWindow;
+}
+
 }  // namespace
 
 std::map<ConsumerName, ConsumerRow> consumer_rows(const Survey& survey,
@@ -267,6 +278,44 @@ void describe_consumer_problems(Survey& survey) {
     }
     problem.text += describe_claimed_age(survey, problem) + suggest_declaration(survey, problem);
   }
+}
+
+Judgement judge_by_backlog(const Problem& open, Survey& survey) {
+  const auto judgement = judge_by_measurement(open, survey);
+  const auto* const backlog = survey.find(metric::kConsumerLagMessages, open.labels);
+  const bool is_empty = backlog != nullptr && backlog->value == 0;
+  return judgement.doubt == Doubt::warm_up && is_empty ? Judgement{State::healthy} : judgement;
+}
+
+Judgement judge_consumer_status(const Problem& open, Survey& survey) {
+  const auto* const sample = survey.find(metric::kConsumerStatus, open.labels);
+  if (sample != nullptr && !survey.is_unknown(open.labels, /*is_measured=*/true)) {
+    const auto status = label(sample, "status");
+    // The group has lost its offsets, and its own alert takes over. Its backlog is only the last known one.
+    if (status == "forgotten") return {State::healthy};
+    if (status == "unknown" ||
+        (status == open.labels.get("status") && is_status_remembered(survey, open.labels)))
+      return {State::unknown};
+  }
+  const auto judgement = judge_by_backlog(open, survey);
+  if (judgement.state == State::healthy && !has_backlog_shrunk(open, survey))
+    return {State::unknown, Doubt::remains};
+  return judgement;
+}
+
+Judgement judge_consumer_lag(const Problem& open, Survey& survey) {
+  const bool pages = open.code->id == ProblemCode::consumer_lag_long;
+  const double threshold = thresholds_of(survey, open.labels)
+                               .effective(pages ? Threshold::consumer_lag_critical : Threshold::consumer_lag);
+  const auto* const lag = survey.find(metric::kConsumerLagSeconds, open.labels);
+  if (survey.is_unknown(open.labels, lag != nullptr)) return {State::unknown};
+  if (pages && lag != nullptr && state_of_long_lag(survey, lag, threshold) != State::healthy)
+    return {State::unknown};
+  // The bound of a new probe starts at 0, so a stuck consumer passes the threshold only after that time.
+  const auto* const error = survey.find(metric::kConsumerLagErrorSeconds, open.labels);
+  if (error != nullptr && std::isinf(error->value) && !std::isinf(threshold))
+    return healthy_after_warm_up(open, threshold + kSignalWindow);
+  return judge_by_backlog(open, survey);
 }
 
 }  // namespace qw::health

@@ -11,6 +11,7 @@
 #include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/split_advice.hpp"
+#include "daemon/core/model/unlisted_voters.hpp"
 
 namespace qw::health {
 namespace {
@@ -326,6 +327,14 @@ void find_lost_data(Survey& survey) {
   }
 }
 
+/// A new probe needs several rounds to find a split, but one round can prove that there is none.
+bool may_miss_split(const Problem& open, Survey& survey) {
+  const auto& facts = *survey.round().facts;
+  return lacks_history(open, survey) &&
+         (!facts.unanswered.empty() || !describe_unlisted_voters(facts.warnings).empty() ||
+          survey.select(metric::kLeaderClaim, "scope", open.labels.get("scope"), is_positive).size() != 1);
+}
+
 }  // namespace
 
 std::string describe_partitions(Survey& survey) {
@@ -360,6 +369,15 @@ void find_data_risks(Survey& survey) {
   find_splits(survey);
   find_isolated_leaders(survey);
   find_lost_data(survey);
+}
+
+Judgement judge_split(const Problem& open, Survey& survey) {
+  return {may_miss_split(open, survey) ? State::unknown : State::healthy};
+}
+
+Judgement judge_isolated_leader(const Problem& open, Survey& survey) {
+  if (may_miss_split(open, survey)) return {State::unknown};
+  return {has_working_leader(open, survey) ? State::healthy : state_of_subject(open, survey)};
 }
 
 }  // namespace qw::health

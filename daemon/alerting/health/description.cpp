@@ -6,6 +6,8 @@
 #include <cmath>
 
 #include "daemon/alerting/health/explanation.hpp"
+#include "daemon/alerting/health/finders.hpp"
+#include "daemon/alerting/health/implies.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/words.hpp"
 
@@ -46,28 +48,72 @@ bool keeps_text(const Problem& earlier, const Problem& problem, WallTime now) {
          (earlier.text == problem.text || without_figures(earlier) == without_figures(problem));
 }
 
+/// The first sentence. For a missing leader, the second one is needed too, because it names the last leader.
+std::string gist_of(const Problem& problem) {
+  auto end = problem.text.find(". ");
+  if (problem.code->id == ProblemCode::no_leader && end != std::string::npos)
+    end = problem.text.find(". ", end + 1);
+  return problem.text.substr(0, std::min(end, problem.text.size() - 1)) + ".";
+}
+
+/// A headline keeps its name, but describes the current symptoms and gives the most specific advice.
+void update_headline_text(Episode& episode) {
+  for (auto& headline : episode.problems) {
+    if (!headline.is_headline) continue;
+    const auto current = std::ranges::find_if(episode.problems, [&headline](const Problem& other) {
+      return other.state == State::failing && stands_for(headline, other);
+    });
+    if (current == episode.problems.end()) continue;
+    if (headline.state != State::failing || current->stage != Stage::reported)
+      headline.first_step = current->first_step;
+    if (headline.state != State::failing) {
+      headline.text = current->text;
+      headline.figures = current->figures;
+      headline.sides = current->sides;
+      continue;
+    }
+    for (const auto& other : episode.problems) {
+      if (other.state != State::failing || other.stage == Stage::reported || other.target.name.empty())
+        continue;
+      // A lost quorum already explains why there is no leader.
+      if (headline.code->id == ProblemCode::quorum_lost && other.code->id == ProblemCode::no_leader) continue;
+      headline.text += " Also, " + gist_of(other);
+      headline.figures.insert(headline.figures.end(), other.figures.begin(), other.figures.end());
+    }
+  }
+}
+
 }  // namespace
 
 std::string describe_problem(const Episode& episode, const Problem& problem) {
   auto text = shorten(problem.text, kMaxProblemText);
-  const auto presence = std::ranges::min_element(episode.problems, {}, &Problem::presence)->presence;
+  const auto state = std::ranges::min_element(episode.problems, {}, &Problem::state)->state;
   const double age = seconds(problem.worded - problem.since);
   // Otherwise a page for several short failures would show only the age of the last.
   if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
     text += " The problem has recurred after a short recovery.";
-  } else if (shows_age(problem) && age >= 1 && presence != Presence::recovered) {
+  } else if (shows_age(problem) && age >= 1 && state != State::healthy) {
     text += fmt::format(" This began {} ago.", words::duration(std::floor(age)));
   }
-  if (presence == Presence::unknown && problem.evidence == Evidence::unchanged) {
+  if (state == State::unknown && problem.doubt == Doubt::remains) {
     text += " The consumer's status has changed since, but its backlog has not shrunk.";
-  } else if (presence == Presence::unknown) {
+  } else if (state == State::unknown) {
     text += describe_unconfirmed(
         std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
   }
   if (problem.notified.alerts.size() > 1)
     text += " The number of affected parts has at least doubled since the first page.";
-  if (presence == Presence::recovered) text += " The latest probe shows a recovery.";
+  if (state == State::healthy) text += " The latest probe shows a recovery.";
   return text;
+}
+
+void update_texts(Episodes& episodes) {
+  for (auto& [key, episode] : episodes) {
+    for (auto& problem : episode.problems) {
+      if (problem.code->shortest > 0 && problem.state == State::healthy) describe_ended_split(problem);
+    }
+    update_headline_text(episode);
+  }
 }
 
 void hold_figures(Episodes& episodes, const Episodes& earlier, WallTime now) {

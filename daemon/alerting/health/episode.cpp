@@ -4,7 +4,6 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/excuses.hpp"
-#include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/implies.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/alerting/health/worsening.hpp"
@@ -33,26 +32,22 @@ constexpr double kWithdrawal = 30;
 using Pointers = std::vector<const Problem*>;
 
 bool is_observed(const Problem& problem) {
-  return problem.presence == Presence::observed;
+  return problem.state == State::failing;
 }
 bool has_recovered(const Problem& problem) {
-  return problem.presence == Presence::recovered;
+  return problem.state == State::healthy;
 }
 bool is_reported(const Problem& problem) {
   return problem.stage == Stage::reported;
 }
 
-bool stands_for(const Problem& reported, const Problem& other) {
-  if (reported.is_partial && !other.is_partial) return false;
-  return &reported == &other || implies(*reported.code, *other.code) != Implied::no;
-}
 bool can_hide(const Problem& reported, const Problem& other, const Policy& policy) {
   return stands_for(reported, other) && policy.covers(reported, *other.code);
 }
 
 bool runs_clock(const Problem& problem) {
   return problem.code->adds_up() && is_observed(problem) && problem.impact != Impact::blind &&
-         !problem.is_excused;
+         !problem.is_excused();
 }
 
 bool runs_blind_clock(const Problem& problem) {
@@ -61,8 +56,8 @@ bool runs_blind_clock(const Problem& problem) {
 }
 
 void count_unknown_time(Problem& problem, double elapsed) {
-  if (problem.evidence == Evidence::warming_up) problem.warmed_up += elapsed;
-  if (problem.evidence != Evidence::missing && problem.evidence != Evidence::unchanged) return;
+  if (problem.doubt == Doubt::warm_up && problem.warmed_up) *problem.warmed_up += elapsed;
+  if (problem.doubt != Doubt::gap && problem.doubt != Doubt::remains) return;
   const bool is_announced = problem.unconfirmed >= kAnnouncedAfter;
   problem.unconfirmed += elapsed;
   // A long probe interval must not skip the announcement.
@@ -72,7 +67,7 @@ void count_unknown_time(Problem& problem, double elapsed) {
 /// The one bound: no page is endless, and neither is the alert of a stall whose symptom is gone.
 bool is_bounded(const Problem& problem) {
   return std::max(problem.severity, problem.code->severity) == Severity::critical ||
-         problem.evidence == Evidence::unchanged;
+         problem.doubt == Doubt::remains;
 }
 bool is_given_up(const Problem& problem) {
   return is_bounded(problem) && problem.unconfirmed >= seconds(kLongestUnknown);
@@ -94,11 +89,11 @@ void count_time(Episode& episode, double elapsed) {
     episode.calm += elapsed;
   }
   for (auto& problem : episode.problems) {
-    const bool counts = problem.presence != Presence::unknown && !problem.is_excused;
+    const bool counts = problem.state != State::unknown && !problem.is_excused();
     if (counts || problem.code->period > 0) problem.lasted += elapsed;
-    if (problem.presence == Presence::unknown) count_unknown_time(problem, elapsed);
+    if (problem.state == State::unknown) count_unknown_time(problem, elapsed);
     if (is_observed(problem)) {
-      problem.presence = Presence::unknown;
+      problem.state = State::unknown;
     } else {
       problem.absent += elapsed;
     }
@@ -113,7 +108,7 @@ void continue_problem(Problem& known, Problem found) {
   if (is_reported(known) && known.target.name.empty()) found.labels = known.labels;
   if (is_unbroken) found.is_separate = known.is_separate;
   // A replica that has just returned is far behind, and usually catches up within the wait.
-  if (known.code->is_measured() && (known.is_excused || known.entry.may_be_routine))
+  if (known.code->is_measured() && (known.is_excused() || known.entry.may_be_routine))
     found.entry.may_be_routine = true;
   found.since = known.since;
   found.notified = std::move(known.notified);
@@ -159,7 +154,7 @@ void add_observation(Episode& episode, Problem found, const Step& step, const Po
   found.severity = policy.severity_of(*found.code);
 
   auto& problems = episode.problems;
-  for (auto& problem : problems) problem.is_restored = false;
+  for (auto& problem : problems) problem.warmed_up.reset();
   const auto known = std::ranges::find_if(problems, [&found](const Problem& problem) {
     return problem.code == found.code && identity_of(problem) == identity_of(found);
   });
@@ -186,13 +181,16 @@ double calm_needed(const Episode& episode, const Problem& headline) {
   if ((headline.code->severity == Severity::critical || headline.code->is_measured()) &&
       episode.longest_gap + kJitter >= headline.code->calm / 2)
     return kMaxCalm;
-  return std::max(headline.is_restored ? 0 : headline.code->calm,
-                  std::min(2 * episode.longest_gap, kMaxCalm));
+  return std::max(headline.warmed_up ? 0 : headline.code->calm, std::min(2 * episode.longest_gap, kMaxCalm));
 }
 
-void mark_recovered(Problem& problem) {
-  problem.presence = Presence::recovered;
-  if (problem.code->shortest > 0) describe_ended_split(problem);
+void apply_judgement(Problem& problem, const Step& step, const Policy& policy) {
+  Judgement judgement{State::healthy};
+  if (policy.keep_without_data) judgement = step.judge(problem);
+  problem.doubt = judgement.doubt;
+  if (judgement.state == State::healthy || is_given_up(problem)) problem.state = State::healthy;
+  // The warnings that it implies must not keep the page.
+  if (is_given_up(problem)) problem.is_headline = false;
 }
 
 void remove_ended(Episode& episode) {
@@ -243,7 +241,7 @@ struct Covers {
 /// The only place that hides a problem.
 std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Covers& covers,
                                    const Policy& policy) {
-  if (problem.is_excused) return problem.hidden_by;
+  if (problem.is_excused()) return problem.hidden_by;
   const bool is_overdue = problem.lasted >= problem.wait;
   // Without `causes.explain`, a problem that has lasted for its whole wait has its own alert.
   const bool may_fold = policy.explain || !is_overdue;
@@ -300,42 +298,8 @@ void excuse_problems(Episodes& episodes, const Step& step, const Policy& policy)
       const auto excuse = step.excuse_for(problem, episodes);
       if (!excuse || (excuse->patience && episode.postponed >= *excuse->patience)) continue;
       if (excuse->patience) episode.postponed += step.elapsed;
-      problem.is_excused = true;
       problem.hidden_by = excuse->by;
       if (excuse->by == HiddenBy::member) hasten_member_warning(problem, episodes, step.now, policy);
-    }
-  }
-}
-
-/// The first sentence. For a missing leader, the second one is needed too, because it names the last leader.
-std::string gist_of(const Problem& problem) {
-  auto end = problem.text.find(". ");
-  if (problem.code->id == ProblemCode::no_leader && end != std::string::npos)
-    end = problem.text.find(". ", end + 1);
-  return problem.text.substr(0, std::min(end, problem.text.size() - 1)) + ".";
-}
-
-/// A headline keeps its name, but describes the current symptoms and gives the most specific advice.
-void update_headline_text(Episode& episode) {
-  for (auto& headline : episode.problems) {
-    if (!headline.is_headline) continue;
-    const auto current = std::ranges::find_if(episode.problems, [&headline](const Problem& other) {
-      return is_observed(other) && stands_for(headline, other);
-    });
-    if (current == episode.problems.end()) continue;
-    if (!is_observed(headline) || !is_reported(*current)) headline.first_step = current->first_step;
-    if (!is_observed(headline)) {
-      headline.text = current->text;
-      headline.figures = current->figures;
-      headline.sides = current->sides;
-      continue;
-    }
-    for (const auto& other : episode.problems) {
-      if (!is_observed(other) || is_reported(other) || other.target.name.empty()) continue;
-      // A lost quorum already explains why there is no leader.
-      if (headline.code->id == ProblemCode::quorum_lost && other.code->id == ProblemCode::no_leader) continue;
-      headline.text += " Also, " + gist_of(other);
-      headline.figures.insert(headline.figures.end(), other.figures.begin(), other.figures.end());
     }
   }
 }
@@ -343,8 +307,7 @@ void update_headline_text(Episode& episode) {
 }  // namespace
 
 bool will_end_without_evidence(const Problem& problem) {
-  return problem.presence == Presence::unknown && is_bounded(problem) &&
-         problem.unconfirmed >= kAnnouncedAfter;
+  return problem.state == State::unknown && is_bounded(problem) && problem.unconfirmed >= kAnnouncedAfter;
 }
 
 bool is_repeatedly_blind(const Episode& episode) {
@@ -357,7 +320,7 @@ void expire(Episode& episode, const Policy& policy) {
     if (reports_lost_data(problem.code->alert)) continue;
     const double wait = policy.wait_of(*problem.code).value_or(problem.code->wait);
     problem.lasted = std::clamp(wait - kReconfirmation, 0.0, problem.lasted);
-    if (is_observed(problem)) problem.presence = Presence::unknown;
+    if (is_observed(problem)) problem.state = State::unknown;
     problem.stage = Stage::waiting;
     problem.is_headline = false;
   }
@@ -396,11 +359,7 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   }
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
-      if (problem.presence != Presence::unknown) continue;
-      problem.evidence = policy.keep_without_data ? step.evidence_for(problem) : Evidence::ended;
-      if (problem.evidence == Evidence::ended || is_given_up(problem)) mark_recovered(problem);
-      // The warnings that it implies must not keep the page.
-      if (is_given_up(problem)) problem.is_headline = false;
+      if (problem.state == State::unknown) apply_judgement(problem, step, policy);
     }
     remove_ended(episode);
   }
@@ -423,7 +382,6 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (auto& [key, episode] : episodes) {
     if (std::ranges::count(decided, &episode) == 0)
       choose_headline(episode, episodes, wider, step.blinding, policy);
-    update_headline_text(episode);
   }
   note_worse_extent(episodes, step.elapsed);
 }

@@ -50,11 +50,11 @@ struct Excuse {
 
 /// One probe round of a target, or the causes at one time.
 struct Step {
-  Problems observed;
+  Problems observed;   ///< those whose subjects are failing
   double elapsed = 0;  ///< since the previous step
   WallTime now;
-  /// For a problem that is not observed.
-  std::function<Evidence(const Problem&)> evidence_for;
+  /// The finder's judgement of an open problem that is not among `observed`.
+  std::function<Judgement(const Problem&)> judge;
   /// For an observed problem: the other fault that explains it, if any. May be null.
   std::function<std::optional<Excuse>(const Problem&, const Episodes&)> excuse_for;
   /// The cause that keeps the daemon from seeing the target, if any.

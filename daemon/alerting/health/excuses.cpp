@@ -60,7 +60,7 @@ bool awaits_page_of_link(const Sample* symptom, const Code& code, const Diagnosi
                          const Policy& policy) {
   return code.id == ProblemCode::heavy_packet_loss &&
          std::ranges::any_of(problems_of_cause(symptom, diagnosis), [&](const Problem& cause) {
-           return cause.code->id == ProblemCode::link_failing && cause.presence == Presence::observed &&
+           return cause.code->id == ProblemCode::link_failing && cause.state == State::failing &&
                   cause.wait_reason != WaitReason::overridden && policy.covers(cause, code);
          });
 }
@@ -127,7 +127,7 @@ bool has_alert_of_status(const Problem& problem, const Episodes& own, const Poli
 
 bool is_lag_of_unreachable_member(const Problem& lag, const Episodes& own, const Policy& policy) {
   const auto* const member = find_of_member(own, ProblemCode::member_unanswered, lag);
-  if (member == nullptr || member->presence != Presence::observed || !policy.covers(*member, *member->code))
+  if (member == nullptr || member->state != State::failing || !policy.covers(*member, *member->code))
     return false;
   // The user's own wait cannot be shortened.
   return member->wait_reason != WaitReason::overridden || member->stage == Stage::reported;

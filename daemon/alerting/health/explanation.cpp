@@ -45,7 +45,7 @@ std::string explain_problem(const Problem& problem) {
   auto out =
       fmt::format("  {}\n    {}\n", sanitize(subject + problem.text, kMaxLine), describe_stage(problem));
   if (!problem.members.empty()) out += fmt::format("    {}\n", sanitize(problem.members, kMaxLine));
-  if (problem.presence != Presence::observed)
+  if (problem.state != State::failing)
     out += fmt::format("    not observed for {}\n", spoken_duration(problem.absent));
   for (const auto& [source, value] : problem.entry.evidence)
     out += fmt::format("    {}\n", sanitize(fmt::format("{} = {}", source, value), kMaxLine));
@@ -100,7 +100,7 @@ std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<co
   for (const auto& episodes : state) {
     for (const auto& [key, episode] : *episodes) {
       for (const auto& problem : episode.problems) {
-        if (problem.stage != Stage::reported && problem.presence == Presence::recovered) continue;
+        if (problem.stage != Stage::reported && problem.state == State::healthy) continue;
         if (problem.code->alert == alert && is_requested(problem.target, target)) out.push_back(&problem);
       }
     }

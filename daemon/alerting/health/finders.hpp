@@ -5,13 +5,14 @@
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/health/episode.hpp"
-#include "daemon/alerting/health/survey.hpp"
+#include "daemon/alerting/health/judgement.hpp"
 #include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/tuning.hpp"
 
-/// Finders state and word what one round shows. They have no timers and ignore each other's alerts.
+/// Finders state and word what one round shows. They have no timers and ignore each other's alerts. Each is
+/// the only judge of its subjects, so it also decides whether an open problem is healthy (judgement.hpp).
 namespace qw::health {
 
 /// What the finders remember of a target between rounds.
@@ -22,6 +23,8 @@ struct Memory {
 };
 
 void find_outages(Survey& survey, Memory& memory);
+/// Whether the problem's scope has a leader, or the write check succeeds.
+bool has_working_leader(const Problem& problem, Survey& survey);
 void find_data_risks(Survey& survey);
 /// Replaces the texts of a split that is still reported after its end.
 void describe_ended_split(Problem& problem);
@@ -45,7 +48,6 @@ bool is_status_remembered(Survey& survey, const Labels& consumer);
 /// Call it after cap_problems().
 void describe_consumer_problems(Survey& survey);
 void find_clock_problems(Survey& survey);
-inline constexpr double kHeavyLoss = 0.2;
 void find_packet_loss(Survey& survey);
 /// Texts for the alerts whose rule reads a measurement, including the released rules about consumers.
 void find_details(Survey& survey);

@@ -135,7 +135,7 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
   for (const auto& [key, episode] : episodes) {
     for (const auto& problem : episode.problems) {
       const bool is_reported = problem.stage == Stage::reported;
-      if (!is_reported && problem.presence == Presence::recovered) continue;
+      if (!is_reported && problem.state == State::healthy) continue;
       auto of_problem = problem.labels;
       if (const auto own = problem.labels.get("code"); !own.empty()) of_problem.set("exported_code", own);
       of_problem.set("code", problem.code->name);
@@ -151,11 +151,11 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
           }
         }
         add_level(levels, problem.impact, severity_in_gauge(*problem.code, policy),
-                  /*is_confirmed=*/problem.stage != Stage::waiting && !problem.is_excused);
+                  /*is_confirmed=*/problem.stage != Stage::waiting && !problem.is_excused());
       }
       if ((problem.metric == metric::kProbeSuccess && !problem.code->alert.empty()) ||
           (problem.code->inferred && problem.impact == Impact::blind))
-        is_visible = is_visible && problem.presence == Presence::recovered;
+        is_visible = is_visible && problem.state == State::healthy;
       if (is_reported && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
         of_problem.set("severity", policy.severity_label(*problem.code));
       if (!problem.precision.empty()) of_problem.set("precision", problem.precision);

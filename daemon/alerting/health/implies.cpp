@@ -71,4 +71,9 @@ Implied implies(const Code& reported, const Code& other) {
   return out;
 }
 
+bool stands_for(const Problem& reported, const Problem& other) {
+  if (reported.is_partial && !other.is_partial) return false;
+  return &reported == &other || implies(*reported.code, *other.code) != Implied::no;
+}
+
 }  // namespace qw::health

@@ -13,4 +13,7 @@ enum class Implied : std::uint8_t {
 /// and `reported` the same scope or the whole cluster.
 Implied implies(const Code& reported, const Code& other);
 
+/// Whether the alert of `reported` would report `other` too. A part never stands for the whole.
+bool stands_for(const Problem& reported, const Problem& other);
+
 }  // namespace qw::health

@@ -514,4 +514,26 @@ void find_outages(Survey& survey, Memory& memory) {
                      "are in TILT mode");
 }
 
+bool has_working_leader(const Problem& problem, Survey& survey) {
+  const auto scope = problem.labels.get("scope");
+  if (scope.empty() && survey.has_completed("write")) return true;
+  if (!survey.select(metric::kLeaderClaim, "scope", scope, is_positive).empty()) return true;
+  // In a cluster without leaders, any member that responds can serve the requests.
+  return problem.metric == metric::kServiceOutageSeconds && survey.select(metric::kLeaderClaim).empty() &&
+         survey.select(metric::kLeaderAbsentSeconds).empty();
+}
+
+Judgement judge_outage(const Problem& open, Survey& survey) {
+  const bool is_served = survey.has_completed(open.labels.get("operation") == "read" ? "read" : "write");
+  if (lacks_history(open, survey) && (open.impact != Impact::outage || !is_served)) return {State::unknown};
+  // The write check pauses while there are two leaders.
+  if (open.code->id == ProblemCode::writes_failing && !is_served &&
+      survey.select(metric::kLeaderClaim, "scope", "", is_positive).size() > 1)
+    return {State::unknown};
+  // The failure has spread to the whole cluster.
+  if (open.is_partial && !survey.select(metric::kServiceOutageSeconds, "operation", "read").empty())
+    return {State::unknown};
+  return {has_working_leader(open, survey) ? State::healthy : state_of_subject(open, survey)};
+}
+
 }  // namespace qw::health

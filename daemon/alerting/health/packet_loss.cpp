@@ -15,7 +15,7 @@ namespace {
 
 /// Fewer packets cannot show a ratio.
 constexpr double kLeastPackets = 100;
-constexpr double kConfirmedLoss = 0.01;
+constexpr double kConfirmedLoss = 0.01, kHeavyLoss = 0.2;
 
 Labels path_of(const Sample* sample) {
   return {{"member", std::string(label(sample, "member"))}, {"method", std::string(label(sample, "method"))}};
@@ -32,6 +32,13 @@ bool has_single_echoes(const Survey& survey, const Sample* of_path) {
     return is_single_echo(train) && train.member == label(of_path, "member") &&
            train.method == label(of_path, "method");
   });
+}
+
+State state_of_heavy_loss(Survey& survey, const Sample* ratio) {
+  if (!(ratio->value > kHeavyLoss)) return State::healthy;
+  const bool is_confirmed = value_on_path(survey, metric::kRttLossSamples, ratio) >= kLeastPackets &&
+                            !has_single_echoes(survey, ratio);
+  return is_confirmed ? State::failing : State::unknown;
 }
 
 /// "to", "from", or "to or from" unless exactly one direction is confirmed.
@@ -100,11 +107,8 @@ void add_loss(Survey& survey, ProblemCode code, const Sample* sample, std::strin
 }  // namespace
 
 void find_packet_loss(Survey& survey) {
-  for (const auto* sample :
-       survey.select(metric::kRttLossRatio, [](double ratio) { return ratio > kHeavyLoss; })) {
-    if (value_on_path(survey, metric::kRttLossSamples, sample) < kLeastPackets ||
-        has_single_echoes(survey, sample))
-      continue;
+  for (const auto* sample : survey.select(metric::kRttLossRatio, is_positive)) {
+    if (state_of_heavy_loss(survey, sample) != State::failing) continue;
     add_loss(survey, ProblemCode::heavy_packet_loss, sample,
              fmt::format("Check the network interfaces and links between {} and {} for errors "
                          "and saturation. Do not fail over unless clients or other members are affected too.",
@@ -124,6 +128,12 @@ void find_packet_loss(Survey& survey) {
     if (std::ranges::none_of(survey.select(metric::kRttLossConfirmed, is_positive), is_same_path))
       add_failing_flows(survey, sample);
   }
+}
+
+Judgement judge_heavy_loss(const Problem& open, Survey& survey) {
+  const auto* const ratio = survey.find(metric::kRttLossRatio, open.labels);
+  if (ratio != nullptr && state_of_heavy_loss(survey, ratio) != State::healthy) return {State::unknown};
+  return judge_by_measurement(open, survey);
 }
 
 }  // namespace qw::health

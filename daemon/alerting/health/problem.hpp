@@ -32,9 +32,22 @@ enum class Group : std::uint8_t {
   cause,     ///< the warning and the page for one cause
 };
 
-/// What shows that a problem has ended, besides a normal value of its metric or a response from all the
-/// members that it concerns.
-enum class Proof : std::uint8_t { nothing_else, leader, any_response };
+/// Of the subject of a problem. The order is that of the evidence for the problem.
+enum class State : std::uint8_t { failing, unknown, healthy };
+/// Why a subject is unknown.
+enum class Doubt : std::uint8_t {
+  gap,      ///< the cluster responds, but the round says nothing about the subject
+  silence,  ///< the cluster does not respond, or a report of lost data is within its period
+  warm_up,  ///< the signals of a new probe cannot show the problem yet
+  remains,  ///< the symptom is gone, but the backlog behind it has not shrunk
+};
+struct Judgement {
+  State state = State::unknown;
+  Doubt doubt = Doubt::gap;
+};
+
+struct Problem;
+class Survey;
 
 /// One kind of problem.
 struct Code {
@@ -49,7 +62,8 @@ struct Code {
   double bridge = 0;    ///< a gap of fewer seconds does not restart the wait
   double period = 0;    ///< seconds for which its signal reports a past event, which a restart forgets
   double shortest = 0;  ///< seconds from its start for which it stays reported, even if it has ended
-  Proof proof = Proof::nothing_else;
+  /// Decides about an open problem that a round lacks (judgement.hpp). Null for a cause.
+  Judgement (*judge)(const Problem& open, Survey& survey) = nullptr;
   bool needs_history = false;  ///< the first rounds after a restart cannot show it
   bool inferred = false;       ///< a daemon that cannot reach the members finds it in a healthy cluster too
   std::string_view what = {};  ///< of the journal's condition
@@ -69,16 +83,6 @@ inline const Code& code_of(ProblemCode id) {
 /// For stored names. Null if there is no such code.
 const Code* find_code(std::string_view name);
 
-/// Whether the subject of a problem is failing, unknown or healthy.
-enum class Presence : std::uint8_t { observed, unknown, recovered };
-/// What a round says about a known problem that it does not contain.
-enum class Evidence : std::uint8_t {
-  ended,       ///< the subject is healthy or gone
-  awaited,     ///< the cluster does not respond, or a report of lost data is within its period
-  warming_up,  ///< the signals of a new probe cannot show the problem yet
-  missing,     ///< the cluster responds, but the subject is unknown
-  unchanged,   ///< the symptom is gone, but the backlog behind it has not shrunk
-};
 /// After this much responding time without evidence, the warning about the gap replaces a page.
 inline constexpr Nanoseconds kLongestUnknown = std::chrono::minutes(15);
 
@@ -98,7 +102,7 @@ enum class WaitReason : std::uint8_t {
   lag,  ///< the member's warning replaces the alert about its lag
 };
 
-/// Which other alert reports a hidden problem.
+/// Which other alert reports a hidden problem. From `cause` on, these are the excuses of excuses.hpp.
 enum class HiddenBy : std::uint8_t { headline, wider_outage, blindness, cause, member, status };
 inline constexpr std::array<std::string_view, 6> kHiddenByNames{"headline", "wider_outage", "blindness",
                                                                 "cause",    "member",       "status"};
@@ -167,22 +171,25 @@ struct Problem {
   Severity severity = Severity::warning;  ///< after overrides
   WallTime since;
   WallTime last_observed;
-  Presence presence = Presence::observed;
+  State state = State::failing;
+  Doubt doubt = Doubt::silence;  ///< of the last round, while it is unknown
   double wait = 0;
   WaitReason wait_reason = WaitReason::confirmation;
   Stage stage = Stage::waiting;
   HiddenBy hidden_by = HiddenBy::headline;
-  bool is_headline = false;               ///< it stays reported until all problems that it implies have ended
-  bool is_restored = false;               ///< it has not been observed since the probe was created
-  double absent = 0;                      ///< seconds since it was last observed
-  Evidence evidence = Evidence::awaited;  ///< of the last round, while it is unknown
-  double unconfirmed =
-      0;  ///< seconds in which the cluster has responded without evidence, since it was observed
-  double warmed_up = 0;                      ///< seconds for which a new probe has observed its subject
-  bool is_excused = false;                   ///< another fault explains it, so its wait is paused
+  bool is_headline = false;  ///< it stays reported until all problems that it implies have ended
+  double absent = 0;         ///< seconds since it was last observed
+  /// Seconds in which the cluster has responded without evidence, since it was observed.
+  double unconfirmed = 0;
+  /// If it has not been observed since the probe was created: for how many seconds that probe has seen its
+  /// subject.
+  std::optional<double> warmed_up = {};
   std::optional<double> hastened_wait = {};  ///< of the previous round, if its reason was `lag`
   Notified notified = {};
   bool is_separate = false;  ///< this occurrence owes nothing to the earlier ones
+
+  /// Another fault explains it, so its wait is paused.
+  bool is_excused() const { return hidden_by >= HiddenBy::cause; }
 };
 using Problems = std::vector<Problem>;
 

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "daemon/alerting/causes/symptoms.hpp"
@@ -86,10 +87,15 @@ void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const Repli
                               place.first_step, survey.profile().roles.leader));
 }
 
+double threshold_of_replica(const Survey& survey, ProblemCode code) {
+  return threshold_of(survey.round().tuning.get(), code == ProblemCode::replication_lag
+                                                       ? Threshold::replication_lag
+                                                       : Threshold::replication_lag_critical);
+}
+
 void find_lagging_replicas(Survey& survey) {
-  const auto* const tuning = survey.round().tuning.get();
-  const double warning = threshold_of(tuning, Threshold::replication_lag);
-  const double critical = threshold_of(tuning, Threshold::replication_lag_critical);
+  const double warning = threshold_of_replica(survey, ProblemCode::replication_lag);
+  const double critical = threshold_of_replica(survey, ProblemCode::replication_lag_long);
   std::map<std::string, ReplicaRow> rows;
   for (const auto* sample : survey.select(metric::kReplicationLagSeconds)) {
     if (sample->value <= std::min(warning, critical)) continue;
@@ -218,6 +224,22 @@ void find_replication_problems(Survey& survey, Memory& memory) {
   find_under_replicated_partitions(survey);
   find_lost_slots(survey);
   find_slots_holding_log(survey, memory);
+}
+
+Judgement judge_replica_lag(const Problem& open, Survey& survey) {
+  const double threshold = threshold_of_replica(survey, open.code->id);
+  const bool is_measured = survey.find(metric::kReplicationLagSeconds, open.labels) != nullptr;
+  const auto* const bound = survey.find(metric::kReplicationLagIsLowerBound, open.labels);
+  const bool is_lower_bound = bound != nullptr && bound->value > 0 && !std::isinf(threshold);
+  // Without a leader, the lag is absent or only a lower bound, and depends on the members that are missing.
+  auto subject = open.labels;
+  const bool has_leader =
+      !survey.select(metric::kLeaderClaim, "scope", subject.get("scope"), is_positive).empty();
+  if (!has_leader) subject.set("member", "");
+  if (survey.is_unknown(subject, is_measured && (has_leader || !is_lower_bound))) return {State::unknown};
+  // The bound of a new probe starts at 0, so a stuck replica passes the threshold only after that time.
+  if (is_lower_bound) return healthy_after_warm_up(open, threshold + kSignalWindow);
+  return healthy_after_warm_up(open, is_measured ? 0 : kSignalWindow);
 }
 
 }  // namespace qw::health

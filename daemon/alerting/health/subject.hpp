@@ -35,6 +35,13 @@ struct Subject {
   ConsumerHistories consumers;
   double since_listing = 0;  ///< seconds in which the cluster has responded since it listed the consumers
   Gauges gauges;
+
+  /// Whether the cluster has responded for long enough that the signals would have found a lasting fault.
+  bool has_history(SteadyTime now) const {
+    constexpr std::uint64_t kWarmUpRounds = 3;
+    return now - std::max(watched_since, last_failed) >= std::chrono::seconds(30) &&
+           responding_rounds > kWarmUpRounds;
+  }
 };
 
 using Subjects = std::map<TargetId, Subject>;  ///< the causes have the empty ID

@@ -37,8 +37,11 @@ class Survey {
   using Test = bool (*)(double);
 
   /// `machine` is the name of the daemon's machine, if it is known. It must outlive the survey.
-  explicit Survey(const Round& round, std::string_view machine = {})
-      : round_(&round), profile_(&system_profile(round.target.system)), machine_(machine) {}
+  explicit Survey(const Round& round, std::string_view machine = {}, bool has_history = true)
+      : round_(&round),
+        profile_(&system_profile(round.target.system)),
+        machine_(machine),
+        has_history_(has_history) {}
 
   const Round& round() const { return *round_; }
   const SystemProfile& profile() const { return *profile_; }
@@ -53,6 +56,12 @@ class Survey {
   /// The first sample of a metric that has the member, scope, consumer or slot of `subject`. May be null.
   const Sample* find(std::string_view metric, const Labels& subject);
   const Coverage& coverage();
+  /// Whether the round says nothing about a subject for which it has, or lacks, the finder's sample.
+  bool is_unknown(const Labels& subject, bool is_measured) {
+    return coverage().is_unknown(subject, [is_measured] { return is_measured; });
+  }
+  /// Whether the cluster has responded for long enough that the signals would have found a lasting fault.
+  bool has_history() const { return has_history_; }
   const LeadershipRow& leadership(std::string_view scope);
   /// Whether the daemon's own "read" or "write" succeeded.
   bool has_completed(std::string_view operation);
@@ -93,6 +102,7 @@ class Survey {
   const Round* round_;
   const SystemProfile* profile_;
   std::string_view machine_;
+  bool has_history_;
   Problems found_;
   std::map<std::pair<std::string, std::string>, std::map<std::string_view, Selection>> indexes_;
   std::optional<std::vector<LeadershipRow>> rows_;

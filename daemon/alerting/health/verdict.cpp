@@ -8,7 +8,6 @@
 #include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/member_states.hpp"
-#include "daemon/alerting/health/presence.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/alert.hpp"
@@ -68,8 +67,8 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
     known.failing = std::max(known.failing, episode.failing);
     known.blind = std::max(known.blind, episode.blind);
     known.longest_gap = std::max(known.longest_gap, episode.longest_gap);
-    problem.is_restored = true;
-    problem.presence = Presence::unknown;
+    problem.warmed_up = 0;
+    problem.state = State::unknown;
     problem.severity = policy.severity_of(*problem.code);
 
     // The first rounds may finish before the saved state arrives.
@@ -85,7 +84,7 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
     same->lasted = std::max(same->lasted, problem.lasted);
     if (problem.stage == Stage::reported) same->notified = problem.notified;
     same->stage = std::max(same->stage, problem.stage);
-    same->is_excused = same->is_excused && same->stage != Stage::reported;
+    if (same->stage == Stage::reported) same->hidden_by = {};
     same->is_headline = same->is_headline || problem.is_headline;
   }
 }
@@ -120,6 +119,7 @@ bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) 
 
   auto next = std::make_shared<Episodes>(*subject.episodes);
   advance(*next, std::move(step), policy);
+  update_texts(*next);
   if (survey != nullptr) add_members(*next, *survey);
   hold_figures(*next, *subject.episodes, wall);
   const bool changed = reported_in(*next) != reported_in(*subject.episodes);
@@ -132,10 +132,7 @@ bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) 
 void Verdict::Impl::begin_watching(Subject& target, SteadyTime at) {
   auto episodes = std::make_shared<Episodes>(*target.episodes);
   for (auto& [key, episode] : *episodes) {
-    for (auto& problem : episode.problems) {
-      problem.is_restored = true;
-      problem.warmed_up = 0;
-    }
+    for (auto& problem : episode.problems) problem.warmed_up = 0;
   }
   target.episodes = std::move(episodes);
   target.watched_since = at;
@@ -155,7 +152,7 @@ bool Verdict::Impl::update_causes() {
   step.observed = survey.find_problems();
   set_waits(step.observed, {.interval = step.elapsed, .watched = seconds(now - of_causes().watched_since)},
             policy);
-  step.evidence_for = [&](const Problem& problem) { return survey.evidence_for(problem, now); };
+  step.judge = [&](const Problem& problem) { return survey.judge(problem, now); };
   return update(TargetId(), std::move(step), nullptr);
 }
 
@@ -215,7 +212,9 @@ bool Verdict::on_round(const Round& round) {
   step.elapsed = advance_time(target, round.finished);
   follow_listing(target, round, step.elapsed);
 
-  Survey survey(round, self.policy.machine);
+  if (!round.success) target.last_failed = round.finished;
+  target.responding_rounds = round.success ? target.responding_rounds + 1 : 0;
+  Survey survey(round, self.policy.machine, target.has_history(round.finished));
   // The other daemon judges the cluster, and this one only warns that it cannot reach the members.
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
@@ -230,16 +229,17 @@ bool Verdict::on_round(const Round& round) {
   self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
-  if (!round.success) target.last_failed = round.finished;
-  target.responding_rounds = round.success ? target.responding_rounds + 1 : 0;
   step.blinding = self.blindness.judge(survey, target, self.causes, self.of_causes().episodes);
   set_waits(survey.found(), {.survey = &survey, .interval = step.elapsed}, self.policy);
   std::erase_if(survey.found(), [&](const Problem& problem) {
     return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
   });
   step.observed = std::move(survey.found());
-  step.evidence_for = [&](const Problem& problem) {
-    return is_relieved && problem.code->inferred ? Evidence::ended : evidence_for(problem, survey, target);
+  step.judge = [&](const Problem& problem) -> Judgement {
+    if (is_relieved && problem.code->inferred) return {State::healthy};
+    // A restart, or another split brain, makes the signal forget the lost data.
+    if (!round.success || problem.lasted < problem.code->period) return {State::unknown, Doubt::silence};
+    return problem.code->judge(problem, survey);
   };
   const Diagnosis diagnosis{.symptoms = &self.symptoms,
                             .causes = &self.causes,
@@ -316,7 +316,7 @@ Problems Verdict::problems_of(const TargetId& target) const {
   for (const auto& [key, episode] : *found->second.episodes) {
     std::ranges::copy_if(episode.problems, std::back_inserter(out), [](const Problem& problem) {
       return !problem.code->alert.empty() &&
-             (problem.stage == Stage::reported || problem.presence != Presence::recovered);
+             (problem.stage == Stage::reported || problem.state != State::healthy);
     });
   }
   return out;

@@ -122,7 +122,7 @@ double notified_laggards(const Parts& parts, double extent) {
 /// Each part has a copy of the state, so that it outlasts any of them.
 void note_more_parts(const Parts& parts, double elapsed) {
   const auto& reported = parts.reported;
-  const auto is_observed = [](const Problem* part) { return part->presence == Presence::observed; };
+  const auto is_observed = [](const Problem* part) { return part->state == State::failing; };
   auto shared =
       std::ranges::max(reported, {}, [](const Problem* part) { return part->notified.extent; })->notified;
   if (shared.extent > 0 && !is_one_lost_part(*reported.front()))
@@ -158,7 +158,7 @@ void note_worse_extent(Episodes& of_target, double elapsed) {
   std::map<Labels, Parts> groups;
   for (auto& [key, episode] : of_target) {
     for (auto& problem : episode.problems) {
-      const bool is_observed = problem.presence == Presence::observed;
+      const bool is_observed = problem.state == State::failing;
       if (is_one_lost_part(problem) || is_one_lagging_part(problem)) {
         auto& parts = groups[group_of_part(problem)];
         // The symptoms of one scope share an episode, whereas a consumer has one for each code.

@@ -24,7 +24,7 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
     if (!round || round->started < since) return false;
     return std::ranges::any_of(
         pipeline.engine().verdict().problems_of(target), [](const health::Problem& problem) {
-          return problem.presence == health::Presence::observed && problem.impact == health::Impact::outage &&
+          return problem.state == health::State::failing && problem.impact == health::Impact::outage &&
                  !problem.code->is_measured();
         });
   };

@@ -163,10 +163,10 @@ std::map<std::string, SteadyTime> Pipeline::absences(const TargetId& target, Nan
     const auto id = problem.code->id;
     const auto age = clock.wall() - problem.last_observed;
     if ((id != ProblemCode::no_leader && id != ProblemCode::lock_not_held) ||
-        problem.presence == health::Presence::recovered || std::chrono::abs(age) >= max_age)
+        problem.state == health::State::healthy || std::chrono::abs(age) >= max_age)
       continue;
     // The value of an observed problem may be from a round that finished before the state was restored.
-    const bool is_observed = problem.presence == health::Presence::observed;
+    const bool is_observed = problem.state == health::State::failing;
     const std::chrono::duration<double> lasted(
         std::min(is_observed ? problem.lasted : problem.value.value_or(problem.lasted), kLongestAbsence));
     out.emplace(problem.labels.get("scope"), clock.steady() - std::max(age, Nanoseconds{}) -

@@ -134,7 +134,7 @@ class AlertSummary {
   /// That of the alert, or else the one that is closest to being reported.
   void choose_problem() {
     const auto rank = [](const health::Problem& problem) {
-      return std::tuple(problem.stage, problem.presence == health::Presence::observed,
+      return std::tuple(problem.stage, problem.state == health::State::failing,
                         problem.lasted - problem.wait);
     };
     for (const auto* problem : health::problems_of_alert(context_->problems, rule().name, context_->target)) {
@@ -234,7 +234,7 @@ class AlertSummary {
 
     const auto lasted = spoken_duration(std::round(problem.lasted));
     const auto named = measured != nullptr ? "" : name_subject(subject);
-    clauses_.push_back(problem.presence == health::Presence::observed
+    clauses_.push_back(problem.state == health::State::failing
                            ? fmt::format("the problem{} has lasted {}", named, lasted)
                            : fmt::format("the problem{} was last observed {} ago", named,
                                          spoken_duration(std::round(problem.absent))));
@@ -248,8 +248,7 @@ class AlertSummary {
     if (problem.stage == health::Stage::hidden)
       return std::string(health::describe_hiding(problem.hidden_by));
     if (problem.stage == health::Stage::waiting) {
-      if (problem.presence != health::Presence::observed)
-        return "the alert is waiting for it to be observed again";
+      if (problem.state != health::State::failing) return "the alert is waiting for it to be observed again";
       return "the alert is waiting for the problem to last that long" + extra_wait();
     }
     return "the daemon reports the problem, but " + why_unreported(subject);

@@ -10,8 +10,8 @@ namespace {
 
 Severity severity_in_views(const health::Problem& problem) {
   const bool may_be_routine = problem.stage == health::Stage::waiting && problem.entry.may_be_routine;
-  return may_be_routine || problem.is_excused ? std::min(problem.severity, Severity::warning)
-                                              : problem.severity;
+  return may_be_routine || problem.is_excused() ? std::min(problem.severity, Severity::warning)
+                                                : problem.severity;
 }
 
 }  // namespace
@@ -81,12 +81,12 @@ std::map<ConditionKey, Held> apply_verdict(const Round& round, const health::Pro
     // A failed round is one condition of the target, and not one for each member.
     if (is_waiting && !round.success && code.severity != Severity::critical) continue;
     // The journal records when a split ended, and not when its alert did.
-    if (code.shortest > 0 && problem.presence == health::Presence::recovered) continue;
-    auto& [presence, severity] = held[key];
+    if (code.shortest > 0 && problem.state == health::State::healthy) continue;
+    auto& [state, severity] = held[key];
     severity = std::max(severity, problem.severity);
-    if (presence == health::Presence::observed) continue;
-    presence = std::min(presence, problem.presence);
-    if (presence != health::Presence::observed || (is_waiting && problem.lasted < entry.delay)) continue;
+    if (state == health::State::failing) continue;
+    state = std::min(state, problem.state);
+    if (state != health::State::failing || (is_waiting && problem.lasted < entry.delay)) continue;
 
     Findings::Finding finding{.kind = entry.kind,
                               .what = key.what,

@@ -28,8 +28,8 @@ inline constexpr std::string_view kTargetDown = "silent";
 void find_all(const Round& round, Picker& picker, Memory& memory, Findings& findings);
 /// What the problems of one condition have in common.
 struct Held {
-  health::Presence presence = health::Presence::recovered;  ///< of the most recently observed
-  Severity severity = Severity::info;                       ///< of the worst
+  health::State state = health::State::healthy;  ///< of the most recently observed
+  Severity severity = Severity::info;            ///< of the worst
 };
 /// Adds a finding for each observed problem. Returns the conditions that the verdict keeps open.
 std::map<ConditionKey, Held> apply_verdict(const Round& round, const health::Problems& problems,

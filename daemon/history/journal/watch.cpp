@@ -209,13 +209,13 @@ struct Watch::Tell {
     state.remove(at);
   }
 
-  void hold(Open& open, health::Presence presence) const {
+  void hold(Open& open, health::State presence) const {
     auto& condition = open.condition;
     open.heard = round.finished;
-    open.recovered = presence == health::Presence::recovered
+    open.recovered = presence == health::State::healthy
                          ? std::optional(open.recovered.value_or(round.at))
                          : std::nullopt;
-    if (presence != health::Presence::unknown) {
+    if (presence != health::State::unknown) {
       condition.unknown_since.reset();
     } else if (!condition.unknown_since) {
       condition.unknown_since = round.at;
@@ -248,7 +248,7 @@ struct Watch::Tell {
         // The page has ended, and only its warning remains.
         open.condition.severity = std::min(open.condition.severity, severity);
         // Its wait is paused, so no page is on its way.
-        if (round.success && presence == health::Presence::unknown && all_wait)
+        if (round.success && presence == health::State::unknown && all_wait)
           open.condition.severity = std::min(open.condition.severity, Severity::warning);
       } else if (round.success && open.heard != round.finished && ends_with_verdict(open)) {
         ended(at, "");

@@ -56,10 +56,9 @@ void OnCall::hear(const RoundPtr& round) {
   Names ended_splits;
   // A problem that the verdict has not reported yet is the equivalent of a pending alert.
   for (const auto& problem : engine_.verdict().problems()) {
-    if (problem.code->shortest > 0 && problem.presence == qw::health::Presence::recovered)
+    if (problem.code->shortest > 0 && problem.state == qw::health::State::healthy)
       ended_splits.emplace(problem.code->alert);
-    if (problem.stage != qw::health::Stage::waiting || problem.presence != qw::health::Presence::observed)
-      continue;
+    if (problem.stage != qw::health::Stage::waiting || problem.state != qw::health::State::failing) continue;
     active_.emplace(problem.code->alert);
     raised_.emplace(problem.code->alert);
   }

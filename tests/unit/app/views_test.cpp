@@ -228,8 +228,8 @@ class ViewsOfRecording {
     }
     const auto verdict = boost::json::parse(exporting::verdict_json(round, once));
     for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
-      if (problem.presence != health::Presence::observed || problem.severity != journal::Severity::critical ||
-          problem.is_excused)
+      if (problem.state != health::State::failing || problem.severity != journal::Severity::critical ||
+          problem.is_excused())
         continue;
       EXPECT_THAT(text(verdict, "state"),
                   testing::AnyOf("critical", problem.entry.may_be_routine ? "warning" : "critical"))
@@ -266,7 +266,7 @@ class ViewsOfRecording {
     std::map<std::string, double> levels;
     for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {
       auto& level = levels[fmt::format("{}/{}", row, name(problem.impact))];
-      level = std::max(level, problem.stage == health::Stage::waiting || problem.is_excused ? 1.0 : 2.0);
+      level = std::max(level, problem.stage == health::Stage::waiting || problem.is_excused() ? 1.0 : 2.0);
       if (problem.stage != health::Stage::reported) continue;
       EXPECT_THAT(table, HasSubstr(fmt::format("{}: {}", row, problem.text.substr(0, 100))));
       is_listed = true;

@@ -68,7 +68,7 @@ class LostParts {
       Step step;
       step.elapsed = 5;
       step.now = now_ += std::chrono::seconds(5);
-      step.evidence_for = [](const Problem&) { return Evidence::ended; };
+      step.judge = [](const Problem&) { return Judgement{State::healthy}; };
       const bool is_one_problem = code_of(code).group == Group::shards;
       for (int part = 0; part < (is_one_problem ? 1 : count); ++part) {
         auto& problem = step.observed.emplace_back();
