@@ -120,6 +120,15 @@ class Outages(unittest.TestCase):
         self.assertEqual(misses(page(120, 570), flapping(20, 40)), [])
         self.assertEqual(misses(page(120, 571), flapping(20, 40)), ["page ended late"])
 
+    def test_a_page_that_has_recurred_may_stay_as_long_as_it_announces(self):
+        for end, expected in ((615, []), (616, ["page ended late"])):
+            notifications = page(120, end)
+            for notification in notifications:
+                notification["alerts"][0]["annotations"]["description"] = (
+                    "10.0.0.1:5432 is down. This alert stays until it has been absent for 2 minutes."
+                )
+            self.assertEqual(misses(notifications, flapping(20, 40)), expected)
+
     def test_a_failure_lasts_until_a_request_has_succeeded_or_the_client_stops(self):
         attempts = [(0, 2, False), (3, 13, True), (20, 22, False), (90, 91, True)]
         self.assertEqual(outages.failures([{"attempts": attempts}], 0, 100), [(0, 13), (20, 22)])

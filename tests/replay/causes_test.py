@@ -150,7 +150,9 @@ class CampaignRuns(unittest.TestCase):
 
     def test_a_host_that_keeps_restarting_is_not_also_reported_for_its_servers(self):
         # A KRaft controller lags for some seconds before the third episode.
-        self.assertEqual(set(names_in(self.replay(207, "monitor"))) - {"ReplicationLag events"}, {"LinkFault node-1"})
+        output = self.replay(207, "monitor")
+        self.assertEqual(set(names_in(output)) - {"ReplicationLag events"}, {"HostUnreachable node-1"})
+        self.assertNotRegex(output, "HostUnreachable .* ongoing")
 
     def test_a_wrong_password_for_one_cluster_is_one_alert_with_a_cause(self):
         output = self.replay(217, "node-1")
@@ -166,18 +168,17 @@ class CampaignRuns(unittest.TestCase):
             with self.subTest(seed=seed):
                 output = self.replay(seed, host)
                 self.assertEqual(names_in(output), [f"MemberUnanswered {target}"])
-                first_failure = re.search(r"(\S+Z) +\S+Z +\S+: probe failed", output)[1]
+                first_failure = re.search(r"(\S+Z) +(?:\S+Z|ongoing) +\S+: probe failed", output)[1]
                 delay = datetime.datetime.fromisoformat(ALERT_ROW.search(output)[4]) - datetime.datetime.fromisoformat(
                     first_failure
                 )
                 self.assertLess(delay, datetime.timedelta(minutes=6))
 
-    def test_a_missed_episode_neither_interrupts_nor_prolongs_the_alert_for_a_flapping_link(self):
+    def test_a_missed_episode_does_not_interrupt_the_alert_for_a_flapping_link(self):
         output = self.replay(402, "node-2")
         # Each time, a partition acknowledges no writes until the broker leaves the ISR. These failures add up.
-        self.assertEqual(names_in(output), ["LinkFault node-1", "WritesFailing events"])
-        self.assertEqual(output.count("only intermittently"), 1)
-        self.assertNotRegex(output, "LinkFault .* ongoing")
+        self.assertEqual(names_in(output), ["HostUnreachable node-1", "WritesFailing events"])
+        self.assertRegex(output, r"QuorumwatchHostUnreachable +1 time")
 
     def test_a_daemon_is_isolated_although_a_member_on_its_host_replicates_over_another_network(self):
         self.assertEqual(names_in(self.replay(427, "node-1")), ["MonitorIsolated node-1"])

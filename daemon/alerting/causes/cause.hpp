@@ -74,7 +74,6 @@ struct Cause {
   bool critical = false;
   std::string incident = {};  ///< its ID; empty in `once`
   unsigned episodes = 1;      ///< of the incident
-  bool intermittent = false;  ///< the fault comes and goes, so the cause also lasts between its episodes
   /// Sorted: the hosts that became unreachable together. `host` is then empty.
   std::vector<std::string> hosts = {};
   Delay delay = {};  ///< of a slow path

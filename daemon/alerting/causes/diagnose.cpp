@@ -32,7 +32,7 @@ bool settle_doubts(Diagnosis& diagnosis, const Causes& before) {
   std::erase_if(diagnosis.suspects, [&before](const Suspect& suspect) {
     const auto text = describe(suspect.resource);
     return suspect.doubt == Doubt::recovering || std::ranges::none_of(before, [&text](const Cause& cause) {
-             return !cause.intermittent && std::ranges::count(cause.suspects, text) > 0;
+             return std::ranges::count(cause.suspects, text) > 0;
            });
   });
   return !diagnosis.suspects.empty();

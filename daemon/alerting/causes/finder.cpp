@@ -184,7 +184,7 @@ Finder::Update Finder::search() {
 
 Finder::Update Finder::take_result() {
   members_ += search_.shared_observations_;
-  has_problem_ = search_.has_problem_ || search_.series_.lingers() || search_.incidents_.has_intermittent();
+  has_problem_ = search_.has_problem_ || search_.series_.lingers();
   if (search_.changed_) causes_ = search_.causes_;
   episodes_ = search_.incidents_.save(search_.now_, search_.wall_);
   return {.changed = search_.changed_, .series = std::exchange(search_.round_, nullptr)};
@@ -223,7 +223,7 @@ void Search::run_on(const TargetStates& targets, const PeerObservations& peers) 
   }
 
   hold_delays(found, causes_);
-  incidents_.update(found, targets, now_, wall_);
+  incidents_.update(found, now_, wall_);
   sort_causes(found);
   changed_ = found != causes_;
   causes_ = std::move(found);

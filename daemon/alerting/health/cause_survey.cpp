@@ -53,7 +53,7 @@ Members members_in(Survey& survey) {
 bool CauseSurvey::needs_disk_page(const causes::Cause& cause) const {
   const auto pages = [this](const Problem& problem) {
     return problem.code->group == Group::service && problem.labels.get("scope").empty() &&
-           policy_->covers(problem, code_of(ProblemCode::leader_disk_fault));
+           !is_long_over(problem) && policy_->covers(problem, code_of(ProblemCode::leader_disk_fault));
   };
   return std::ranges::any_of(cause.affected, [&](const causes::Affected& affected) {
     const auto target = subjects_->find(affected.target);
@@ -115,6 +115,7 @@ Problems CauseSurvey::find_problems() const {
   const auto repeated = find_repeated_isolation();
   if (repeated) parts.push_back(*repeated);
 
+  const auto& known = *subjects_->at(TargetId()).episodes;
   Problems out;
   for (const auto& cause : parts) {
     const bool is_covered =
@@ -130,7 +131,13 @@ Problems CauseSurvey::find_problems() const {
       if (target != subjects_->end() && target->second.labels)
         teams.insert(with_team(problem->labels, target->second));
     }
-    for (const auto& labels : teams) out.emplace_back(*problem).labels = labels;
+    for (const auto& labels : teams) {
+      problem->labels = labels;
+      out.push_back(*problem);
+      const auto episode = known.find(episode_key(*problem));
+      if (episode == known.end() || !episode->second.recurrence.is_confirmed()) continue;
+      if (auto warning = warning_of_recurring(*problem)) out.push_back(std::move(*warning));
+    }
   }
   return out;
 }
@@ -172,8 +179,7 @@ Judgement CauseSurvey::judge(const Problem& problem, SteadyTime now) {
   if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;
   if (problem.code->id == ProblemCode::clock_skewed && sum.all > 0 && sum.responding == 0) return unknown;
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.
-  if (problem.code->id == ProblemCode::host_unreachable && problem.is_headline && sum.all > 0 &&
-      sum.lost == sum.all &&
+  if (problem.code->id == ProblemCode::host_unreachable && sum.all > 0 && sum.lost == sum.all &&
       std::ranges::count(*causes_, problem.labels.get("host"), &causes::Cause::host) == 0)
     return unknown;
   const bool is_warm = !problem.warmed_up || now - subjects_->at(TargetId()).watched_since >= kCausesWarmUp;

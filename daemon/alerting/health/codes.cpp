@@ -71,7 +71,7 @@ std::span<const Code> codes() {
     {QW_CODE(lock_not_held), .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
      .wait = 45, .judge = judge_by_sample, .what = "no_leader"},
     {QW_CODE(target_unobserved), .alert = "QuorumwatchTargetDown", .impact = blind, .severity = critical,
-     .wait = 60, .bridge = 15, .judge = judge_by_response, .inferred = true, .what = "silent"},
+     .wait = 60, .judge = judge_by_response, .inferred = true, .what = "silent"},
 
     // Redis serves without the quorum that authorizes a failover. TILT mode ends by itself after 30 s.
     {QW_CODE(failover_quorum_lost), .alert = "QuorumwatchQuorumLost", .impact = degraded, .severity = critical,
@@ -108,23 +108,23 @@ std::span<const Code> codes() {
     // The rules of these warnings wait another 30 s, in which a restarted daemon finds the cause that folds
     // them. In total, 5 minutes allow for a reboot.
     {QW_CODE(member_unanswered), .alert = "QuorumwatchMemberUnanswered",
-     .wait = 270, .calm = 15, .bridge = 75, .judge = judge_by_sample, .what = "member_silent"},
+     .wait = 270, .calm = 15, .judge = judge_by_sample, .what = "member_silent"},
     {QW_CODE(member_writes_failing), .alert = "QuorumwatchWritesFailing",
-     .wait = 270, .calm = 15, .bridge = 75, .judge = judge_by_sample, .needs_history = true,
+     .wait = 270, .calm = 15, .judge = judge_by_sample, .needs_history = true,
      .what = "requests_fail"},
     {QW_CODE(member_reads_failing), .alert = "QuorumwatchReadsFailing",
-     .wait = 270, .calm = 15, .bridge = 75, .judge = judge_by_sample, .needs_history = true,
+     .wait = 270, .calm = 15, .judge = judge_by_sample, .needs_history = true,
      .what = "requests_fail"},
     {QW_CODE(member_not_serving), .alert = "QuorumwatchMemberNotServing",
      .wait = 270, .judge = judge_by_sample, .inferred = true, .what = "not_serving"},
     {QW_CODE(member_without_quorum), .alert = "QuorumwatchPartitionWithoutQuorum",
      .wait = 270, .judge = judge_by_sample, .inferred = true, .what = "inquorate"},
     {QW_CODE(quorum_at_risk), .alert = "QuorumwatchQuorumAtRisk",
-     .wait = 270, .calm = 15, .bridge = 15, .judge = judge_by_sample, .what = "at_risk"},
+     .wait = 270, .calm = 15, .judge = judge_by_sample, .what = "at_risk"},
     {QW_CODE(link_down), .alert = "QuorumwatchReplicationLinkDown",
      .wait = 30, .judge = judge_by_sample, .needs_history = true, .what = "link_down"},
     {QW_CODE(monitoring_incomplete), .alert = "QuorumwatchMonitoringIncomplete",
-     .wait = 270, .calm = 15, .bridge = 60, .judge = judge_by_response, .needs_history = true,
+     .wait = 270, .calm = 15, .judge = judge_by_response, .needs_history = true,
      .what = "incomplete"},
 
     // Replication. The wait for partitions and slots outlasts a restart.
@@ -202,29 +202,30 @@ std::span<const Code> codes() {
     {QW_CODE(backlog), .alert = "", .judge = judge_by_response},
     {QW_CODE(missing_members), .alert = "", .judge = judge_by_response},
 
-    // Causes. Those that blind the daemon are reported before the symptoms that they replace.
+    // Causes. Those that blind the daemon are reported before the symptoms that they replace. A diagnosis
+    // misses the start of each occurrence, so the clock alone would let a short and frequent fault pass.
     {QW_CODE(monitor_isolated), .alert = "QuorumwatchMonitorIsolated", .impact = blind, .severity = critical,
-     .group = cause, .wait = 30, .calm = 15, .bridge = 15},
+     .group = cause, .wait = 30, .calm = 15},
     {QW_CODE(probing_blocked), .alert = "QuorumwatchProbingBlocked", .impact = blind, .severity = critical,
-     .group = cause, .wait = 15, .calm = 15},
+     .group = cause, .wait = 15, .calm = 15, .recurs = true},
 
     // Leaves 3 of the 5 minutes for which cached addresses are used.
     {QW_CODE(probing_at_risk), .alert = "QuorumwatchProbingBlocked", .impact = degraded, .severity = warning,
-     .group = cause, .wait = 120, .calm = 15, .bridge = 15},
+     .group = cause, .wait = 120, .calm = 15},
 
     // Allows for a reboot.
     {QW_CODE(host_unreachable), .alert = "QuorumwatchHostUnreachable", .impact = degraded, .severity = warning,
-     .group = cause, .wait = 300, .calm = 15, .bridge = 15},
+     .group = cause, .wait = 300, .calm = 15},
     {QW_CODE(host_partitioned), .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = critical,
-     .group = cause, .wait = 60, .calm = 15, .bridge = 15},
+     .group = cause, .wait = 60, .calm = 15},
     {QW_CODE(link_failing), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = critical,
-     .group = cause, .wait = 30, .calm = 15},
+     .group = cause, .wait = 30, .calm = 15, .recurs = true},
     {QW_CODE(link_degraded), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
      .group = cause, .wait = 60, .calm = 15},
     {QW_CODE(leader_disk_fault), .alert = "QuorumwatchDiskFault", .impact = outage, .severity = critical,
-     .group = cause, .wait = 30, .calm = 15},
+     .group = cause, .wait = 30, .calm = 15, .recurs = true},
     {QW_CODE(disk_fault), .alert = "QuorumwatchDiskFault", .impact = degraded, .severity = warning,
-     .group = cause, .wait = 60, .calm = 15, .bridge = 15},
+     .group = cause, .wait = 60, .calm = 15},
     {QW_CODE(clock_skewed), .alert = "QuorumwatchHostClockSkewed", .impact = data, .severity = critical,
      .group = cause, .wait = 0},
   };

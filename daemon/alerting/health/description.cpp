@@ -87,10 +87,16 @@ void update_headline_text(Episode& episode) {
 
 std::string describe_problem(const Episode& episode, const Problem& problem) {
   auto text = shorten(problem.text, kMaxProblemText);
-  const auto state = std::ranges::min_element(episode.problems, {}, &Problem::state)->state;
+  // A headline stands for the other problems of its episode.
+  const auto state = problem.is_headline
+                         ? std::ranges::min_element(episode.problems, {}, &Problem::state)->state
+                         : problem.state;
   const double age = seconds(problem.worded - problem.since);
-  // Otherwise a page for several short failures would show only the age of the last.
-  if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
+  // Otherwise an alert for several short failures would show only the age of the last.
+  if (episode.stay > 0 && problem.stage == Stage::reported) {
+    text += fmt::format(" The problem has recurred, so this alert stays until it has been absent for {}.",
+                        words::duration(episode.stay));
+  } else if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
     text += " The problem has recurred after a short recovery.";
   } else if (shows_age(problem) && age >= 1 && state != State::healthy) {
     text += fmt::format(" This began {} ago.", words::duration(std::floor(age)));

@@ -28,6 +28,10 @@ constexpr double kReconfirmation = 10;
 constexpr double kAnnouncedAfter = seconds(kLongestUnknown) - 120;
 /// A recovery after that needs another evaluation, which withdraws the announcement.
 constexpr double kWithdrawal = 30;
+/// The calm of an alert that separate failures have raised, and of one that has returned after its end.
+constexpr double kStayOfRecurring = 120, kStayOfReturned = 300;
+/// After a longer gap, the next one may well exceed kMaxCalm.
+constexpr double kLongGap = 60;
 
 using Pointers = std::vector<const Problem*>;
 
@@ -46,13 +50,20 @@ bool can_hide(const Problem& reported, const Problem& other, const Policy& polic
 }
 
 bool runs_clock(const Problem& problem) {
-  return problem.code->adds_up() && is_observed(problem) && problem.impact != Impact::blind &&
-         !problem.is_excused();
+  return problem.code->adds_up() && is_observed(problem) && !problem.is_excused() &&
+         (problem.impact != Impact::blind || problem.code->group == Group::cause);
 }
 
 bool runs_blind_clock(const Problem& problem) {
   return is_observed(problem) && problem.impact == Impact::blind && problem.code->inferred &&
          problem.code->impact != Impact::degraded;
+}
+
+/// Consumers, including those of a slot, pause and catch up by habit.
+bool counts_occurrences(const Problem& problem) {
+  return problem.code->group == Group::cause ||
+         (problem.code->severity == Severity::warning && !problem.code->alert.empty() &&
+          problem.labels.get("topic").empty() && problem.labels.get("slot").empty());
 }
 
 void count_unknown_time(Problem& problem, double elapsed) {
@@ -75,11 +86,16 @@ bool is_given_up(const Problem& problem) {
 
 /// The state of the previous step is assumed to have lasted until this one.
 void count_time(Episode& episode, double elapsed) {
+  const bool is_calm = std::ranges::all_of(episode.problems, has_recovered);
+  const auto is_own_failure = [](const Problem& problem) {
+    return is_observed(problem) && !problem.is_excused();
+  };
+  episode.recurrence.pass_time(elapsed, std::ranges::any_of(episode.problems, is_own_failure), is_calm);
   if (std::ranges::any_of(episode.problems, runs_clock)) {
     episode.failing += elapsed;
   } else if (std::ranges::any_of(episode.problems, runs_blind_clock)) {
     episode.blind += elapsed;
-  } else if (std::ranges::all_of(episode.problems, has_recovered)) {
+  } else if (is_calm) {
     // A long blindness in the past must not make the next timeout a page.
     if (episode.calm > kMaxCalm) episode.blind = std::min(episode.blind, kWaitWhenBlind / 2);
     // The two clocks add up, so a healthy second counts only once.
@@ -101,12 +117,10 @@ void count_time(Episode& episode, double elapsed) {
 }
 
 void continue_problem(Problem& known, Problem found) {
-  const bool is_unbroken = !has_recovered(known) || known.absent < known.code->bridge;
-  if (found.lasted == 0) found.lasted = is_unbroken ? known.lasted : kJitter;
+  if (found.lasted == 0) found.lasted = has_recovered(known) ? kJitter : known.lasted;
   // Losing sight of a confirmed outage does not make it doubtful.
   if (is_reported(known)) found.impact = std::max(found.impact, known.impact);
   if (is_reported(known) && known.target.name.empty()) found.labels = known.labels;
-  if (is_unbroken) found.is_separate = known.is_separate;
   // A replica that has just returned is far behind, and usually catches up within the wait.
   if (known.code->is_measured() && (known.is_excused() || known.entry.may_be_routine))
     found.entry.may_be_routine = true;
@@ -130,15 +144,26 @@ void await_second_probe(Problem& found, double elapsed) {
     found.wait = std::max(found.wait, found.lasted + kJitter);
 }
 
-void add_observation(Episode& episode, Problem found, const Step& step, const Policy& policy) {
+void note_failure(Episode& episode, const Problem& found, const Step& step) {
   const double gap = std::exchange(episode.calm, 0);
+  if (gap > 0) episode.last_gap = gap;
   if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
-  // The finder already waits for the next failure, so a second wait would only delay the resolution.
-  if (found.spans_gaps) episode.longest_gap = 0;
-  // A job that empties its queue on each run does no more harm by running often.
-  found.is_separate = found.built_up_in && *found.built_up_in <= gap + kInterruptedMargin;
-  if (found.is_separate) episode.failing = 0;
   if (found.is_recurring) episode.longest_gap = std::max(episode.longest_gap, found.code->calm);
+  // A job that empties its queue on each run does no more harm by running often.
+  const bool is_separate = found.built_up_in && *found.built_up_in <= gap + kInterruptedMargin;
+  if (is_separate) episode.failing = 0;
+  if (gap > 0 || episode.problems.empty()) episode.is_separate = is_separate;
+
+  if (!counts_occurrences(found)) return;
+  const auto down = step.members_down ? step.members_down(found) : 0;
+  episode.recurrence.note_failure({.gap = gap,
+                                   .down = down.value_or(0),
+                                   .age = found.since == WallTime() ? 0 : seconds(step.now - found.since),
+                                   .counts = down && found.impact == found.code->impact});
+}
+
+void add_observation(Episode& episode, Problem found, const Step& step, const Policy& policy) {
+  note_failure(episode, found, step);
   if (found.impact != found.code->impact) {
     // The rounds before the diagnosis were blind too.
     double doubted = 0;
@@ -171,12 +196,13 @@ void add_observation(Episode& episode, Problem found, const Step& step, const Po
 }
 
 double calm_needed(const Episode& episode, const Problem& headline) {
+  // Its rule is still pending.
+  if (headline.wait_reason == WaitReason::lag) return 0;
+  if (episode.stay > 0) return episode.stay;
   if (headline.code->calm == 0 && headline.unconfirmed >= kAnnouncedAfter) return kWithdrawal;
   if (headline.code->calm == 0) return episode.blind > 0 && episode.longest_gap > 0 ? kMaxCalm : 0;
-  // Neither of these has lasted long enough to notify anyone.
-  if (headline.wait_reason == WaitReason::lag ||
-      (headline.is_separate && headline.lasted - headline.absent < headline.wait))
-    return 0;
+  // The new failure has not lasted long enough to notify anyone.
+  if (episode.is_separate && headline.lasted - headline.absent < headline.wait) return 0;
   // One healthy round may be an error of measurement. A longer gap shows flapping, whose next gap is unknown.
   if ((headline.code->severity == Severity::critical || headline.code->is_measured()) &&
       episode.longest_gap + kJitter >= headline.code->calm / 2)
@@ -208,14 +234,21 @@ void remove_ended(Episode& episode) {
     if (is_reported(problem) && problem.lasted < problem.code->shortest) return false;
     if (problem.is_headline) return is_calm && episode.calm + kJitter >= calm_needed(episode, problem);
     if (!has_recovered(problem)) return !was_reported && problem.absent > kRemembered;
-    return problem.absent + kJitter >= (is_reported(problem) ? problem.code->calm : problem.code->bridge);
+    return problem.absent + kJitter >=
+           (is_reported(problem) ? std::max(problem.code->calm, episode.stay) : 0);
   };
   for (const auto& problem : episode.problems) {
-    if (problem.is_headline && problem.severity == Severity::critical && has_ended(problem))
+    if (!is_reported(problem) || !has_ended(problem)) continue;
+    // The symptoms of one outage take turns, which is no recurrence.
+    if (is_calm) episode.recurrence.note_end_of(problem.code->alert);
+    if (problem.is_headline && problem.severity == Severity::critical)
       episode.ended_page = std::make_shared<const Problem>(problem);
   }
   std::erase_if(episode.problems, has_ended);
-  if (was_reported && episode.problems.empty()) episode.failing = episode.blind = episode.postponed = 0;
+  if (std::ranges::none_of(episode.problems, is_reported)) episode.stay = 0;
+  if (!episode.problems.empty()) return;
+  if (was_reported || episode.calm > kRemembered) episode.failing = episode.blind = episode.postponed = 0;
+  if (episode.calm > kRemembered) episode.longest_gap = 0;
 }
 
 /// Whether the outage clock has run out for this problem, although it has not lasted without a break.
@@ -229,6 +262,38 @@ bool is_due_by_clock(const Episode& episode, const Problem& problem) {
   if (runs_blind_clock(problem))
     return episode.longest_gap > 0 && episode.blind + episode.failing >= wait + kInterruptedMargin;
   return runs_clock(problem) && episode.failing >= wait + kInterruptedMargin;
+}
+
+/// Whether the problem's third occurrence raises its alert. A warning about the whole cluster, such as a
+/// quorum at risk, recurs with any of its members, whose own warning is enough.
+bool is_due_by_recurrence(const Episode& episode, const Problem& problem) {
+  const auto& code = *problem.code;
+  const bool applies = code.group == Group::cause
+                           ? code.severity == Severity::warning || code.recurs
+                           : code.is_measured() || !problem.labels.get("member").empty();
+  // The user's own wait cannot be shortened.
+  return applies && problem.wait_reason != WaitReason::overridden && episode.recurrence.is_confirmed();
+}
+
+bool is_due_now(const Episode& episode, const Problem& problem) {
+  if (problem.awaits_diagnosis) return false;
+  if (problem.lasted >= problem.wait || is_due_by_recurrence(episode, problem)) return true;
+  if (problem.code->severity == Severity::critical || !counts_occurrences(problem))
+    return is_due_by_clock(episode, problem);
+  // The failures of two rolling restarts must not add up to a warning.
+  return episode.recurrence.length() >= problem.wait ||
+         (episode.recurrence.is_repeated() && is_due_by_clock(episode, problem));
+}
+
+/// The calm for the alert of a problem that has just become due, if that problem is likely to recur.
+double stay_of(const Episode& episode, const Problem& problem) {
+  // These have periods of their own, and each new loss must notify.
+  if (problem.code->impact == Impact::data && problem.code->calm == 0) return 0;
+  if (problem.code->alert.empty()) return 0;
+  if (episode.recurrence.time_since_end_of(problem.code->alert)) return kStayOfReturned;
+  const bool has_added_up = problem.lasted < problem.wait;
+  return has_added_up && (episode.recurrence.is_repeated() || episode.last_gap > kLongGap) ? kStayOfRecurring
+                                                                                           : 0;
 }
 
 /// The problems whose alerts might report another problem.
@@ -246,8 +311,10 @@ std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Co
   // Without `causes.explain`, a problem that has lasted for its whole wait has its own alert.
   const bool may_fold = policy.explain || !is_overdue;
   const auto is_in_time = [&](const Problem& other) {
-    return is_reported(other) ||
-           (is_observed(other) && is_overdue && problem.lasted < problem.wait + kWaitForWider);
+    const bool may_wait = problem.lasted < problem.wait + kWaitForWider;
+    // A blindness that returns is diagnosed later than its symptoms.
+    if (is_reported(other)) return !is_long_over(other) || (&other == covers.blinding && may_wait);
+    return is_observed(other) && is_overdue && may_wait;
   };
 
   if (const auto* cause = covers.blinding; cause != nullptr && may_fold && problem.impact == Impact::blind &&
@@ -274,13 +341,15 @@ void choose_headline(Episode& episode, const Episodes& all, const Pointers& wide
     });
     const bool is_covered = cover != episode.problems.end();
     if (!is_reported(problem)) {
-      const bool is_due =
-          !problem.awaits_diagnosis && (problem.lasted >= problem.wait || is_due_by_clock(episode, problem));
+      const bool is_due = is_due_now(episode, problem);
       const Covers covers{.headline = is_covered ? &*cover : nullptr, .wider = &wider, .blinding = blinding};
       const auto hidden_by = find_cover(problem, is_due, covers, policy);
       if (hidden_by) problem.hidden_by = *hidden_by;
       problem.stage = hidden_by ? Stage::hidden : is_due ? Stage::reported : Stage::waiting;
-      if (is_reported(problem)) note_worse_kind(problem, all);
+      if (is_reported(problem)) {
+        note_worse_kind(problem, all);
+        episode.stay = std::max(episode.stay, stay_of(episode, problem));
+      }
     }
     if (!is_reported(problem) || is_covered) continue;
 
@@ -315,7 +384,8 @@ bool is_repeatedly_blind(const Episode& episode) {
 }
 
 void expire(Episode& episode, const Policy& policy) {
-  episode.failing = episode.blind = 0;
+  episode.failing = episode.blind = episode.stay = 0;
+  episode.recurrence = {};
   for (auto& problem : episode.problems) {
     if (reports_lost_data(problem.code->alert)) continue;
     const double wait = policy.wait_of(*problem.code).value_or(problem.code->wait);
@@ -364,7 +434,8 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
     remove_ended(episode);
   }
   std::erase_if(episodes, [](const auto& entry) {
-    return entry.second.problems.empty() && entry.second.calm > kRemembered;
+    return entry.second.problems.empty() && entry.second.calm > kRemembered &&
+           entry.second.recurrence.empty();
   });
 
   if (step.excuse_for) excuse_problems(episodes, step, policy);

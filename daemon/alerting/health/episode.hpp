@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/alerting/health/policy.hpp"
+#include "daemon/alerting/health/recurrence.hpp"
 
 namespace qw::health {
 
@@ -18,9 +19,13 @@ struct Episode {
   double blind = 0;        ///< the same for the time in which the daemon could not see the cluster
   double calm = 0;         ///< since all problems were shown to have ended
   double longest_gap = 0;  ///< between two failures
+  double last_gap = 0;     ///< before the latest failure; not saved
+  double stay = 0;         ///< the calm that its alerts need because it recurs, or 0
   double postponed = 0;    ///< for which it has waited for the alert of a cause; not saved
   /// The last page that has ended. Its Alertmanager group outlives it. Not saved.
   std::shared_ptr<const Problem> ended_page = nullptr;
+  bool is_separate = false;    ///< the latest failure owes nothing to the earlier ones; not saved
+  Recurrence recurrence = {};  ///< not saved
 };
 using Episodes = std::map<std::pair<Group, Labels>, Episode>;
 
@@ -33,6 +38,11 @@ Labels identity_of(const Problem& problem);
 
 /// Whether the problem has been unknown for so long that its alert ends within two minutes.
 bool will_end_without_evidence(const Problem& problem);
+
+/// Whether the problem is reported only because it may recur. Its alert then stands for no other fault.
+inline bool is_long_over(const Problem& problem) {
+  return problem.state == State::healthy && problem.absent > kMaxCalm;
+}
 
 /// Whether separate periods of blindness have added up to the wait for blindness.
 bool is_repeatedly_blind(const Episode& episode);
@@ -57,6 +67,9 @@ struct Step {
   std::function<Judgement(const Problem&)> judge;
   /// For an observed problem: the other fault that explains it, if any. May be null.
   std::function<std::optional<Excuse>(const Problem&, const Episodes&)> excuse_for;
+  /// Recurrence::Failure::down for an observed problem, or nothing if the daemon is blind. Null for the
+  /// causes.
+  std::function<std::optional<std::size_t>(const Problem&)> members_down;
   /// The cause that keeps the daemon from seeing the target, if any.
   const Problem* blinding = nullptr;
 };

@@ -61,6 +61,7 @@ Implied implies(const Code& reported, const Code& other) {
       // The page and the warning for one cause.
       {{probing_blocked, probing_at_risk}, {probing_blocked, probing_at_risk}, Implied::redundant},
       {{link_failing, link_degraded}, {link_failing, link_degraded}, Implied::redundant},
+      {{monitor_isolated, host_partitioned}, {link_degraded}, Implied::redundant},
       {{leader_disk_fault, disk_fault}, {leader_disk_fault, disk_fault}, Implied::redundant},
   };
 

@@ -9,6 +9,7 @@
 #include <set>
 #include <tuple>
 
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/probe_failure.hpp"
@@ -216,6 +217,17 @@ std::string step_to_restore_data(Survey& survey) {
 
 void advise_first(Problem& problem, const std::string& step) {
   problem.first_step = problem.first_step.empty() ? step : fmt::format("{} {}", step, problem.first_step);
+}
+
+std::size_t hash_members_out_of_service(Survey& survey) {
+  std::set<std::string_view> members;
+  for (const auto name : {metric::kMemberUp, metric::kMemberServing, metric::kReplicationLinkUp,
+                          survey.profile().broker_up_metric}) {
+    for (const auto* sample : survey.select(name, is_zero)) members.insert(label(sample, "member"));
+  }
+  std::size_t hash = 0;
+  for (const auto member : members) hash += stable_hash(member);
+  return hash;
 }
 
 }  // namespace qw::health

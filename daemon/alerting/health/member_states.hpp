@@ -33,4 +33,7 @@ std::string step_to_restore_data(Survey& survey);
 /// Puts `step` before the system's own advice, which says what to avoid.
 void advise_first(Problem& problem, const std::string& step);
 
+/// Identifies the members that are unreachable, not serving or not replicating. 0 if there are none.
+std::size_t hash_members_out_of_service(Survey& survey);
+
 }  // namespace qw::health

@@ -7,6 +7,8 @@
 namespace qw::health {
 namespace {
 
+constexpr std::string_view kAffects = " This affects ";
+
 struct CauseWords {
   std::optional<ProblemCode> code;
   std::string effect;
@@ -21,8 +23,8 @@ std::string step_for_path(const causes::Cause& cause) {
   const bool is_degraded = cause.kind == causes::Kind::bad_path;
   return fmt::format(
       "Check {} on {}{}{}.{}",
-      is_degraded || cause.intermittent ? "the network interfaces for errors, drops and saturation"
-                                        : "the latest changes to the firewall, the routes and the MTU",
+      is_degraded ? "the network interfaces for errors, drops and saturation"
+                  : "the latest changes to the firewall, the routes and the MTU",
       host.empty() ? "the quorumwatch host" : host, peer.empty() ? "" : " and ", peer,
       is_degraded ? "" : " If there is a split brain, follow that runbook before you repair the network.");
 }
@@ -101,7 +103,7 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, 
   Problem problem;
   problem.code = &code_of(*wording.code);
   problem.labels = labels_of_cause(cause);
-  problem.spans_gaps = cause.intermittent;
+  problem.since = cause.since;
 
   std::vector<std::string> targets;
   for (const auto& affected : cause.affected) {
@@ -110,11 +112,27 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, 
   }
   // Each team must find its own targets.
   const auto count = targets.size();
-  problem.text = fmt::format("{}{} This affects {}.", cause.summary, wording.effect,
+  problem.text = fmt::format("{}{}{}{}.", cause.summary, wording.effect, kAffects,
                              words::list(std::move(targets), count));
   problem.first_step = std::move(wording.first_step);
   problem.impact = problem.code->impact;
   return problem;
+}
+
+std::optional<Problem> warning_of_recurring(const Problem& page) {
+  const bool is_own = page.code->id == ProblemCode::monitor_isolated;
+  if (!is_own && page.code->id != ProblemCode::host_partitioned) return std::nullopt;
+  const auto host =
+      is_own ? name_own_host(page.labels.get("host")) : fmt::format("host {}", page.labels.get("host"));
+  auto warning = page;
+  warning.code = &code_of(ProblemCode::link_degraded);
+  warning.impact = warning.code->impact;
+  warning.is_recurring = false;
+  warning.text = fmt::format("The network connection of {} comes and goes.{}", host,
+                             page.text.substr(page.text.rfind(kAffects)));
+  warning.first_step =
+      fmt::format("Check the network interfaces of {} for errors, drops and saturation.", host);
+  return warning;
 }
 
 }  // namespace qw::health

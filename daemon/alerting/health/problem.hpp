@@ -59,7 +59,7 @@ struct Code {
   Group group = Group::none;
   double wait = 0;      ///< seconds until it is reported, before the allowances of waits.cpp
   double calm = 0;      ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
-  double bridge = 0;    ///< a gap of fewer seconds does not restart the wait
+  bool recurs = false;  ///< a page that its third occurrence raises, as it does a warning
   double period = 0;    ///< seconds for which its signal reports a past event, which a restart forgets
   double shortest = 0;  ///< seconds from its start for which it stays reported, even if it has ended
   /// Decides about an open problem that a round lacks (judgement.hpp). Null for a cause.
@@ -71,8 +71,9 @@ struct Code {
   std::string_view metric = {};
 
   bool is_measured() const { return !metric.empty(); }
-  /// Whether separate occurrences add up on the clock of its episode.
-  bool adds_up() const { return calm > 0 && bridge == 0 && group != Group::cause; }
+  /// Whether separate occurrences add up on the clock of its episode. The warning about a cause shares an
+  /// episode with its page, for which its time must not count.
+  bool adds_up() const { return calm > 0 && (group != Group::cause || severity == Severity::critical); }
 };
 
 /// Within a group, the most specific code comes first.
@@ -151,7 +152,6 @@ struct Problem {
   double lasted = 0;              ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;      ///< it has come and gone before it was found
   bool awaits_diagnosis = false;  ///< the next rounds may show that the daemon is isolated
-  bool spans_gaps = false;        ///< its finder keeps reporting it between two failures
   JournalEntry entry = {};
   std::string precision = {};     ///< "about" or "at least", if `value` is a lag or an offset
   std::string_view symptom = {};  ///< its kind, if a cause can explain it
@@ -169,7 +169,7 @@ struct Problem {
   double held_value = 0;                  ///< `value` at that time
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
   Severity severity = Severity::warning;  ///< after overrides
-  WallTime since;
+  WallTime since;                         ///< the finder of a cause sets the start of its evidence
   WallTime last_observed;
   State state = State::failing;
   Doubt doubt = Doubt::silence;  ///< of the last round, while it is unknown
@@ -186,7 +186,6 @@ struct Problem {
   std::optional<double> warmed_up = {};
   std::optional<double> hastened_wait = {};  ///< of the previous round, if its reason was `lag`
   Notified notified = {};
-  bool is_separate = false;  ///< this occurrence owes nothing to the earlier ones
 
   /// Another fault explains it, so its wait is paused.
   bool is_excused() const { return hidden_by >= HiddenBy::cause; }

@@ -121,8 +121,6 @@ void find_under_replicated_partitions(Survey& survey) {
     problem.entry.statement = "partitions are under-replicated" + survey.detail(*sample);
     problem.value = sample->value;
     problem.symptom = name(causes::Symptom::redundancy);
-    // The brokers of a rolling restart must not add up.
-    if (!down.empty()) problem.built_up_in = 0;
     problem.first_step = fmt::format(
         "{} Do not restart another broker in the meantime.",
         down.empty() ? "Check the disk and the network of the broker that is out of sync."

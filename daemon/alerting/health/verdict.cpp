@@ -67,6 +67,7 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
     known.failing = std::max(known.failing, episode.failing);
     known.blind = std::max(known.blind, episode.blind);
     known.longest_gap = std::max(known.longest_gap, episode.longest_gap);
+    known.stay = std::max(known.stay, episode.stay);
     problem.warmed_up = 0;
     problem.state = State::unknown;
     problem.severity = policy.severity_of(*problem.code);
@@ -240,6 +241,16 @@ bool Verdict::on_round(const Round& round) {
     // A restart, or another split brain, makes the signal forget the lost data.
     if (!round.success || problem.lasted < problem.code->period) return {State::unknown, Doubt::silence};
     return problem.code->judge(problem, survey);
+  };
+  const bool is_blind = !round.success && (is_relieved || step.blinding != nullptr);
+  std::optional<std::size_t> out_of_service;
+  step.members_down = [&](const Problem& problem) -> std::optional<std::size_t> {
+    if (is_blind) return std::nullopt;
+    const auto member = problem.labels.get("member");
+    // The other members do not matter to one that is down itself.
+    if (survey.coverage().unreachable.contains(member)) return stable_hash(member);
+    if (!out_of_service) out_of_service = hash_members_out_of_service(survey);
+    return out_of_service;
   };
   const Diagnosis diagnosis{.symptoms = &self.symptoms,
                             .causes = &self.causes,

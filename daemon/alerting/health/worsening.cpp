@@ -19,8 +19,8 @@ constexpr Nanoseconds kStoppedTogether = std::chrono::seconds(60);
 constexpr double kDoubling = 1.99;
 /// In seconds. A doubling must outlast an election, and the first page must have been delivered.
 constexpr double kLastingDoubling = 30, kAfterFirstPage = 60, kBetweenPages = 300;
-/// In seconds after a recovery: the longest wait for the end of a page, and the shipped `group_interval`.
-constexpr double kGroupLasts = kMaxCalm + 60;
+/// In seconds after the end of a page: twice the shipped `group_interval`.
+constexpr double kGroupLasts = 120;
 
 bool is_outage_of_whole(const Problem& problem) {
   return problem.code->group == Group::service && problem.labels.get("scope").empty() && !problem.is_partial;
@@ -50,8 +50,9 @@ std::string_view worse_kind(const Problem& problem, const Episode& episode) {
     }
     if (!kind.empty()) return kind;
   }
-  const bool has_just_ended = episode.ended_page && episode.problems.empty() && episode.calm < kGroupLasts;
-  return has_just_ended ? worse_kind(problem, *episode.ended_page) : "";
+  if (!episode.ended_page || !episode.problems.empty()) return "";
+  const auto ago = episode.recurrence.time_since_end_of(episode.ended_page->code->alert);
+  return ago && *ago < kGroupLasts ? worse_kind(problem, *episode.ended_page) : "";
 }
 
 /// Each of these has an alert of its own, and they share a group.
@@ -70,6 +71,7 @@ bool is_one_lagging_part(const Problem& problem) {
 struct Parts {
   std::vector<Problem*> reported;  ///< one problem for each part
   std::set<Labels> failing;        ///< reported or not
+  std::size_t current = 0;         ///< those of `reported` that are failing, or are likely to fail again
   std::set<Labels> counted;        ///< those of `reported`
 };
 
@@ -128,8 +130,8 @@ void note_more_parts(const Parts& parts, double elapsed) {
   if (shared.extent > 0 && !is_one_lost_part(*reported.front()))
     shared.extent = notified_laggards(parts, shared.extent);
   // The parts that are still waiting join the first page.
-  const auto extent = shared.extent == 0 ? static_cast<double>(parts.failing.size())
-                                         : static_cast<double>(std::ranges::count_if(reported, is_observed));
+  const auto extent =
+      shared.extent == 0 ? static_cast<double>(parts.failing.size()) : static_cast<double>(parts.current);
   const bool is_worse =
       advance_extent(shared, extent, elapsed, std::ranges::any_of(reported, has_doubled_before));
   for (auto* part : reported) {
@@ -164,7 +166,9 @@ void note_worse_extent(Episodes& of_target, double elapsed) {
         // The symptoms of one scope share an episode, whereas a consumer has one for each code.
         const auto part = is_one_lost_part(problem) ? key.second : identity_of(problem);
         if (is_observed && problem.stage != Stage::hidden) parts.failing.insert(part);
-        if (problem.is_headline && parts.counted.insert(part).second) parts.reported.push_back(&problem);
+        if (!problem.is_headline || !parts.counted.insert(part).second) continue;
+        parts.reported.push_back(&problem);
+        if (is_observed || episode.stay > 0) ++parts.current;
       } else if (problem.code->group == Group::shards && problem.stage == Stage::reported && is_observed &&
                  problem.value &&
                  advance_extent(problem.notified, *problem.value, elapsed, has_doubled_before(&problem))) {

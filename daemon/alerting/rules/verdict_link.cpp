@@ -59,6 +59,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"failing", millis(episode.failing)},
                      {"blind", millis(episode.blind)},
                      {"longest_gap", millis(episode.longest_gap)},
+                     {"stay", millis(episode.stay)},
                      {"unconfirmed", millis(problem.unconfirmed)},
                      {"precision", problem.precision},
                      {"partial", problem.is_partial ? "1" : ""},
@@ -121,7 +122,8 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   return {.problems = {std::move(problem)},
           .failing = duration("failing"),
           .blind = duration("blind"),
-          .longest_gap = duration("longest_gap")};
+          .longest_gap = duration("longest_gap"),
+          .stay = duration("stay")};
 }
 
 health::Episode episode_of_alert(const ActiveAlert& alert, const health::Code& code, const Labels& added,

@@ -212,9 +212,8 @@ struct Watch::Tell {
   void hold(Open& open, health::State presence) const {
     auto& condition = open.condition;
     open.heard = round.finished;
-    open.recovered = presence == health::State::healthy
-                         ? std::optional(open.recovered.value_or(round.at))
-                         : std::nullopt;
+    open.recovered =
+        presence == health::State::healthy ? std::optional(open.recovered.value_or(round.at)) : std::nullopt;
     if (presence != health::State::unknown) {
       condition.unknown_since.reset();
     } else if (!condition.unknown_since) {

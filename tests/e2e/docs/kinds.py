@@ -96,6 +96,7 @@ NOT_DOCUMENTS = [r"tests/.*/golden/", r"tests/lint/samples/"]
 BLOCKS = [
     (r"daemon/README\.md", r"target --\(protocol\)-->", Figure("how data flows")),
     (r"daemon/alerting/(pipeline|health)/README\.md", r"facts -->", Figure("how data flows")),
+    (r"daemon/alerting/health/README\.md", r"Stage ", Figure("the states of a problem")),
     (r"probes/network/README\.md", r"nodes -> peers", Figure("which part hands what to which")),
     (r"tests/support/lab/delayline/README\.md", r"ARRIVED LEFT\|lost", Figure("the fields of a line")),
     (r"README\.md", r"\$ quorumwatch status", Figure("the output of `status` and `ok-to-stop` in the demo")),

@@ -10,8 +10,6 @@
 21:
   "late page: broker": The daemon assumes RabbitMQ's default net_ticktime of 60 s, and the lab sets 8 s.
   "not named: frozen disk": The write check timed out through every node, which does not identify the two frozen disks.
-29:
-  "not named: dead cluster_link": All three nodes were cut off from each other but responded to the only daemon, so none differs from the others.
 33:
   "page ended early: shop": &first_pause >-
     The probes saw no failure for 20 s in the first pause of a flapping outage, which ends a page. The daemon waits longer only after a recurrence.
@@ -38,13 +36,12 @@
   "not named: blocked connections": The warning names the primary's address, but does not say that only new connections fail.
 65:
   "no page: bus": Each daemon was cut off from both other hosts, so all three paged MonitorIsolated, which names the cluster but reports no outage.
-71:
-  "not named: full disk": ZooKeeper does not report a full disk. The page names only the server that exited.
-  "not named: lossy path": &unmeasured_path The only daemon runs outside the machines, so no probe uses this path.
 81:
-  "not named: large path": *unmeasured_path
+  "not named: large path": The only daemon runs outside the machines, so no probe uses this path.
+87:
+  "page ended late: accounts": &returned_unseen >-
+    The alert ended and returned between two notifications, so it stays for five minutes, but no notification says so.
+  "still firing: accounts": *returned_unseen
 91:
   "page ended early: control": *first_pause
   "several pages: control": *first_pause
-95:
-  "not named: lossy path": The fault dropped no packet, because one end of the path was already frozen.

@@ -254,7 +254,7 @@ FAULTS = {
         _unplug_node_2,
         260,
         later=_cycle(_unplug_node_2, lambda estate: estate.stop_dropping(), lasts=20, period=40, seconds=260),
-        both=["LinkFault node-2"],
+        both=["HostUnreachable node-2"],
         # Each outage lasts about as long as the daemon on node-2 waits before it reports its isolation.
         possible=("MonitorIsolated node-2",),
         summary="node-2",

@@ -97,6 +97,13 @@ class Incident:
         return not self.names <= BLIND and any(_concerns(alert, cluster) for alert in self.alerts)
 
 
+def _announced_stay(incident: Incident) -> int:
+    """The seconds after its recovery that an alert about a recurring problem says it stays, with the delivery, or 0."""
+    texts = " ".join(alert["annotations"].get("description", "") for alert in incident.alerts)
+    minutes = re.findall(r"stays until it has been absent for ([25]) minutes", texts)
+    return 60 * int(max(minutes)) + LATE_PAGE_SECONDS if minutes else 0
+
+
 def _resolved_at(alert: Json) -> float:
     """When Alertmanager learned of the resolution. The receiver is notified up to a `group_interval` later."""
     return max(unix_time(alert["endsAt"]), float(alert.get("receivedAt", 0)))
@@ -174,7 +181,7 @@ class _Judge:
             if pages := [page for page in pages if not self._reports_lost_data(page)]:
                 self._check("one page", len(pages) == 1, Miss("several pages", name, detail))
                 watched_until = min([self._record["ended"], *(one.start for one in found if one.start > outage.end)])
-                self._score_resolution(name, outage, max(page.end for page in pages), watched_until, detail)
+                self._score_resolution(name, outage, max(pages, key=lambda page: page.end), watched_until, detail)
 
     def _score_coverage(self, name: str, outage: outages.Outage, pages: list[Incident], detail: str) -> None:
         cluster = self._clusters[name]
@@ -195,12 +202,13 @@ class _Judge:
             )
 
     def _score_resolution(
-        self, name: str, outage: outages.Outage, end: float, watched_until: float, detail: str
+        self, name: str, outage: outages.Outage, last_page: Incident, watched_until: float, detail: str
     ) -> None:
+        end = last_page.end
         # The cluster has not recovered while a client on a member's machine still fails.
         recovery = next(last for _, last in self._failures(name, kind="write") if last >= outage.end)
         seconds = max(0, min(end, watched_until) - recovery)
-        is_late = seconds > outage.recovery_seconds
+        is_late = seconds > (_announced_stay(last_page) or outage.recovery_seconds)
         if is_late or end <= watched_until:
             self.verdict.values["resolution after flapping" if outage.is_flapping else "resolution"].append(seconds)
             self._check("resolved", not is_late, Miss("page ended late", name, detail))
@@ -378,7 +386,8 @@ class _Judge:
     def score_leftovers(self) -> None:
         """Covers the pages that belong to no outage, and the warnings."""
         for incident in self._incidents if self._record["recovered"] else ():
-            allowed = outages.RECOVERY_AFTER_FLAPPING_SECONDS + (0 if incident.is_page else WARNING_DELAY_SECONDS)
+            allowed = _announced_stay(incident) or outages.RECOVERY_AFTER_FLAPPING_SECONDS
+            allowed += 0 if incident.is_page else WARNING_DELAY_SECONDS
             is_late = min(incident.end, self._record["ended"]) > self._record["recovered"] + allowed
             if is_late and not self._reports_lost_data(incident):
                 self.verdict.misses.append(Miss("still firing", _subject(incident.alerts[0]), self._describe(incident)))
@@ -433,7 +442,7 @@ def scores(verdicts: list[Verdict]) -> list[tuple[str, str, bool]]:
         ),
         ("Pages about a blind monitor", str(len(values("blind"))), True),
         ("Paged outages with exactly one page", *share("one page")),
-        ("Pages that ended within 30 s of recovery, or 90 s after flapping", *share("resolved")),
+        ("Pages that ended within 30 s, or as documented after flapping", *share("resolved")),
         ("Seconds from recovery to the end of the page", *spread("resolution")),
         ("The same after flapping", *spread("resolution after flapping")),
         ("Losses of data and split brains that paged", *share("lost data")),

@@ -24,8 +24,8 @@ from support.paths import ROOT
 _CALM_SECONDS = 25
 _RECOVERY_SECONDS = 150
 # After the clusters have recovered. Between these limits, the watch ends when all alerts have resolved.
-_SHORTEST_WATCH_SECONDS, _LONGEST_WATCH_SECONDS = 40, 150
-# An alert may stay for 90 s after a flapping fault, and a replay with another build must still reach its end.
+_SHORTEST_WATCH_SECONDS, _LONGEST_WATCH_SECONDS = 40, 330
+# Most alerts end within 90 s of a flapping fault, and a replay with another build must still reach that end.
 _SHORTEST_WATCH_AFTER_FLAPPING_SECONDS = 100
 _ALERTMANAGER_PORT = 9099
 # A new installation lowers these alerts to warnings.

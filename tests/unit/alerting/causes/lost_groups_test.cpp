@@ -148,21 +148,5 @@ TEST_F(LostGroups, AGroupHasOnePartForEachProbedHost) {
                              {.target = cache, .members = {"h3:1"}, .whole = true, .obstructed = {"h3:1"}}}));
 }
 
-TEST_F(LostGroups, ADeadHostIsNotIntermittentBecauseALargerFaultHidIt) {
-  const auto is_intermittent_after = [this](const Causes& between) {
-    Incidents incidents;
-    Causes current;
-    for (auto time = 0s; time < 25min; time += 5s) {
-      current = time % 10min < 5min ? Causes{{.host = "h2"}} : between;
-      if (time % 10min >= 4min && time % 10min < 5min && time < 20min) current.clear();
-      incidents.update(current, {}, site_.now + time, WallTime(time));
-    }
-    return std::ranges::any_of(current, &Cause::intermittent);
-  };
-  EXPECT_FALSE(is_intermittent_after({{.kind = Kind::monitor_isolated, .host = {}}}));
-  EXPECT_FALSE(is_intermittent_after({{.host = {}, .hosts = {"h2", "h3", "h4"}}}));
-  EXPECT_TRUE(is_intermittent_after({{.host = {}, .hosts = {"h3", "h4", "h5"}}}));
-}
-
 }  // namespace
 }  // namespace qw::causes

@@ -19,15 +19,19 @@ TEST(Verdict, AnElectionEveryTwoMinutesDoesNotPage) {
   }
 }
 
-TEST(Verdict, ASteadyOutageEndsSoonerThanAFlappingOne) {
+TEST(Verdict, AnOutageThatReturnsStaysForFiveQuietMinutes) {
   JudgedCluster cluster("etcd");
   EXPECT_EQ(cluster.run(15, kAllDown), Alerts());
   EXPECT_EQ(cluster.run(5, kAllDown), Alerts{"TargetDown"});
   EXPECT_EQ(cluster.run(25), Alerts());
   cluster.run(25);
   EXPECT_EQ(cluster.run(20, kAllDown), Alerts{"TargetDown"});
-  EXPECT_EQ(cluster.run(70), Alerts{"TargetDown"});
+  EXPECT_EQ(cluster.run(295), Alerts{"TargetDown"});
   EXPECT_EQ(cluster.run(10), Alerts());
+
+  cluster.run(900);
+  EXPECT_EQ(cluster.run(20, kAllDown), Alerts{"TargetDown"});
+  EXPECT_EQ(cluster.run(25), Alerts());
 }
 
 TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {

@@ -101,7 +101,7 @@ class RunWithIncidents {
 
   causes::Causes observe(causes::Causes all, int second) {
     for (auto& cause : all) cause.since = wall(second);
-    incidents_.update(all, {}, steady(second), wall(second));
+    incidents_.update(all, steady(second), wall(second));
     for (auto& event : watch_.on_causes(all, wall(second))) journal_.push_back(std::move(event));
     return all;
   }
@@ -144,7 +144,7 @@ TEST(CauseWatch, AFlappingCauseKeepsItsEpisodesAcrossARestart) {
   RunWithIncidents first(journal, 0);
   for (int episode = 0; episode < 14; ++episode) first.add_episode(causes::Kind::link_fault, 30 * episode);
   EXPECT_EQ(RunWithIncidents(journal, 400).observe(dead_host(causes::Kind::link_fault), 410).at(0).episodes,
-            14U);
+            15U);
 }
 
 TEST(CauseWatch, AnAlertThatEndsBesideACauseIsNotCalledFixed) {
