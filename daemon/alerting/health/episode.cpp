@@ -219,7 +219,18 @@ void apply_judgement(Problem& problem, const Step& step, const Policy& policy) {
   if (is_given_up(problem)) problem.is_headline = false;
 }
 
-void remove_ended(Episode& episode) {
+/// A repair must not start an alert. Only the warning about a recurring problem may start between two
+/// failures.
+void withdraw_if_unsent(Problem& problem, const Policy& policy) {
+  if (!is_reported(problem) || !has_recovered(problem) || problem.code->impact == Impact::data) return;
+  const auto progress = policy.progress_of(problem);
+  const bool has_recurred = problem.lasted - problem.absent < problem.wait;
+  if (progress == Progress::firing || (progress == Progress::pending && has_recurred)) return;
+  problem.stage = Stage::waiting;
+  problem.is_headline = false;
+}
+
+void remove_ended(Episode& episode, const Policy& policy) {
   const bool is_calm = std::ranges::all_of(episode.problems, has_recovered);
   const bool was_reported = std::ranges::any_of(episode.problems, is_reported);
   for (auto& headline : episode.problems) {
@@ -240,7 +251,8 @@ void remove_ended(Episode& episode) {
   for (const auto& problem : episode.problems) {
     if (!is_reported(problem) || !has_ended(problem)) continue;
     // The symptoms of one outage take turns, which is no recurrence.
-    if (is_calm) episode.recurrence.note_end_of(problem.code->alert);
+    if (is_calm && policy.progress_of(problem) == Progress::firing)
+      episode.recurrence.note_end_of(problem.code->alert);
     if (problem.is_headline && problem.severity == Severity::critical)
       episode.ended_page = std::make_shared<const Problem>(problem);
   }
@@ -430,8 +442,9 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
       if (problem.state == State::unknown) apply_judgement(problem, step, policy);
+      withdraw_if_unsent(problem, policy);
     }
-    remove_ended(episode);
+    remove_ended(episode, policy);
   }
   std::erase_if(episodes, [](const auto& entry) {
     return entry.second.problems.empty() && entry.second.calm > kRemembered &&

@@ -29,6 +29,12 @@ std::optional<double> Policy::wait_of(const Code& code) const {
   return alert == alerts.end() ? std::nullopt : alert->second.wait;
 }
 
+Progress Policy::progress_of(const Problem& problem) const {
+  const auto found = alerts.find(problem.code);
+  return found == alerts.end() || !found->second.progress ? Progress::firing
+                                                          : found->second.progress(problem);
+}
+
 bool Policy::covers(const Problem& problem, const Code& other) const {
   const auto alert = alerts.find(problem.code);
   if (!alerts.empty() && (alert == alerts.end() || !alert->second.is_prompt)) return false;

@@ -10,12 +10,17 @@ namespace qw::health {
 
 Severity severity_of_label(std::string_view label);
 
+/// How far the alert of a reported problem has come. It is absent while its rule folds it into another alert.
+enum class Progress : std::uint8_t { absent, pending, firing };
+
 /// What the configuration and the loaded rules mean for the verdict.
 struct Policy {
   struct Alert {
     std::string severity;
     std::optional<double> wait = std::nullopt;  ///< the `for` of an override
     bool is_prompt = true;                      ///< the rule has no `for` of its own
+    /// Null if the rule fires as soon as the problem is reported.
+    std::function<Progress(const Problem&)> progress = nullptr;
   };
   /// A missing code has no alert. If the map is empty, Prometheus is assumed to evaluate the shipped rules.
   std::map<const Code*, Alert> alerts;
@@ -44,6 +49,8 @@ struct Policy {
   /// The highest that views may show. The problem of a disabled alert is only a warning.
   Severity severity_of(std::string_view alert) const;
   std::optional<double> wait_of(const Code& code) const;
+  /// Of a reported problem. It counts as firing if this daemon does not evaluate the rule.
+  Progress progress_of(const Problem& problem) const;
   /// Whether the alert of `problem` is sent, and is at least as urgent as the alert of `other`.
   bool covers(const Problem& problem, const Code& other) const;
   /// The same for an alert without a problem code, whose condition holds for these labels.

@@ -79,6 +79,8 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
   }
   for (auto& [key, entry] : entries_) {
     if (!entry.listed && fires(entry)) resolve(entry, now, wall);
+    entry.is_over = fires(entry) && entry.postponed_until && entry.said != Said::firing &&
+                    options_.backlog.is_over && options_.backlog.is_over(entry.alert->labels);
   }
   check_backlog(now);
   refresh_related(now);
@@ -174,7 +176,7 @@ bool Outbox::make_room(std::optional<Ended>& ended) {
 bool Outbox::is_waiting(const Entry& entry) const {
   // QuorumwatchNotificationsFail fires while an alert is waiting, so it must not wait for itself.
   if (entry.is_settling && !is_failing_) return false;
-  return !entry.refused && entry.said != state(*entry.alert);
+  return !entry.refused && !entry.is_over && entry.said != state(*entry.alert);
 }
 
 bool Outbox::is_held(const Entry& entry) const {
@@ -187,7 +189,7 @@ bool Outbox::is_repeated(const Entry& entry) const {
 }
 
 bool Outbox::wants_sending(const Entry& entry) const {
-  if (entry.refused) return false;
+  if (entry.refused || entry.is_over) return false;
   if (fires(entry)) return !is_held(entry);
   if (entry.said == Said::ended) return is_repeated(entry);
   return !is_held(entry) || entry.said != Said::nothing;

@@ -22,6 +22,8 @@ struct BacklogChecks {
   std::function<bool(const Labels&)> is_about_data;
   /// Whether a probe round that began after this time found an outage of the alert's target.
   std::function<bool(const Labels&, SteadyTime)> has_outage_since;
+  /// Whether the alert still fires only because its problem may recur. May be null.
+  std::function<bool(const Labels&)> is_over = nullptr;
 };
 
 /// What one Alertmanager still has to hear. It is a state, not a queue: for each alert it knows what that
@@ -106,6 +108,7 @@ class Outbox {
     std::optional<SteadyTime> postponed_until = std::nullopt;
     bool is_postponement_final = false;  ///< further failures do not extend it
     bool has_unsent_text = false;
+    bool is_over = false;  ///< it was postponed, and its problem has ended since
   };
   /// Alerts by their labels.
   struct SameLabels {

@@ -7,6 +7,27 @@
 #include "daemon/core/model/visibility.hpp"
 
 namespace qw {
+namespace {
+
+/// Empty for the alert of a cause.
+TargetId target_of(const Labels& alert) {
+  return {.system = std::string(alert.get("system")), .name = std::string(alert.get("target"))};
+}
+
+/// The symptoms of one group keep each other's alerts.
+bool is_alert_over(const health::Problems& problems, std::string_view alert) {
+  const auto own = std::ranges::find_if(problems, [alert](const health::Problem& problem) {
+    return problem.code->alert == alert && problem.stage == health::Stage::reported;
+  });
+  return own != problems.end() && own->code->impact != health::Impact::data &&
+         std::ranges::all_of(problems, [&](const health::Problem& other) {
+           const bool is_related = other.code->alert == alert || (other.code->group != health::Group::none &&
+                                                                  other.code->group == own->code->group);
+           return !is_related || health::is_long_over(other);
+         });
+}
+
+}  // namespace
 
 notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
   notify::BacklogChecks checks;
@@ -18,8 +39,7 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
     return health::impact_of(alert.get("alertname"), health::Severity::critical) == health::Impact::data;
   };
   checks.has_outage_since = [&pipeline](const Labels& alert, SteadyTime since) {
-    const TargetId target{.system = std::string(alert.get("system")),
-                          .name = std::string(alert.get("target"))};
+    const auto target = target_of(alert);
     const auto round = pipeline.series().last_round(target);
     if (!round || round->started < since) return false;
     return std::ranges::any_of(
@@ -27,6 +47,9 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
           return problem.state == health::State::failing && problem.impact == health::Impact::outage &&
                  !problem.code->is_measured();
         });
+  };
+  checks.is_over = [&pipeline](const Labels& alert) {
+    return is_alert_over(pipeline.engine().verdict().problems_of(target_of(alert)), alert.get("alertname"));
   };
   return checks;
 }

@@ -28,10 +28,31 @@ WallTime stored_time(Millis time) {
 template <class Visit>
 void visit_verdict_rules(const RuleEngine& engine, const Visit& visit) {
   for (std::size_t i = 0; i < engine.size(); ++i) {
-    for (const auto& rule : engine.group(i).group().rules) {
-      if (const auto codes = codes_of(*rule); !codes.empty()) visit(*rule, codes);
+    const auto& group = engine.group(i);
+    for (std::size_t number = 0; number < group.size(); ++number) {
+      const auto& rule = *group.group().rules[number];
+      if (const auto codes = codes_of(rule); !codes.empty()) visit(rule, codes, group, number);
     }
   }
+}
+
+/// The rules that wait aggregate some labels away, but keep the member and the scope.
+health::Progress progress_of(const AlertStatesPtr& states, const health::Problem& problem) {
+  auto out = health::Progress::absent;
+  if (!states) return out;
+  for (const auto& entry : states->all()) {
+    const auto& alert = *entry.alert;
+    const auto agrees = [&](std::string_view label) {
+      const auto own = problem.labels.get(label), value = alert.labels.get(label);
+      return own.empty() || value.empty() || own == value;
+    };
+    const bool is_of_other_target = !alert.target.empty() && (alert.target != problem.target.name ||
+                                                              alert.system != problem.target.system);
+    if (is_of_other_target || !agrees("member") || !agrees("scope")) continue;
+    if (alert.state == AlertState::firing) return health::Progress::firing;
+    if (alert.state == AlertState::pending) out = health::Progress::pending;
+  }
+  return out;
 }
 
 ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& problem, Millis now) {
@@ -210,13 +231,19 @@ void update_policy(RuleEngine& engine, const GroupSettings& settings) {
     }
   }
   policy.alerts.clear();
-  visit_verdict_rules(engine, [&policy](const Rule& rule, const auto& codes) {
+  visit_verdict_rules(engine, [&policy](const Rule& rule, const auto& codes, const ActiveGroup& group,
+                                        std::size_t number) {
     const auto severity = std::ranges::find(rule.labels, "severity", &NamedTemplate::name);
     health::Policy::Alert alert{
         .severity = severity == rule.labels.end() ? "" : std::string(severity->text.text()),
         .is_prompt = static_cast<double>(rule.hold) / 1000 <=
                      (codes.front()->severity == health::Severity::warning ? health::kHoldOfWarnings : 0)};
     if (rule.verdict_wait) alert.wait = static_cast<double>(*rule.verdict_wait) / 1000;
+    // The group lives until the next configuration, which replaces the policy too.
+    if (rule.hold > 0)
+      alert.progress = [&group, number](const auto& problem) {
+        return progress_of(group.alerts(number), problem);
+      };
     for (const auto* code : codes) policy.alerts.emplace(code, alert);
   });
 }
@@ -266,7 +293,7 @@ void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSe
   const auto stands_for_problem = [&](const health::Code& code) {
     return packed == state.rules.end() || (code.is_measured() && !packed_codes.contains(code.name));
   };
-  visit_verdict_rules(engine, [&](const Rule& rule, const auto& codes) {
+  visit_verdict_rules(engine, [&](const Rule& rule, const auto& codes, const auto&... /*place*/) {
     auto added = settings.scrape_labels ? *settings.scrape_labels : Labels();
     for (const auto& label : rule.labels) added.set(label.name, label.text.text());
     for (const auto& saved : state.rules) {

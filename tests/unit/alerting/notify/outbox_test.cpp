@@ -451,10 +451,11 @@ class BacklogTest : public OutboxTest {
     options.backlog = {
         .has_lost_members = [this] { return has_lost_members; },
         .is_about_data = [](const Labels& labels) { return labels.get("alertname") == "split"; },
-        .has_outage_since = [this](const Labels&, SteadyTime since) { return outage_seen >= since; }};
+        .has_outage_since = [this](const Labels&, SteadyTime since) { return outage_seen >= since; },
+        .is_over = [this](const Labels&) { return is_over; }};
     outbox = Outbox(options);
   }
-  bool has_lost_members = true;
+  bool has_lost_members = true, is_over = false;
   SteadyTime outage_seen = kStart;
 };
 
@@ -476,6 +477,19 @@ TEST_F(BacklogTest, WaitsForANewProbeOrTheSettlingTime) {
   EXPECT_EQ(said(outbox.due(kStart + 100s)), "down fires, later fires");
   outage_seen = now;
   update({alert("down"), alert("later")});
+  EXPECT_EQ(due(), "down fires");
+}
+
+TEST_F(BacklogTest, AnAlertThatOnlyAwaitsARecurrenceIsSentWhenItsProblemReturns) {
+  update({alert("down")});
+  outbox.note_failure(now, true);
+  now += 110s;
+  is_over = true;
+  update({alert("down")});
+  EXPECT_EQ(due(), "");
+  EXPECT_EQ(outbox.waiting(), 0U);
+  is_over = false;
+  update({alert("down")});
   EXPECT_EQ(due(), "down fires");
 }
 
