@@ -14,6 +14,7 @@ std::vector<Violation> check_run(const Run& run) {
   check_ends(audit);
   check_views(audit);
   check_texts(audit);
+  if (!run_->broken_invariant.empty()) audit.add(4, run_->broken_invariant, std::string(), 0);
   return audit.violations();
 }
 

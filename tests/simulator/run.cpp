@@ -135,7 +135,9 @@ Run simulate(Scenario scenario) {
     for (Index i = 0; i < monitors.size() && now % view_interval(run.scenario) == 0; ++i) {
       if (!monitors[i]->is_running()) continue;
       sample_views(monitors[i]->player(), i, now, run);
-      note_states(monitors[i]->player().engine().verdict(), run.reached);
+      const auto& verdict = monitors[i]->player().engine().verdict();
+      note_states(verdict, run.reached);
+      if (run.broken_invariant.empty()) run.broken_invariant = verdict.broken_invariant();
     }
   }
   run.notices = receiver.notices();

@@ -43,6 +43,7 @@ struct Run {
   std::vector<Notice> notices = {};
   std::vector<Shown> views = {};
   std::set<std::string> reached = {};  ///< of all_states() and critical_alerts()
+  std::string broken_invariant = {};   ///< the first that a daemon has reported about its own state
 
   int length() const { return static_cast<int>(moments.size()); }
   const Moment& at(int second) const { return moments.at(static_cast<Index>(second)); }

@@ -1,15 +1,19 @@
 #include "daemon/alerting/health/verdict.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <tuple>
 
 #include "daemon/alerting/health/cause_survey.hpp"
 #include "daemon/alerting/health/consumer_pages.hpp"
 #include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/excuses.hpp"
+#include "daemon/alerting/health/invariants.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/waits.hpp"
+#include "daemon/core/base/log.hpp"
 #include "daemon/core/base/stable_sort.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/tuning.hpp"
 
@@ -98,6 +102,7 @@ struct Verdict::Impl {
   bool update(const TargetId& id, Step step, const Survey* survey);
   static void begin_watching(Subject& target, SteadyTime at);
   bool update_causes();
+  void check_invariants(const TargetId& id, const Episodes& episodes, const Problem* blinding);
 
   Policy policy;
   causes::Causes causes;
@@ -111,7 +116,17 @@ struct Verdict::Impl {
   std::map<TargetId, Levels> alert_levels;
   SteadyTime now, series_taken;
   WallTime wall;
+  std::string broken_invariant;
 };
+
+void Verdict::Impl::check_invariants(const TargetId& id, const Episodes& episodes, const Problem* blinding) {
+  if (!broken_invariant.empty()) return;
+  broken_invariant = find_broken_invariant(episodes, blinding).value_or("");
+  if (broken_invariant.empty()) return;
+  log::error("The state of the alerts is inconsistent. Monitoring continues. Please report this as a bug.",
+             {{"system", id.system}, {"target", id.name}, {"detail", broken_invariant}});
+  assert(false && "an invariant of the verdict does not hold");
+}
 
 bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) {
   auto& subject = subjects[id];
@@ -119,7 +134,9 @@ bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) 
   if (step.observed.empty() && subject.episodes->empty()) return false;
 
   auto next = std::make_shared<Episodes>(*subject.episodes);
+  const auto* const blinding = step.blinding;
   advance(*next, std::move(step), policy);
+  check_invariants(id, *next, blinding);
   update_texts(*next);
   if (survey != nullptr) add_members(*next, *survey);
   hold_figures(*next, *subject.episodes, wall);
@@ -348,6 +365,10 @@ Problems Verdict::problems() const {
                       !problem.is_headline);
   });
   return out;
+}
+
+const std::string& Verdict::broken_invariant() const {
+  return impl_->broken_invariant;
 }
 
 std::vector<std::shared_ptr<const Episodes>> Verdict::state() const {

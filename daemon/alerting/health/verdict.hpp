@@ -45,6 +45,9 @@ class Verdict {
   /// The consumers that have lost messages, and whether each is in use. Valid until the next round.
   std::span<const ConsumersInUse::value_type> consumers_in_use(const TargetId& target) const;
 
+  /// The first violation of invariants.hpp, or empty. A build with assertions stops at it instead.
+  const std::string& broken_invariant() const;
+
   /// The state to save. It is immutable, so a worker may read it.
   std::vector<std::shared_ptr<const Episodes>> state() const;
   /// Continues the episodes of an earlier run or of another daemon.
