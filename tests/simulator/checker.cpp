@@ -7,15 +7,21 @@
 
 namespace qw::sim {
 
-std::vector<Violation> check_run(const Run& run) {
-  Audit audit(run);
+std::vector<Violation> Checker::check(Exceptions allowed) {
+  Audit audit(*run_, allowed);
   check_missing_alerts(audit);
+  check_less_monitoring(audit, alone_);
   check_needless_pages(audit);
+  check_needless_warnings(audit);
   check_ends(audit);
   check_views(audit);
   check_texts(audit);
   if (!run_->broken_invariant.empty()) audit.add(4, run_->broken_invariant, std::string(), 0);
   return audit.violations();
+}
+
+std::vector<Violation> check_run(const Run& run) {
+  return Checker(run).check(Exceptions::all());
 }
 
 Scenario shrink(Scenario scenario, const Violation& violation) {

@@ -277,6 +277,7 @@ void draw_neglect(Dice& dice, Scenario& out) {
 }  // namespace
 
 Scenario draw_scenario(std::uint32_t seed) {
+  if (seed >= kFirstEscalationSeed) return draw_escalation_scenario(seed);
   if (seed >= kFirstConsumerSeed) return draw_consumer_scenario(seed);
   Dice dice(seed);
   Scenario out;

@@ -103,7 +103,7 @@ Moment step_all(const Environment& environment, Monitor::Clusters clusters, Moni
     };
     out.harms[i].set(Harm::unseen, std::ranges::any_of(out.daemons, &Moment::Daemon::is_running) &&
                                        std::ranges::none_of(out.daemons, sees));
-    // docs/concepts.md: no daemon measures the clock of a single server that its own host's daemon has taken.
+    // docs/limits.md: no daemon measures the clock of a single server that its own host's daemon has taken.
     const auto shares_clock = [i](const auto& monitor) { return monitor->probes_only_own_host(i); };
     if (clusters[i]->plan().one_node && std::ranges::any_of(monitors, shares_clock)) {
       for (auto& daemon : out.daemons) daemon.sights[i].decidable.reset(Harm::clock_skew);
@@ -218,6 +218,7 @@ std::string print_timeline(const Run& run) {
     text += fmt::format(", incident {}, raised at {}", notice.incident, notice.began);
     if (notice.ended < run.length())
       text += fmt::format(", {} at {}", notice.has_expired ? "expired" : "resolved", notice.ended);
+    if (notice.saw_no_recovery) text += " with no recovery seen";
     lines.emplace(is_sent ? notice.notified : notice.arrived, text);
   }
   std::string out;

@@ -179,9 +179,12 @@ struct Scenario {
 
 /// Seeds from this one on draw consumers with habits, and mostly let the daemon observe them for an hour.
 inline constexpr std::uint32_t kFirstConsumerSeed = 1'000'000;
+/// Seeds from this one on draw a fault that is reported, and then becomes worse.
+inline constexpr std::uint32_t kFirstEscalationSeed = 2'000'000;
 
 Scenario draw_scenario(std::uint32_t seed);
 Scenario draw_consumer_scenario(std::uint32_t seed);
+Scenario draw_escalation_scenario(std::uint32_t seed);
 /// One statement a line.
 std::string print_scenario(const Scenario& scenario);
 /// Reads that text, in which semicolons may replace line breaks. Throws std::invalid_argument.

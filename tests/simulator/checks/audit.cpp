@@ -29,7 +29,7 @@ bool is_disk_full(const Scenario& scenario, std::string_view host, int at) {
 
 }  // namespace
 
-Audit::Audit(const Run& run) : run_(&run) {
+Audit::Audit(const Run& run, Exceptions allowed) : run_(&run), allowed_(allowed) {
   for (Index cluster = 0; cluster < scenario().clusters.size(); ++cluster) {
     for (const auto& promise : promises_for(scenario(), cluster)) {
       for (Index part = 0; part < count_parts(scenario().clusters[cluster], promise.harm); ++part)
@@ -52,7 +52,7 @@ Audit::Audit(const Run& run) : run_(&run) {
 std::vector<const Duty*> Audit::duties_of(const Notice& notice) const {
   std::vector<const Duty*> out;
   for (const auto& duty : duties_) {
-    if (duty.promise.is_page == notice.is_page && std::ranges::count(duty.stating, &notice) > 0)
+    if (duty.promise.is_page == is_page_by_default(notice) && std::ranges::count(duty.stating, &notice) > 0)
       out.push_back(&duty);
   }
   return out;
@@ -60,6 +60,20 @@ std::vector<const Duty*> Audit::duties_of(const Notice& notice) const {
 
 int Audit::longest_interval() const {
   return std::ranges::max(scenario().clusters, {}, &ClusterPlan::interval).interval;
+}
+
+bool Audit::is_page_by_default(const Notice& notice) const {
+  return notice.is_page ||
+         (scenario().change == Override::lowered && notice.alert() == scenario().overridden);
+}
+
+bool Audit::may_count_as_lag(Index cluster, int at) const {
+  const auto may_disconnect = [at](const Fault& fault) {
+    return (fault.kind <= FaultKind::partitioned || fault.kind == FaultKind::daemon_paused) &&
+           fault.is_active(at);
+  };
+  return allows(Exception::lag_includes_outage) && is_harmed({cluster, Harm::outage}, at) &&
+         std::ranges::any_of(scenario().faults, may_disconnect);
 }
 
 bool Audit::observes(Concern concern, Index number, int at) const {

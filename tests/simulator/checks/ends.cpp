@@ -1,4 +1,6 @@
 #include "tests/simulator/checks/audit.hpp"
+#include "tests/simulator/checks/recurrence.hpp"
+#include "tests/simulator/checks/warning_reasons.hpp"
 #include "tests/simulator/model/environment.hpp"
 
 namespace qw::sim {
@@ -14,38 +16,54 @@ bool was_resolved(const Audit& audit, const Notice& notice) {
              notice.began, notice.ended + 1, [&](int at) { return audit.is_configured(notice, at); });
 }
 
-void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
-  const auto concern = duty.concern;
-  if (concern.harm == Harm::unseen || !cluster_of(notice) || !was_resolved(audit, notice)) return;
-  const int end = notice.ended;
-  const auto daemon = daemon_of(notice);
-  // Each side of a split brain measures its replicas against its own leader.
-  if (concern.harm == Harm::replica_lag && audit.is_harmed({concern.cluster, Harm::split_brain}, end)) return;
-  // No replica can have a link to a leader that is down, and the outage has its own page.
-  if (notice.alert() == "ReplicationLinkDown" && audit.is_harmed({concern.cluster, Harm::outage}, end))
-    return;
-  // A warning may be folded before the alert of its cause fires.
-  const bool may_fold =
-      !duty.promise.is_page && !is_of_consumer(concern.harm) && audit.scenario().explains(end);
-  const int replaced_by = end + (may_fold ? kWaitForCause + kDelivery : 10);
-  if (!audit.always(notice.began, replaced_by + 10, [&](int at) { return audit.is_harmed(concern, at); }))
-    return;
-  // Otherwise the alert was about the daemon's view, or the harm has been unknown for too long.
-  const auto is_observed = [&](int at) { return audit.observes(concern, daemon, at); };
-  if (audit.count(std::max(notice.began, end - kLongPeriod + 60), end - 30, is_observed) <=
-      2 * audit.longest_interval())
-    return;
-  // A split brain also ends if one side is no longer seen. An outage ends if only a write would show it, or
-  // if a replaced primary that accepts writes returns. The others depend on which members are in view.
+bool may_be_masked(const Audit& audit, Harm harm) {
   const auto can_mask = [](const Fault& fault) {
     return fault.kind == FaultKind::disk_full || fault.kind == FaultKind::promotion;
   };
-  const bool needs_sight =
-      (concern.harm >= Harm::split_brain && concern.harm <= Harm::member_down) ||
-      (concern.harm == Harm::outage && std::ranges::any_of(audit.scenario().faults, can_mask));
-  if (needs_sight && !audit.always(notice.began, end, is_observed)) return;
-  if (!audit.ever(end, replaced_by, [&](int at) { return audit.is_covered(duty, at); }))
-    audit.add(3, "ends while the harm lasts", notice, end);
+  return harm == Harm::outage && audit.allows(Exception::masked_outage_ends) &&
+         std::ranges::any_of(audit.scenario().faults, can_mask);
+}
+
+void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
+  using enum Exception;
+  const auto concern = duty.concern;
+  if (!cluster_of(notice) || !was_resolved(audit, notice)) return;
+  const int end = notice.ended;
+  if (concern.harm == Harm::replica_lag && audit.is_harmed({concern.cluster, Harm::split_brain}, end) &&
+      audit.allows(lag_ends_in_split_brain))
+    return;
+  const bool may_fold = !duty.promise.is_page && !is_of_consumer(concern.harm) &&
+                        audit.scenario().explains(end) && audit.allows(folded_before_cause_fires);
+  const int replaced_by = end + (may_fold ? kWaitForCause + kDelivery : 10);
+  // The page about the lesser harm does not replace the one that says that the harm has become worse.
+  const bool is_worsened = !notice.labels.get("worsened").empty();
+  const auto is_replaced = [&](int at) {
+    return std::ranges::any_of(duty.covering, [&](const Notice* other) {
+      const bool is_lesser = is_worsened && other->began < notice.began && other->alert() == notice.alert() &&
+                             other->labels.get("worsened").empty();
+      return !is_lesser && audit.is_covered_by(duty, *other, at);
+    });
+  };
+  if (!audit.always(notice.began, replaced_by + 10, [&](int at) { return audit.is_harmed(concern, at); }) ||
+      audit.ever(end, replaced_by, is_replaced))
+    return;
+
+  const auto is_observed = [&](int at) { return audit.observes(concern, daemon_of(notice), at); };
+  const auto was_observed_since = [&](int from) {
+    return audit.count(from, end - 30, is_observed) > 2 * audit.longest_interval();
+  };
+  // Otherwise the alert was about the daemon's view, and not about this harm.
+  if (!was_observed_since(notice.began - (duty.promise.onset > 0 ? 0 : duty.promise.most))) return;
+  // Only the time in which the cluster responds counts towards the 15 minutes without evidence.
+  int unconfirmed_since = end;
+  for (int responded = 0; unconfirmed_since > 0 && responded < kLongPeriod - 60; --unconfirmed_since)
+    responded += audit.sight(daemon_of(notice), concern.cluster, unconfirmed_since).has_response ? 1 : 0;
+  const bool is_given_up = !was_observed_since(unconfirmed_since);
+  if (is_given_up && notice.saw_no_recovery) return;
+  if (may_be_masked(audit, concern.harm) && !is_given_up && !audit.always(notice.began, end, is_observed))
+    return;
+  audit.add(3, is_given_up ? "ends without saying that no recovery was seen" : "ends while the harm lasts",
+            notice, end);
 }
 
 /// A split brain and lost writes are reported for a fixed period, even if they end at once.
@@ -63,12 +81,11 @@ void check_period(Audit& audit, const Notice& notice) {
   if (!lasts) audit.add(3, "ends before its period", notice, notice.ended);
 }
 
-/// A daemon that dies while its target moves leaves its copy of an alert to expire.
 bool may_expire(const Audit& audit, const Notice& notice, int until) {
   const auto cluster = cluster_of(notice);
-  return cluster && audit.is_shared(*cluster) && audit.ever(notice.arrived, until, [&](int at) {
-    return !audit.daemon(daemon_of(notice), at).is_running;
-  });
+  return audit.allows(Exception::orphaned_copy_expires) && cluster && audit.is_shared(*cluster) &&
+         audit.ever(notice.arrived, until,
+                    [&](int at) { return !audit.daemon(daemon_of(notice), at).is_running; });
 }
 
 /// Checks that one page ends after the recovery, and is not endless while its subject is unknown.
@@ -84,9 +101,9 @@ class LateEndCheck {
   void run() {
     const int end = std::min(notice_->ended, audit_->run().length() - kDelivery);
     if (may_expire(*audit_, *notice_, end)) return;
-    const int calm = duties_.empty() ? kLongestCalm : duties_.front()->promise.ends_within;
-    int limit = calm + (3 * audit_->longest_interval()) + 15;
-    if (cluster_ && audit_->is_shared(*cluster_)) limit += kWarmUp + kDelivery;
+    const int calm = std::max(duties_.empty() ? kLongestCalm : duties_.front()->promise.ends_within,
+                              may_be_held(*audit_, *notice_) ? kQuietPeriod + window() : 0);
+    const int limit = calm + (3 * audit_->longest_interval()) + 15;
     for (int at = notice_->began, recovered = 0, responding = 0, warm_up = 0, warm_until = 0; at < end;
          ++at) {
       if (has_new_signals(at)) {
@@ -115,8 +132,12 @@ class LateEndCheck {
   }
 
  private:
+  /// The loss ratio shows a recovery only after a minute.
+  int window() const { return is_one_of(*notice_, {"HeavyPacketLoss", "LinkFault"}) ? 60 : 0; }
+
   /// A shared target moves whenever one of the daemons starts, stops or loses its network.
   bool has_new_signals(int at) const {
+    if (!audit_->allows(Exception::new_probes_warm_up)) return false;
     const bool is_shared = cluster_ && audit_->is_shared(*cluster_);
     for (Index number = 0; number < audit_->scenario().daemons.size(); ++number) {
       const auto& daemon = audit_->daemon(number, at);
@@ -132,8 +153,9 @@ class LateEndCheck {
     if (audit_->has_reason(*notice_, duties_, daemon_, at)) return true;
     if (!cluster_ || !audit_->is_configured(*notice_, at)) return false;
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
+    const bool is_wider = has(Harm::outage) || has(Harm::split_brain) || has(Harm::database_full);
     const bool is_of_shards = is_one_of(*notice_, {"PartitionsLeaderless", "PartitionsUnderMinIsr"});
-    return has(Harm::outage) || has(Harm::split_brain) || has(Harm::database_full) ||
+    return (is_wider && audit_->allows(Exception::wider_harm_prolongs_page)) ||
            (is_of_shards && (has(Harm::shards_degraded) || has(Harm::shards_offline)));
   }
 
@@ -156,8 +178,7 @@ class LateEndCheck {
 
   bool responds(int at) const { return for_all_witnesses(at, &Sight::has_response); }
   bool shows_recovery(int at) const {
-    // A cause that keeps recurring is reported through its gaps.
-    if (!cluster_ || has_growing_backlog(at)) return false;
+    if ((!cluster_ && audit_->allows(Exception::cause_ends_late)) || has_growing_backlog(at)) return false;
     if (for_all_witnesses(at, &Sight::is_complete)) return true;
     return std::ranges::any_of(duties_, [&](const Duty* duty) {
       const auto [cluster, harm, part] = duty->concern;
@@ -190,18 +211,14 @@ void check_final_recovery(Audit& audit, const Notice& notice) {
   const auto cluster = cluster_of(notice), consumer = consumer_of(notice);
   if (!notice.is_page && cluster && consumer && scenario.clusters[*cluster].consumers()[*consumer].rests > 0)
     return;
-  const bool has_period = !notice.is_page || notice.alert() == "DivergedWrites";
+  const auto reason = audit.is_page_by_default(notice) ? std::nullopt : reason_for_warning(audit, notice);
+  const int period = notice.alert() == "DivergedWrites" ? kLongPeriod : reason ? reason->window : 0;
   int recovered = scenario.repaired_at();
   while (cluster && consumer && recovered < audit.run().length() &&
          audit.is_harmed({*cluster, Harm::stuck_consumer, *consumer}, recovered))
     ++recovered;
-  int limit =
-      recovered + (has_period ? kLongPeriod : 0) + kPostponement + (3 * audit.longest_interval()) + 30;
-  // docs/limits.md: a cause is held for twice its gap, which grows with a missed episode or a second fault.
-  const auto may_lengthen_gap = [&](const Fault& fault) {
-    return fault.off > 0 && (fault.on < 2 * audit.longest_interval() || scenario.faults.size() > 1);
-  };
-  if (!cluster && std::ranges::any_of(scenario.faults, may_lengthen_gap)) limit += kPostponement;
+  int limit = recovered + period + kPostponement + (3 * audit.longest_interval()) + 30;
+  if (may_be_held(audit, notice)) limit += kQuietPeriod - kLongestCalm;
   if (may_expire(audit, notice, limit)) limit += kLifetime;
   if (notice.ended > limit && limit + kDelivery < audit.run().length())
     audit.add(5, "outlasts all faults", notice, limit);

@@ -11,7 +11,7 @@ namespace {
 /// Of the consumer signals and the loss ratio.
 constexpr int kWindow = 60;
 
-/// docs/concepts.md: a lost primary pages 15 s after its failover should have ended.
+/// docs/limits.md: a lost primary pages 15 s after its failover should have ended.
 int outage_wait(System system) {
   constexpr int kConfirmation = 15;
   if (system == System::postgres) return kConfirmation;
@@ -124,6 +124,8 @@ bool states(const Run& run, const Notice& notice, Concern concern, const Promise
 bool replaces(const Run& run, const Notice& notice, Concern concern, const Promise& promise) {
   using enum Harm;
   if (!is_urgent_enough(run.scenario, notice, promise)) return false;
+  // Lowering one alert must not lower the page about another harm.
+  if (promise.is_page && !notice.is_page) return false;
   const auto harm = concern.harm;
   if (!cluster_of(notice)) {
     // A cause folds warnings, and the pages about reachability and redundancy.
@@ -133,9 +135,7 @@ bool replaces(const Run& run, const Notice& notice, Concern concern, const Promi
   }
   if (cluster_of(notice) != concern.cluster) return false;
   if (is_of_consumer(harm)) {
-    // A consumer in a crash loop sends one page, under either name.
-    const bool is_stall = (harm == stuck_consumer || (harm == stopped_consumer && notice.is_page)) &&
-                          notice.alert() == "ConsumerStalled";
+    const bool is_stall = harm == stuck_consumer && notice.alert() == "ConsumerStalled";
     return (is_stall || is_one_of(notice, {"ConsumerStopped", "ConsumerLagLong"})) &&
            names_part(run.scenario, notice, concern);
   }

@@ -8,6 +8,8 @@
 /// What the manual promises: which alerts report which harm, and how soon.
 namespace qw::sim {
 
+/// A probe's timeout, and the evaluation of the rules that follows a round.
+inline constexpr int kProcessing = 5;
 /// All of the daemon's postponements of a page together.
 inline constexpr int kPostponement = 120;
 /// With `causes.explain`, a warning may wait this long for the alert of its cause.

@@ -3,18 +3,15 @@
 #include <functional>
 
 #include "tests/simulator/checks/audit.hpp"
+#include "tests/simulator/checks/worse_harm.hpp"
 
 namespace qw::sim {
 namespace {
 
-/// A probe's timeout, and the evaluation of the rules that follows a round.
-constexpr int kProcessing = 5;
 /// A daemon that has just started waits before it trusts its view.
 constexpr int kStartup = 50;
 /// For which a signal must have seen the healthy state to know what is usual.
 constexpr int kHistory = 30;
-/// The longest that an intermittent isolation of the daemon may add to the wait of a page.
-constexpr int kLongestIsolationWait = 300;
 
 /// Checks that one daemon fulfils one duty.
 class DutyCheck {
@@ -45,15 +42,29 @@ class DutyCheck {
     }
     if (const auto at = find_unreported_recurrence())
       return audit_->add(1, fmt::format("no {} for recurring {}", alert, harm), concern_, *at);
-    if (!is_worse_harm()) return;
-    if (const auto at = find_overdue([this](int t) { return has_own_incident(t); }))
-      audit_->add(2, fmt::format("{} joins the group of an earlier page", harm), concern_, *at);
+    const bool is_lowered = scenario.change == Override::lowered && is_overridden();
+    if (WorseHarm::applies_to(*duty_) && !is_lowered) check_worse_harm();
   }
 
  private:
+  void check_worse_harm() {
+    const WorseHarm worse(*audit_, *duty_);
+    const auto find_late = [&](bool (WorseHarm::*has_rung)(int) const) {
+      const auto test = std::bind_front(has_rung, &worse);
+      const auto due = find_overdue(test);
+      return due ? find_overdue(test, worse.extra_wait(*due)) : due;
+    };
+    const auto harm = name_of(concern_.harm);
+    if (const auto at = find_late(&WorseHarm::has_own_incident))
+      return audit_->add(2, fmt::format("{} joins the group of an earlier page", harm), concern_, *at);
+    if (const auto at = find_late(&WorseHarm::passes_silences))
+      audit_->add(2, fmt::format("the silence of an earlier page mutes {}", harm), concern_, *at);
+  }
+
   bool is_overridden() const {
     const auto& alert = audit_->scenario().overridden;
-    return std::ranges::count(duty_->promise.alerts, alert) > 0;
+    // The symptoms of a cause must be reported in any case.
+    return alert != "LinkFault" && std::ranges::count(duty_->promise.alerts, alert) > 0;
   }
   bool is_delayed() const { return audit_->scenario().change == Override::delayed && is_overridden(); }
   bool can_report(int at) const {
@@ -67,10 +78,11 @@ class DutyCheck {
   int postponement(int at) const {
     const auto& daemon = audit_->daemon(daemon_, at);
     const bool explains = audit_->scenario().explains(at);
-    if (!duty_->promise.is_page && explains && !is_of_consumer(concern_.harm))
+    if (!duty_->promise.is_page && explains && !is_of_consumer(concern_.harm) &&
+        audit_->allows(Exception::warning_waits_for_cause))
       return kWaitForCause + kDelivery;
-    if (!daemon.is_running || daemon.loses_requests || audit_->is_shared(concern_.cluster))
-      return kPostponement + kDelivery;
+    if (!daemon.is_running || daemon.loses_requests) return kPostponement + kDelivery;
+    if (audit_->is_shared(concern_.cluster)) return kPostponement;
     // Lost members may mean blindness, and an outage may come to include the harm.
     const bool is_in_doubt =
         std::ranges::any_of(daemon.sights, &Sight::misses_member) ||
@@ -82,10 +94,11 @@ class DutyCheck {
   }
 
   /// When the daemon has observed the unbroken harm for longer than the promise allows.
-  std::optional<int> find_overdue(const std::function<bool(int)>& is_reported) const {
+  std::optional<int> find_overdue(const std::function<bool(int)>& is_reported, int extra = 0) const {
     const auto& promise = duty_->promise;
-    const int limit =
-        promise.onset + promise.unbroken + (is_delayed() ? kOverriddenWait : promise.most) + kProcessing;
+    const int limit = promise.onset + promise.unbroken + (is_delayed() ? kOverriddenWait : promise.most) +
+                      kProcessing + extra;
+    const bool needs_history = promise.needs_history && audit_->allows(Exception::slow_path_needs_history);
     for (int at = 0, observed = 0, streak = 0, postponed = 0, history = 0;
          at < audit_->run().length() - kDelivery; ++at) {
       if (has_changed(at)) history = 0;
@@ -102,7 +115,7 @@ class DutyCheck {
       if (is_reported(at) || has_new_name(at)) observed = streak = 0;
       // Probes find the harm up to one interval after it begins, and confirm a wait up to one after its end.
       if (streak > 2 * interval_) ++observed;
-      if (observed > limit + postponed && (!promise.needs_history || history >= kHistory)) return at;
+      if (observed > limit + postponed && (!needs_history || history >= kHistory)) return at;
     }
     return std::nullopt;
   }
@@ -116,9 +129,11 @@ class DutyCheck {
   /// Harm that is present for a third of the time must be reported. Elections and glimpses do not count.
   std::optional<int> find_unreported_recurrence() const {
     const auto& promise = duty_->promise;
-    if (is_delayed() || promise.needs_history || promise.unbroken > 0) return std::nullopt;
-    // At that rate, the documented clock gains a quarter of a second in each second.
-    const int window = std::max(450, (4 * (promise.most + kIntermittentMargin)) + kPostponement + 30);
+    if (promise.unbroken > 0 || (promise.needs_history && audit_->allows(Exception::slow_path_needs_history)))
+      return std::nullopt;
+    // The alert is due within four times its wait.
+    const int wait = is_delayed() ? kOverriddenWait : promise.most;
+    const int window = std::max(450, (4 * (wait + kIntermittentMargin)) + kPostponement + 30);
     const int shortest = std::max(10, 2 * interval_);
     std::vector<int> failing;
     for (int at = 0, streak = 0, since = 0; at < audit_->run().length() - kDelivery; ++at) {
@@ -142,7 +157,8 @@ class DutyCheck {
   /// A consumer that empties its backlog between its pauses, as a frequent job does, delays no message for
   /// longer than one pause.
   bool has_caught_up(int at) const {
-    return (concern_.harm == Harm::stopped_consumer || concern_.harm == Harm::hung_consumer) &&
+    return audit_->allows(Exception::consumer_catches_up) &&
+           (concern_.harm == Harm::stopped_consumer || concern_.harm == Harm::hung_consumer) &&
            !audit_->is_harmed({concern_.cluster, Harm::consumer_lag, concern_.part}, at);
   }
 
@@ -164,91 +180,12 @@ class DutyCheck {
     return found == notices.end() ? nullptr : &*found;
   }
 
-  bool is_worse_harm() const {
-    const bool is_lowered = audit_->scenario().change == Override::lowered && is_overridden();
-    return !is_lowered && (concern_.harm == Harm::outage || concern_.harm == Harm::more_shards_offline ||
-                           concern_.harm == Harm::split_brain);
-  }
-
-  /// Whether the pager has rung for this harm, and not only for a lesser one that shares its group.
-  bool has_own_incident(int at) const {
-    return std::ranges::any_of(duty_->covering, [&](const Notice* notice) {
-      if (!audit_->is_covered_by(*duty_, *notice, at)) return false;
-      const auto& first = *std::ranges::find(audit_->run().notices, notice->incident, &Notice::incident);
-      return audit_->ever(first.began - (2 * interval_) - kProcessing, first.arrived + kProcessing,
-                          [&](int t) { return seems_harmed(daemon_of(first), t); });
-    });
-  }
-
-  bool seems_harmed(Index daemon, int at) const {
-    if (audit_->is_harmed(concern_, at)) return true;
-    if (concern_.harm == Harm::outage)
-      return std::ranges::any_of(audit_->daemon(daemon, at).sights, &Sight::has_timeout);
-    // Sentinel replaces an isolated primary, so the routes treat that as the start of the split brain.
-    return concern_.harm == Harm::split_brain &&
-           audit_->scenario().clusters[concern_.cluster].system == System::redis;
-  }
-
   Audit* audit_;
   const Duty* duty_;
   Concern concern_;
   Index daemon_;
   int interval_;
 };
-
-/// When the whole installation must have paged for what a daemon with one target pages for in this notice.
-int deadline_with_more_targets(const Audit& audit, const Notice& notice) {
-  const int limit = notice.arrived + kPostponement + kDelivery;
-  const auto is_all_unseen = [&](int at) {
-    return std::ranges::all_of(audit.run().at(at).harms,
-                               [](const auto& harms) { return harms.has(Harm::unseen); });
-  };
-  if (audit.scenario().clusters.size() == 1 || audit.count(notice.began, limit, is_all_unseen) < 15)
-    return limit;
-  // Clusters that vanish together look like the daemon's isolation. That has a wait of its own, of 60 s. The
-  // margin is for separate failures, and for the part of each that falls between two probes.
-  constexpr double kWait = 60 + (2 * kIntermittentMargin), kRecoveryRate = 0.125;
-  // An isolation that is too rare to page by itself must not postpone the cluster's page for ever.
-  const int latest = std::min(limit + kLongestIsolationWait, audit.run().length());
-  int due = 0;
-  for (double clock = 0; due < latest && clock < kWait; ++due)
-    clock = std::max(0.0, clock + (is_all_unseen(due) ? 1 : -kRecoveryRate));
-  return std::max(limit, due + kDelivery);
-}
-
-/// Property 4: what one daemon reports about the first cluster alone, the whole installation reports too.
-void check_less_monitoring(Audit& audit) {
-  auto smaller = audit.scenario();
-  if (smaller.clusters.size() + smaller.daemons.size() == 2 && !smaller.explain) return;
-  smaller.clusters.resize(1);
-  smaller.daemons.resize(1);
-  smaller.explain = false;
-  smaller.tail = 1;
-  std::erase_if(smaller.faults, [](const Fault& fault) { return fault.kind == FaultKind::explain_toggled; });
-
-  std::optional<Run> alone;
-  for (const auto& duty : audit.duties()) {
-    const auto concern = duty.concern;
-    if (concern.cluster != 0 || !duty.promise.is_page || concern.harm == Harm::unseen) continue;
-    const auto is_covered = [&](int at) { return audit.is_covered(duty, at); };
-    const auto is_observed = [&](int at) { return audit.observes(concern, 0, at); };
-    const auto is_unreported = [&](int at) { return is_observed(at) && !is_covered(at); };
-    const int wait = duty.promise.onset + duty.promise.unbroken + duty.promise.least;
-    if (audit.count(0, audit.run().length(), is_unreported) < 60 + wait) continue;
-    if (!alone) alone = simulate(smaller);
-    for (const auto& notice : alone->notices) {
-      const int limit = deadline_with_more_targets(audit, notice);
-      if (!states(*alone, notice, concern, duty.promise) || !cluster_of(notice) || notice.ended < limit)
-        continue;
-      const bool is_real =
-          audit.count(notice.arrived, limit, is_observed) >= 60 && audit.ever(limit - 30, limit, is_observed);
-      if (is_real && audit.always(notice.arrived, limit, [&](int at) { return audit.delivers(0, at); }) &&
-          !audit.ever(notice.began, limit, is_covered))
-        audit.add(4, fmt::format("more monitoring silenced {}", name_of(concern.harm)), concern,
-                  notice.arrived);
-    }
-  }
-}
 
 }  // namespace
 
@@ -259,7 +196,6 @@ void check_missing_alerts(Audit& audit) {
     for (Index daemon = 0; daemon < audit.scenario().daemons.size(); ++daemon)
       DutyCheck(audit, duty, daemon).run();
   }
-  check_less_monitoring(audit);
 }
 
 }  // namespace qw::sim

@@ -4,6 +4,7 @@
 
 #include "tests/simulator/checks/audit.hpp"
 #include "tests/simulator/checks/expected_consumers.hpp"
+#include "tests/simulator/checks/waits.hpp"
 
 namespace qw::sim {
 namespace {
@@ -17,15 +18,15 @@ class PageCheck {
         duties_(audit.duties_of(notice)),
         cluster_(cluster_of(notice)),
         daemon_(daemon_of(notice)),
-        recently_(notice.began - (2 * audit.longest_interval()) - 5) {}
+        recently_(notice.began - audit.probe_delay()) {}
 
   void run() {
     const int began = notice_->began;
     const auto is_justified = [this](int at) { return has_reason(at); };
-    // Causes and the loss ratio have a memory of about a minute.
-    const bool remembers = !cluster_ || notice_->alert() == "HeavyPacketLoss";
-    // A server that stops with a full disk cannot report the repair.
-    const int memory = notice_->alert() == "DiskFault" ? kLongPeriod : remembers ? kLongestCalm : 0;
+    // The loss ratio is that of the last minute.
+    const bool remembers = is_one_of(*notice_, {"HeavyPacketLoss", "LinkFault"}) ||
+                           (!cluster_ && audit_->allows(Exception::cause_pages_after_repair));
+    const int memory = remembers ? kLongestCalm : 0;
     if (!audit_->ever(recently_ - memory, began + 1, is_justified))
       return audit_->add(5, "pages without a reason", *notice_, began);
     if (is_stale())
@@ -38,6 +39,8 @@ class PageCheck {
       return audit_->add(5, "pages for the lag of a member that is down", *notice_, began);
     if (is_lag_of_returning_member())
       return audit_->add(5, "pages before a returning member has had time to catch up", *notice_, began);
+    // A lowered page about a consumer cannot be told from the warning of the same name.
+    if (is_about_status() && !notice_->is_page) return;
     if (is_about_status() && began < when_expected(audit_->run(), *cluster_, part()).possibly)
       return audit_->add(5, "pages for a consumer that is not expected to run", *notice_, began);
     if (is_about_status() ? has_consumer_waited() : has_waited()) return;
@@ -149,13 +152,7 @@ class PageCheck {
       return activity.is_waiting && (!activity.is_connected || duties_.front()->promise.onset > 0);
     }
     if (has_reason(at)) return true;
-    // docs/signals.md: the lag of a disconnected replica also counts the time in which nothing was written.
-    const auto may_disconnect = [at](const Fault& fault) {
-      return (fault.kind <= FaultKind::partitioned || fault.kind == FaultKind::daemon_paused) &&
-             fault.is_active(at);
-    };
-    if (is_about(Harm::replica_lag))
-      return has(Harm::outage) && std::ranges::any_of(audit_->scenario().faults, may_disconnect);
+    if (is_about(Harm::replica_lag)) return audit_->may_count_as_lag(*cluster_, at);
     // A server reports the age of a backlog, whatever the name of its target was.
     if (is_about(Harm::consumer_lag)) return audit_->is_harmed(duties_.front()->concern, at);
     if (is_about(Harm::outage) || is_about(Harm::database_full))
@@ -168,8 +165,6 @@ class PageCheck {
   /// parts.
   bool has_waited() const {
     constexpr int kRounding = 2;
-    // The documented rate is an eighth.
-    constexpr double kRecoveryRate = 0.1;
     const auto& scenario = audit_->scenario();
     const auto& promise = duties_.front()->promise;
     const bool is_delayed = scenario.change == Override::delayed && notice_->alert() == scenario.overridden;
@@ -178,25 +173,19 @@ class PageCheck {
     const int slack = kRounding + (is_delayed || promise.onset > 0 ? interval : 0);
     const int wait = promise.onset + (is_delayed ? kOverriddenWait : promise.least) - slack;
 
-    int lasted = 0, seen = 0, last_probe = 0;
-    bool is_failing = false, is_healthy = false;
-    double clock = 0;
-    for (int at = 0; at <= notice_->began; ++at) {
+    std::vector<Observed> history;
+    auto latest = Observed::unknown;
+    for (int at = 0, lasted = 0, last_probe = 0; at <= notice_->began; ++at) {
       const bool has_harm = adds_to_wait(at);
       if (for_any_sender([&](Index number) { return audit_->sight(number, *cluster_, at).is_probed; })) {
         last_probe = at;
-        is_failing = has_harm;
-        is_healthy = !has_harm && audit_->sight(daemon_, *cluster_, at).is_complete;
-        if (is_healthy) seen = 0;
+        const bool is_complete = audit_->sight(daemon_, *cluster_, at).is_complete;
+        latest = has_harm ? Observed::failing : is_complete ? Observed::healthy : Observed::unknown;
       }
       lasted = has_harm ? lasted + 1 : 0;
       // A probe says nothing about a later pause of the daemon.
-      if (at - last_probe <= (2 * interval) + kRounding) {
-        seen += is_failing ? 1 : 0;
-        clock = std::max(0.0, clock + (is_failing ? 1 : is_healthy ? -kRecoveryRate : 0));
-      }
-      if (at >= recently_ && (std::max(lasted, seen) >= wait || clock >= wait + kIntermittentMargin))
-        return true;
+      history.push_back(at - last_probe <= (2 * interval) + kRounding ? latest : Observed::unknown);
+      if (at >= recently_ && (lasted >= wait || has_lasted(history, wait))) return true;
     }
     return false;
   }
@@ -209,9 +198,12 @@ class PageCheck {
   int recently_;  ///< the earliest probe that can have raised the page
 };
 
-/// How often the pager may ring during one spell of harm: once for each fault, and once more if the first
-/// page ended before anything showed that the harm comes and goes.
-Index allowed_incidents(const Scenario& scenario, const Duty& duty, int from, int to) {
+/// How often the pager may ring during one spell of harm. Without exceptions, that is once for each fault.
+Index allowed_incidents(const Audit& audit, const Duty& duty, int from, int to) {
+  using enum Exception;
+  const auto& scenario = audit.scenario();
+  const bool is_unshared =
+      scenario.clusters[duty.concern.cluster].unshared && audit.allows(unshared_views_differ);
   Index faults = 0;
   bool is_intermittent = false;
   // A split brain can begin with the repair of its fault.
@@ -223,21 +215,17 @@ Index allowed_incidents(const Scenario& scenario, const Duty& duty, int from, in
     // host's link differently, and so they do faults that overlap.
     const bool is_of_host = fault.kind == FaultKind::link_loss || fault.kind == FaultKind::link_delay;
     const bool views_differ = is_of_host || (has_several && fault.is_of_network());
-    faults += views_differ && scenario.clusters[duty.concern.cluster].unshared ? scenario.daemons.size() : 1;
+    faults += views_differ && is_unshared ? scenario.daemons.size() : 1;
     // A target that gets its first name back is new for a second time.
     if (fault.kind == FaultKind::target_renamed && !fault.is_active(to)) ++faults;
     is_intermittent |= fault.off > 0;
   }
-  // docs/causes.md: the end of one network fault can change the diagnosis of another.
-  if (has_several && is_of_network(duty.concern.harm)) ++faults;
-  // Without `causes.explain`, a wrong clock also pages as the cause on its host.
-  return faults + (is_intermittent || duty.concern.harm == Harm::clock_skew ? 1 : 0);
+  return faults + (is_intermittent && audit.allows(intermittent_fault_pages_twice) ? 1 : 0);
 }
 
 void check_spell(Audit& audit, const Duty& duty, int from, int to) {
   const auto& scenario = audit.scenario();
-  // Without `causes.explain`, each daemon reports each of its paths.
-  if (is_of_network(duty.concern.harm) &&
+  if (is_of_network(duty.concern.harm) && audit.allows(Exception::each_path_notifies) &&
       !audit.always(from, to, [&](int at) { return scenario.explains(at); }))
     return;
   std::set<Index> incidents;
@@ -246,7 +234,7 @@ void check_spell(Audit& audit, const Duty& duty, int from, int to) {
         notice->arrived <= to)
       incidents.insert(notice->incident);
   }
-  if (incidents.size() > allowed_incidents(scenario, duty, from, to))
+  if (incidents.size() > allowed_incidents(audit, duty, from, to))
     audit.add(5,
               fmt::format("too many {} for one {}", duty.promise.is_page ? "pages" : "warnings",
                           name_of(duty.concern.harm)),
@@ -274,7 +262,7 @@ void check_repetitions(Audit& audit, const Duty& duty) {
 
 void check_needless_pages(Audit& audit) {
   for (const auto& notice : audit.run().notices) {
-    if (notice.is_page && notice.notified != kNever) PageCheck(audit, notice).run();
+    if (audit.is_page_by_default(notice) && notice.notified != kNever) PageCheck(audit, notice).run();
   }
   for (const auto& duty : audit.duties()) {
     if ((duty.promise.is_page || is_of_network(duty.concern.harm)) && duty.stating.size() > 1)

@@ -18,6 +18,14 @@ bool has_clean_path(const Scenario& scenario, Index host, int at) {
                              [host](Index other) { return other != host && other % 2 == host % 2; });
 }
 
+bool is_about_unreachable_member(const Run& run, const Notice& notice) {
+  const auto member = member_of(run.scenario, notice);
+  return member && run.at(notice.began)
+                       .daemons[daemon_of(notice)]
+                       .sights[*cluster_of(notice)]
+                       .unreachable.test(*member);
+}
+
 /// What is false or missing in the annotations of a notification. Empty if nothing is.
 std::string_view find_text_fault(const Run& run, const Notice& notice) {
   using enum FaultKind;
@@ -48,6 +56,8 @@ std::string_view find_text_fault(const Run& run, const Notice& notice) {
     return "blames a working link";
   if (notice.alert() == "NoLeader" && follows({demotion}) && !mentions({kUnknownServer}))
     return "omits what the last leader is now";
+  if (mentions({"the measurement is less precise"}) && is_about_unreachable_member(run, notice))
+    return "blames the measurement for an unreachable member";
   if (cluster_of(notice) && notice.annotations.get("first_step").empty()) return "has no first step";
   return {};
 }

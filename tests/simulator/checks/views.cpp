@@ -25,10 +25,9 @@ void check_views(Audit& audit) {
     expect(shown.status >= shown.firing, "the status is milder than an alert");
     expect(shown.firing < 2 || is_confirmed, "quorumwatch_health lacks a page");
     expect(!shown.responds || is_blind || shown.health.size() == 4, "quorumwatch_health is absent");
-    expect(shown.status == 0 || shown.firing > 0 || shown.has_problem ||
-               audit.scenario().change == Override::disabled,
+    expect(shown.status == 0 || shown.firing > 0 || shown.has_problem,
            "the status warns without a problem or an alert", 5);
-    // The status may be ahead of a page that is waiting, or show a symptom of a cause that has paged.
+    // The status may show a symptom of a cause that has paged.
     const bool has_cause_page = audit.scenario().explains(shown.at) &&
                                 std::ranges::any_of(audit.run().notices, [&shown](const Notice& notice) {
                                   return notice.is_page && !cluster_of(notice) &&
@@ -36,7 +35,7 @@ void check_views(Audit& audit) {
                                          shown.at < notice.ended;
                                 });
     const bool may_differ =
-        sight.misses_member || has_cause_page || audit.scenario().change == Override::delayed;
+        has_cause_page || (sight.misses_member && audit.allows(Exception::status_precedes_page));
     expect(shown.status < 2 || shown.firing == 2 || may_differ, "the status is critical without a page", 20);
   }
 }

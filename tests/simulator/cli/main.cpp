@@ -7,6 +7,7 @@
 #include <set>
 
 #include "tests/simulator/checker.hpp"
+#include "tests/simulator/exception_counts.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
 namespace qw::sim {
@@ -20,6 +21,7 @@ constexpr std::string_view kUsage =
 SEEDS is FIRST-LAST, or `listed`, `first-half` or `second-half` for those in tests/simulator/seeds.txt.
 
   --brief       does not shrink the failures
+  --exceptions  counts the seeds that need each exception of the checks; also takes a scenario
   --failures    prints all failures, in the format of known_failures.txt
   --scenarios   prints the scenario of each seed, without running it
   --timelines   prints the timeline of each seed, so that two builds can be compared
@@ -128,12 +130,23 @@ void print_timelines(const Seeds& seeds) {
     fmt::print("seed {}\n{}", seed, print_timeline(simulate(draw_scenario(seed))));
 }
 
+void print_exceptions(const Seeds& seeds, const std::string& scenario) {
+  ExceptionCounts counts;
+  if (seeds.empty()) counts.add("this scenario", simulate(parse_scenario(scenario)));
+  for (const auto seed : seeds) counts.add(fmt::format("seed {}", seed), simulate(draw_scenario(seed)));
+  fmt::print("{}", counts.print());
+}
+
 bool run_command(const std::vector<std::string>& words) {
   if (words.empty() || words.size() > 2) throw std::invalid_argument("wrong number of arguments");
   const auto seeds = parse_seeds(words[0]);
   const auto option = words.size() == 2 ? words[1] : "";
   if (seeds.empty() && option.empty()) return show(parse_scenario(words[0]));
-  if (seeds.empty()) throw std::invalid_argument("a scenario takes no option");
+  if (option == "--exceptions") {
+    print_exceptions(seeds, words[0]);
+    return true;
+  }
+  if (seeds.empty()) throw std::invalid_argument("a scenario does not take " + option);
   if (option.empty() && words[0] == std::to_string(seeds[0]))
     return check_seed(seeds[0], simulate(draw_scenario(seeds[0])), {}, false);
   if (option.empty() || option == "--brief") return check_seeds(seeds, !option.empty());

@@ -100,6 +100,7 @@ void Cluster::reveal_members(Index daemon, Sight& sight) const {
   unsigned wrong = 0, proven = 0;
   for (Index member = 0; member < size(); ++member) {
     const bool responds = responds_to(daemon, member);
+    sight.unreachable.set(member, !responds);
     sight.decidable.set(Harm::member_down, sight.has_response && !responds, member);
     const int offset = responds && own_offset == 0 ? env().clock_offset(host(member)) : 0;
     sight.decidable.set(Harm::clock_skew, offset > limits.critical + kClockMargin);

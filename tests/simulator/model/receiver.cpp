@@ -92,6 +92,7 @@ void Receiver::receive(int now, const Alert& alert) {
                         .is_page = route->receiver == "pager"});
   }
   auto& held = found->second;
+  if (!alert.ends_at && alert.starts_at > held.alert.starts_at) notices_[held.notice].has_returned = true;
   held.alert = alert;
   held.ends = alert.ends_at ? std::min(held.ends, now) : second_of(wall_at(now) + kAlertLifetime);
 }
@@ -104,6 +105,7 @@ void Receiver::flush(int now) {
       if (held.ends <= now) {
         notice.ended = held.ends;
         notice.has_expired = !held.alert.ends_at;
+        notice.saw_no_recovery = held.alert.annotations.get("resolution") == "no recovery seen";
       } else if (notice.notified == kNever) {
         notice.notified = now;
         notice.annotations = held.alert.annotations;

@@ -22,7 +22,9 @@ struct Notice {
   int ended = kNever;     ///< when Alertmanager learned of the end
   Index incident = 0;     ///< a pager rings once for each: from a group's first alert until its last one ends
   bool has_expired = false;
+  bool has_returned = false;  ///< it ended and fired again between two notifications
   bool is_page = false;
+  bool saw_no_recovery = false;  ///< its resolution says so
 
   /// Without the prefix.
   std::string_view alert() const {

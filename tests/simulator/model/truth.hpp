@@ -1,5 +1,6 @@
 #pragma once
 #include <array>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -57,6 +58,7 @@ class Harms {
   bool has(Harm harm, std::size_t part = 0) const {
     return ((parts_.at(std::to_underlying(harm)) >> part) & 1) != 0;
   }
+  bool has_any(Harm harm) const { return parts_.at(std::to_underlying(harm)) != 0; }
   bool operator==(const Harms&) const = default;
 
  private:
@@ -74,13 +76,14 @@ struct Activity {
 
 /// What one daemon could learn about one cluster.
 struct Sight {
-  Harms decidable;               ///< if the cluster has one of these, the responses show it
-  bool is_probed = false;        ///< a probe round begins in this second
-  bool has_response = false;     ///< from any member
-  bool is_complete = false;      ///< every member responds, and no reply lacks a part
-  bool misses_member = false;    ///< a probe fails, other than by a refused connection
-  bool has_timeout = false;      ///< a probe fails in the way that a dead host causes
-  bool is_obstructed = false;    ///< a member that clients reach does not respond to the daemon
+  Harms decidable;                          ///< if the cluster has one of these, the responses show it
+  std::bitset<kMaxParts> unreachable = {};  ///< the members whose probes fail
+  bool is_probed = false;                   ///< a probe round begins in this second
+  bool has_response = false;                ///< from any member
+  bool is_complete = false;                 ///< every member responds, and no reply lacks a part
+  bool misses_member = false;               ///< a probe fails, other than by a refused connection
+  bool has_timeout = false;                 ///< a probe fails in the way that a dead host causes
+  bool is_obstructed = false;               ///< a member that clients reach does not respond to the daemon
   bool has_wrong_clock = false;  ///< the daemon's own clock is skewed, which makes the members' seem so
 };
 
