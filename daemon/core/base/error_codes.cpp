@@ -22,7 +22,9 @@ std::optional<unsigned> http_status(const Error& error) {
 bool is_server_full(const Error& error) {
   // PostgreSQL's too_many_connections, and MySQL's ER_CON_COUNT_ERROR and ER_CANT_CREATE_THREAD.
   const auto& code = error.code();
-  return code == kServerFull || code == "53300" || code == "1040" || code == "1135";
+  if (code == kServerFull || code == "53300" || code == "1040" || code == "1135") return true;
+  // PostgreSQL has no disk space or no memory to start a session.
+  return error.step() == ErrorStep::login && (code == kDiskFull || code == "53200");
 }
 
 }  // namespace qw::codes

@@ -14,6 +14,8 @@ inline constexpr std::string_view kNotHttp = "NOT_HTTP";  ///< the response is i
 inline constexpr std::string_view kCertificateExpired = "X509_CERT_HAS_EXPIRED";  ///< the peer's
 /// The server's connection limit is reached, in a system that has no code for that.
 inline constexpr std::string_view kServerFull = "SERVER_FULL";
+/// PostgreSQL's disk_full.
+inline constexpr std::string_view kDiskFull = "53100";
 
 /// Whether the server accepts no further connection from any client.
 bool is_server_full(const Error& error);

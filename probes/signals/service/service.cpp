@@ -67,7 +67,8 @@ ServiceResult refusal_of_full_server(const Unanswered& server, const Facts& fact
           .reported = true,
           .essential = are_all_full ||
                        (std::ranges::any_of(facts.claims, follows_it) && !has_other_leader(server, facts)),
-          .reason = "new connections fail: " + server.error.message()};
+          .reason = "new connections fail: " + server.error.message(),
+          .disk = server.error.code() == codes::kDiskFull ? DiskFault::full : DiskFault::none};
 }
 
 }  // namespace

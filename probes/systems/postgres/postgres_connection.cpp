@@ -7,6 +7,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <utility>
 
+#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/socket_error.hpp"
 #include "daemon/core/net/trust_store.hpp"
@@ -311,6 +312,11 @@ Error PostgresConnection::failure(std::string_view said, std::string_view otherw
         fmt::format("{}: this error usually comes from a pooler such as PgBouncer; use the "
                     "server's own address and port",
                     error.message()));
+  }
+  // Before version 16, a full disk is an internal error here. This message is not translated.
+  if (error.code() == "XX000" && said.contains("could not write init file")) {
+    // errors-lint: allow: later versions report disk_full
+    return Error(error.kind(), error.message(), codes::kDiskFull).at(error.step());
   }
   // Unlike the message, the name of the server's function is not translated.
   const bool is_of_role = said.contains("for role") || said.contains("InitializeSessionUserId");

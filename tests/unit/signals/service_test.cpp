@@ -178,6 +178,20 @@ TEST_F(ServiceSignal, AServerWithNoConnectionForTheProbeIsAnOutageIfItIsFollowed
   EXPECT_TRUE(pages_for("1040", "a"));
 }
 
+TEST_F(ServiceSignal, APrimaryThatCannotStartASessionOnAFullDiskIsAnOutage) {
+  const auto pages_for = [&](std::string_view code) {
+    for (int round = 0; round < 3; ++round) {
+      next_round({"b", "c"});
+      facts_.unanswered.front().error = Error(ErrorKind::rejected, "no session", code).at(ErrorStep::login);
+      facts_.claims.emplace_back().follows = "a";
+      evaluate();
+    }
+    return pages();
+  };
+  EXPECT_FALSE(pages_for("XX000")) << "poolers use it for a wrong user name";
+  EXPECT_TRUE(pages_for("53100"));
+}
+
 TEST_F(ServiceSignal, AllMembersFailingIsAnOutageFromTheLastOneOn) {
   EXPECT_EQ(rounds_until_page([&](int round) {
               add("a", kRead, ServiceOutcome::refused).reported = true;

@@ -257,6 +257,11 @@ TEST_F(PostgresServerTest, SaysWhatTheServerSaid) {
   EXPECT_EQ(starting.code(), "57P03");
 }
 
+TEST_F(PostgresServerTest, AnOldServerThatCannotWriteItsCacheFileHasAFullDisk) {
+  EXPECT_EQ(refusal({.greets = fatal("XX000", "could not write init file", "write_item")}).code(), "53100");
+  EXPECT_EQ(refusal({.greets = fatal("XX000", "Tenant or user not found", "")}).code(), "XX000");
+}
+
 TEST_F(PostgresServerTest, ErrorsHaveTheirStepAndCode) {
   const Error password = refusal({.greets = fatal("28P01", "password authentication failed", "auth_failed")});
   EXPECT_EQ(password.step(), ErrorStep::login);
