@@ -207,9 +207,10 @@ void CauseSeries::add_ended_causes(const Input& input) {
            (entry.second.until < input.now && (!target->second.is_split || entry.second.follows_split));
   });
   for (const auto& entry : damage_) {
-    const auto reason =
-        (entry.second.last_found == input.now ? "" : "This followed a fault that has ended: ") +
-        entry.second.summary;
+    // A cause may go on although the diagnosis no longer includes this target.
+    const bool lasts = entry.second.last_found == input.now ||
+                       std::ranges::count(*input.causes, entry.second.summary, &Cause::summary) > 0;
+    const auto reason = (lasts ? "" : "This followed a fault that has ended: ") + entry.second.summary;
     add(kDamageFamily, with_label(entry.first.second, "reason", reason), input.now);
   }
 }
