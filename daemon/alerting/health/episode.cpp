@@ -56,7 +56,7 @@ bool runs_clock(const Problem& problem) {
 
 bool runs_blind_clock(const Problem& problem) {
   return is_observed(problem) && problem.impact == Impact::blind && problem.code->inferred &&
-         problem.code->impact != Impact::degraded;
+         problem.code->severity == Severity::critical;
 }
 
 /// Consumers, including those of a slot, pause and catch up by habit.
