@@ -66,14 +66,21 @@ bool is_within_declared_window(const Survey& survey, const Sample* lag) {
   return entry != nullptr && entry->window && lag->value < seconds(*entry->window);
 }
 
+double least_lag_of(const Survey& survey, const Sample* lag) {
+  const auto& listing = survey.round().consumers;
+  const auto key = consumer_key(label(lag, "consumer_group"), label(lag, "topic"));
+  const auto found = std::ranges::lower_bound(listing, key, {}, &ConsumerActivity::key);
+  return found != listing.end() && found->key == key ? found->least_lag : 0;
+}
+
 /// A message that arrived during a gap in the probes may be much younger than its estimate, so a page needs
 /// the whole range of the error to exceed the threshold.
 State state_of_long_lag(Survey& survey, const Sample* lag, double threshold) {
   if (lag->value <= threshold) return State::healthy;
   const auto* const error = survey.find(metric::kConsumerLagErrorSeconds, consumer_of(lag));
   // An infinite error marks a lower bound.
-  const bool is_certain =
-      error == nullptr || std::isinf(error->value) || lag->value - error->value > threshold;
+  const bool is_certain = error == nullptr || std::isinf(error->value) ||
+                          lag->value - error->value > threshold || least_lag_of(survey, lag) > threshold;
   return is_certain ? State::failing : State::unknown;
 }
 

@@ -35,6 +35,8 @@ struct ConsumerActivity {
   /// The longest time for which the backlog of a partition has waited without progress, as far as this probe
   /// has seen it.
   Nanoseconds pause{};
+  /// In seconds: the lower end of the lag's range. The exported error is that of its wider side.
+  double least_lag = 0;
   /// Identifies where the consumer stands in each partition with a backlog, the longest pause first. With
   /// these, the verdict continues a pause that began before the probe was created.
   std::vector<std::uint64_t> positions;

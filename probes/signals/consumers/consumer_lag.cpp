@@ -336,6 +336,8 @@ ConsumerReport ConsumerLag::State::report_on(const Group& group, Consumer& consu
                         .sum = {},
                         .told = group.round == round || consumer.is_forgotten()};
   if (report.told) report.sum = summarize(group, consumer, round);
+  if (const auto& lag = report.sum.seconds; lag && consumer.activity)
+    consumer.activity->least_lag = lag->value - lag->below;
   const auto& tie = logs.tie();
   if (report.sum.claimed && tie) report.oldest_timestamp = tie->wall(*report.sum.claimed);
   return report;
