@@ -32,6 +32,12 @@ bool is_merged_path(const Problem& problem, const causes::Causes& all) {
          causes::includes_path(causes::find_merged_paths(all), problem.labels.get("host"), peer);
 }
 
+bool has_faulty_disk(std::string_view host, const causes::Causes& all) {
+  return std::ranges::any_of(all, [host](const causes::Cause& cause) {
+    return cause.kind == causes::Kind::disk_fault && cause.host == host;
+  });
+}
+
 }  // namespace
 
 Members members_in(Survey& survey) {
@@ -177,6 +183,10 @@ Judgement CauseSurvey::judge(const Problem& problem, SteadyTime now) {
   if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return unknown;
   // Servers exit when their disk is full, and then no longer report it.
   if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;
+  // Another page has taken over. This one has not recovered, and must reach its bound if the server exits.
+  if (problem.code->id == ProblemCode::leader_disk_fault &&
+      has_faulty_disk(problem.labels.get("host"), *causes_))
+    return {State::unknown, Doubt::silence};
   if (problem.code->id == ProblemCode::clock_skewed && sum.all > 0 && sum.responding == 0) return unknown;
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.
   if (problem.code->id == ProblemCode::host_unreachable && sum.all > 0 && sum.lost == sum.all &&
