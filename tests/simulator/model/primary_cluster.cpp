@@ -36,7 +36,8 @@ class PrimaryCluster : public Cluster {
       }
       primaries += server.is_primary && runs(member) ? 1U : 0U;
       out.set(Harm::lost_writes, server.is_primary && member != primary_);
-      out.set(Harm::isolated_leader, server.is_primary && runs(member) && 2 * reach_of(member) <= size());
+      out.set(Harm::isolated_leader, server.is_primary && runs(member) && 2 * reach_of(member) <= size(),
+              member);
       out.set(Harm::lost_slot, has(FaultKind::slot_lost, member), member);
     }
     for (Index member = 0; member < size(); ++member) out.set(Harm::replica_lag, !replicate(member), member);
@@ -77,7 +78,7 @@ class PrimaryCluster : public Cluster {
       out.decidable.set(Harm::replica_lag, sees_primary && seen_primaries == 1 && is_behind(member), member);
       out.decidable.set(Harm::lost_writes, sees_primary && has_provable_loss(member));
       out.decidable.set(Harm::isolated_leader,
-                        !is_replica(member) && reach_of(member) == 1 && is_alone(daemon, member));
+                        !is_replica(member) && reach_of(member) == 1 && is_alone(daemon, member), member);
     }
     return out;
   }

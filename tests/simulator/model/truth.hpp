@@ -17,7 +17,6 @@ enum class Harm : std::uint8_t {
   more_shards_offline,  ///< at least two
   split_brain,
   lost_writes,
-  isolated_leader,
   no_failover,
   clock_offset,  ///< beyond the warning threshold of the system's clock profile
   clock_skew,    ///< beyond the critical one
@@ -28,6 +27,7 @@ enum class Harm : std::uint8_t {
   member_down,
   replica_lag,
   lost_slot,
+  isolated_leader,
   // The part is a consumer group.
   consumer_lag,
   stopped_consumer,
