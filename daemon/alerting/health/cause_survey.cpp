@@ -142,7 +142,7 @@ Problems CauseSurvey::find_problems() const {
       out.push_back(*problem);
       const auto episode = known.find(episode_key(*problem));
       if (episode == known.end() || !episode->second.recurrence.is_confirmed()) continue;
-      if (auto warning = warning_of_recurring(*problem)) out.push_back(std::move(*warning));
+      if (auto warning = warning_of_recurring(*problem, cause)) out.push_back(std::move(*warning));
     }
   }
   return out;

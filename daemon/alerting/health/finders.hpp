@@ -68,7 +68,7 @@ Labels labels_of_cause(const causes::Cause& cause);
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, const ClockProfile& clock);
 /// For a host that is cut off again and again, but too briefly for this page. Nothing for other causes.
-std::optional<Problem> warning_of_recurring(const Problem& page);
+std::optional<Problem> warning_of_recurring(const Problem& page, const causes::Cause& cause);
 
 /// Which members cannot reach which nodes, in whole sentences. May be empty.
 std::string describe_partitions(Survey& survey);

@@ -7,8 +7,6 @@
 namespace qw::health {
 namespace {
 
-constexpr std::string_view kAffects = " This affects ";
-
 struct CauseWords {
   std::optional<ProblemCode> code;
   std::string effect;
@@ -83,6 +81,14 @@ CauseWords words_for(const causes::Cause& cause, bool is_critical, const ClockPr
   return {};
 }
 
+/// Each team must find its own targets.
+std::string describe_affected(const causes::Cause& cause) {
+  std::vector<std::string> targets;
+  targets.reserve(cause.affected.size());
+  for (const auto& affected : cause.affected) targets.push_back(causes::describe(affected.target));
+  return fmt::format("This affects {}.", words::list(std::move(targets), cause.affected.size()));
+}
+
 }  // namespace
 
 Labels labels_of_cause(const causes::Cause& cause) {
@@ -104,22 +110,15 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, 
   problem.code = &code_of(*wording.code);
   problem.labels = labels_of_cause(cause);
   problem.since = cause.since;
-
-  std::vector<std::string> targets;
-  for (const auto& affected : cause.affected) {
-    targets.push_back(causes::describe(affected.target));
+  for (const auto& affected : cause.affected)
     problem.witnesses.insert(affected.members.begin(), affected.members.end());
-  }
-  // Each team must find its own targets.
-  const auto count = targets.size();
-  problem.text = fmt::format("{}{}{}{}.", cause.summary, wording.effect, kAffects,
-                             words::list(std::move(targets), count));
+  problem.text = fmt::format("{}{} {}", cause.summary, wording.effect, describe_affected(cause));
   problem.first_step = std::move(wording.first_step);
   problem.impact = problem.code->impact;
   return problem;
 }
 
-std::optional<Problem> warning_of_recurring(const Problem& page) {
+std::optional<Problem> warning_of_recurring(const Problem& page, const causes::Cause& cause) {
   const bool is_own = page.code->id == ProblemCode::monitor_isolated;
   if (!is_own && page.code->id != ProblemCode::host_partitioned) return std::nullopt;
   const auto host =
@@ -128,8 +127,8 @@ std::optional<Problem> warning_of_recurring(const Problem& page) {
   warning.code = &code_of(ProblemCode::link_degraded);
   warning.impact = warning.code->impact;
   warning.is_recurring = false;
-  warning.text = fmt::format("The network connection of {} comes and goes.{}", host,
-                             page.text.substr(page.text.rfind(kAffects)));
+  warning.text =
+      fmt::format("The network connection of {} comes and goes. {}", host, describe_affected(cause));
   warning.first_step =
       fmt::format("Check the network interfaces of {} for errors, drops and saturation.", host);
   return warning;
