@@ -9,9 +9,6 @@
 
 namespace qw::health {
 
-/// In seconds. With a probe interval and the delivery, a flapping alert still resolves within 90 s.
-inline constexpr double kMaxCalm = 75;
-
 /// The problems that share a clock. All times are durations in seconds, so they stay valid after a restart.
 struct Episode {
   Problems problems;       ///< in the order of the table; empty if only the gaps are remembered

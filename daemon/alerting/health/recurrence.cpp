@@ -11,9 +11,6 @@ constexpr double kShortestOccurrence = 15;
 constexpr std::ptrdiff_t kOccurrencesOfFault = 3;
 /// Between one and two rounds at the default interval. A shorter gap may be an error of measurement.
 constexpr double kShortestRecovery = 7.5;
-/// Shorter failures within this time of each other are one occurrence, until they have added up to its
-/// length.
-constexpr double kLongestPause = 75;
 constexpr std::size_t kMaxOccurrences = 32;
 
 }  // namespace
@@ -33,9 +30,10 @@ void Recurrence::pass_time(double elapsed, bool is_failing, bool is_calm) {
 }
 
 void Recurrence::note_failure(const Failure& failure) {
+  // Short failures that are close together are one occurrence, until they have added up to its length.
   const auto continues = [&failure](const Occurrence& latest) {
     return failure.gap < kShortestRecovery ||
-           (!latest.is_long && latest.down == failure.down && failure.gap <= kLongestPause);
+           (!latest.is_long && latest.down == failure.down && failure.gap <= kMaxCalm);
   };
   if (occurrences_.empty() || !continues(occurrences_.back())) {
     if (occurrences_.size() == kMaxOccurrences) occurrences_.erase(occurrences_.begin());

@@ -7,6 +7,9 @@
 
 namespace qw::health {
 
+/// In seconds. With a probe interval and the delivery, a flapping alert still resolves within 90 s.
+inline constexpr double kMaxCalm = 75;
+
 /// The last 15 minutes of a problem or a cause that comes and goes. All times are in seconds.
 class Recurrence {
  public:
